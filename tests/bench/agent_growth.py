@@ -77,10 +77,10 @@ def start(director: Director, content: str) -> float:
 
     def ready() -> bool:
         try:
-            told = json.loads(asked(path))["status"]
+            status = json.loads(asked(path))["status"]
         except (OSError, ValueError):
             return False
-        return all(each["ready"] for each in told["processes"].values()) and "checker" in told
+        return all(each["ready"] for each in status["processes"].values()) and "checker" in status
 
     if not stage.until(ready, 60, 0.05):
         raise RuntimeError(director.log())
@@ -129,9 +129,9 @@ def size(servers: int, rounds: int, seconds: float, director: Director, witness:
         count += 1
     busy = gaps(witness, director.source)
     figures["statuses a second, asked without a pause"] = count / seconds
-    for when, found in (("nothing asked", quiet), ("under statuses", busy)):
-        figures[f"advert interval, {when}, median ms"] = statistics.median(found)
-        figures[f"advert interval, {when}, longest ms"] = max(found)
+    for when, intervals in (("nothing asked", quiet), ("under statuses", busy)):
+        figures[f"advert interval, {when}, median ms"] = statistics.median(intervals)
+        figures[f"advert interval, {when}, longest ms"] = max(intervals)
     director.stop()
     director.ended()
     return figures

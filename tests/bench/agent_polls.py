@@ -99,15 +99,15 @@ def main() -> int:
     director = Director("dir1", 11, "br0")
     ipvs_scale.listen(director.host, 80)
     answer(director)
-    found: dict[str, dict[str, list[float]]] = {kind: {} for kind in KINDS}
+    samples: dict[str, dict[str, list[float]]] = {kind: {} for kind in KINDS}
     for _round in range(options.rounds):
         for kind, (delay, lines) in KINDS.items():
             for what, value in one(text(options.servers, delay, lines), options.seconds, director, witness).items():
-                found[kind].setdefault(what, []).append(value)
+                samples[kind].setdefault(what, []).append(value)
     rows = []
-    for what in found["TCP_CHECK every 2 s"]:
+    for what in samples["TCP_CHECK every 2 s"]:
         pick = max if "longest" in what else statistics.median
-        rows.append((what, *(f"{pick(found[kind][what]):.1f}" for kind in KINDS)))
+        rows.append((what, *(f"{pick(samples[kind][what]):.1f}" for kind in KINDS)))
     print(stage.table((f"{options.servers:,} servers", *KINDS), rows))
     witness.close()
     return 0

@@ -85,9 +85,9 @@ def main() -> int:
     path, rows = str(director.folder / "control.sock"), []
 
     def row(what: str, seconds: float, wanted: int) -> bool:
-        found, gaps = counted(path), agent_growth.gaps(witness, director.source)
-        rows.append((what, f"{seconds:.1f}", str(found["alive"]), str(found["dead"]), f"{max(gaps):.1f}"))
-        return found["alive"] == wanted
+        counts, gaps = counted(path), agent_growth.gaps(witness, director.source)
+        rows.append((what, f"{seconds:.1f}", str(counts["alive"]), str(counts["dead"]), f"{max(gaps):.1f}"))
+        return counts["alive"] == wanted
 
     listener = ipvs_scale.listen(director.host, 80)
     agent_growth.start(director, text(options.servers, options.hanging))

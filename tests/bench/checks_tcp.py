@@ -110,9 +110,9 @@ def measure(engine: str, kind: str, options: argparse.Namespace, shim: str, coun
             try:
                 time.sleep(WARM)
                 pid = process.pid if engine == "lvs-agent" else child_of(process.pid)
-                before, made, start = cpu(pid), count.value, time.monotonic()
+                before, first_count, start = cpu(pid), count.value, time.monotonic()
                 time.sleep(options.seconds)
-                used, checks, took = cpu(pid) - before, count.value - made, time.monotonic() - start
+                used, checks, took = cpu(pid) - before, count.value - first_count, time.monotonic() - start
             finally:
                 os.killpg(process.pid, signal.SIGKILL)
                 process.wait()

@@ -34,18 +34,18 @@ sys.exit(len(reading.errors))
 
 def text(servers: int, services: int) -> str:
     """A file with so many real servers, shared out over so many services."""
-    made = ["global_defs {\n    router_id bench\n}\n"]
+    blocks = ["global_defs {\n    router_id bench\n}\n"]
     number = 0
     for service in range(services):
         head = f"virtual_server 10.{service // 250}.{service % 250}.1 80 {{"
-        made.append(f"{head}\n    delay_loop 6\n    lvs_sched wrr\n    lvs_method NAT\n    protocol TCP\n")
+        blocks.append(f"{head}\n    delay_loop 6\n    lvs_sched wrr\n    lvs_method NAT\n    protocol TCP\n")
         for _turn in range(servers // services):
             where = f"172.{16 + number // 62500}.{number // 250 % 250}.{number % 250 + 1}"
             check = "        TCP_CHECK {\n            connect_timeout 3\n            retry 2\n        }\n"
-            made.append(f"    real_server {where} 80 {{\n        weight {number % 9 + 1}\n{check}    }}\n")
+            blocks.append(f"    real_server {where} 80 {{\n        weight {number % 9 + 1}\n{check}    }}\n")
             number += 1
-        made.append("}\n")
-    return "".join(made)
+        blocks.append("}\n")
+    return "".join(blocks)
 
 
 def timed(command: list[str]) -> float:

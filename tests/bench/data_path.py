@@ -134,9 +134,9 @@ def main() -> None:
         hosts.load_module(bits)
         for present, entries in zip((0, *options.entries), options.entries):
             add_idle_connections(hosts.client, hosts.director, range(present, entries))
-            found, place = hosts.measure(options.requests, options.rounds).values(), (f"{2**bits:,}", f"{entries:,}")
-            rates.append((*place, *(f"{len(each) / sum(each):,.0f}" for each in found)))
-            centiles = [statistics.quantiles(each, n=100) for each in found]
+            timings, place = hosts.measure(options.requests, options.rounds).values(), (f"{2**bits:,}", f"{entries:,}")
+            rates.append((*place, *(f"{len(each) / sum(each):,.0f}" for each in timings)))
+            centiles = [statistics.quantiles(each, n=100) for each in timings]
             latencies.append((*place, *(f"{each[49] * 1e6:,.0f} / {each[98] * 1e6:,.0f}" for each in centiles)))
     print(stage.table(("new connections a second: buckets", "entries", *PATHS), rates), end="\n\n")
     print(stage.table(("µs for a request, median / 99th percentile: buckets", "entries", *PATHS), latencies))

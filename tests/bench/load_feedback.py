@@ -138,8 +138,8 @@ class World:
 
         self.watch(listener, select.EPOLLIN, accept)
 
-    def ask(self, host: stage.Host, port: int, work: float, told: list[float]) -> None:
-        """One request; the seconds until its answer, at most LIMIT, are added to `told`."""
+    def ask(self, host: stage.Host, port: int, work: float, latencies: list[float]) -> None:
+        """One request; the seconds until its answer, at most LIMIT, are added to `latencies`."""
         with host:
             sock = socket.socket(socket.AF_INET, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
         begun = time.monotonic()
@@ -157,7 +157,7 @@ class World:
 
         def end() -> None:
             if sock.fileno() >= 0:
-                told.append(min(LIMIT, time.monotonic() - begun))
+                latencies.append(min(LIMIT, time.monotonic() - begun))
                 self.close(sock)
 
         self.watch(sock, select.EPOLLIN | select.EPOLLOUT, ready)
@@ -215,11 +215,11 @@ def sample(world: World, processor: Processor, path: Path) -> None:
 
 def weights(director: Any) -> dict[int, int]:
     """The slow server's weight, by kind."""
-    found = {}
+    weights_by_port = {}
     for name, servers in director.ipvs().items():
         port = int(name.split()[1].rpartition(":")[2])
-        found[port] = servers.get(f"{SLOW}:{port}", 0)
-    return found
+        weights_by_port[port] = servers.get(f"{SLOW}:{port}", 0)
+    return weights_by_port
 
 
 def measure(settling: float, seconds: float) -> dict[str, Any]:
@@ -233,13 +233,13 @@ def measure(settling: float, seconds: float) -> dict[str, Any]:
     for part in PARTS:
         rate = part * sum(1 / (WORK * slowness) for slowness in SERVERS.values())
         for phase, lasting in (("settling", settling), ("measured", seconds)):
-            told: dict[int, list[float]] = {port: [] for port in KINDS}
+            latencies: dict[int, list[float]] = {port: [] for port in KINDS}
             begun = when = time.monotonic()
             while when < begun + lasting:
                 when += chance.expovariate(rate)
                 work = chance.expovariate(1 / WORK)
                 for port in KINDS:
-                    ask = lambda port=port, work=work, told=told: world.ask(client, port, work, told[port])  # noqa: E731
+                    ask = lambda port=port, work=work, out=latencies: world.ask(client, port, work, out[port])  # noqa: E731
                     world.at(when, ask)
             world.run(begun + lasting)
             late = sorted(world.late)[int(0.99 * len(world.late))]
@@ -248,13 +248,13 @@ def measure(settling: float, seconds: float) -> dict[str, Any]:
             print(f"99 percent of all events less than {1000 * late:.0f} ms late", flush=True)
         final = weights(director)
         world.run(time.monotonic() + LIMIT)
-        result[str(part)] = {port: {"times": told[port], "weight": final[port]} for port in KINDS}
+        result[str(part)] = {port: {"times": latencies[port], "weight": final[port]} for port in KINDS}
     return result
 
 
 def rows(result: dict[str, Any]) -> list[tuple[str, ...]]:
     """One row for each part and kind."""
-    found = []
+    rows = []
     for part, kinds in result.items():
         for port, (kind, _agents) in KINDS.items():
             times = sorted(kinds[str(port)]["times"])
@@ -268,8 +268,8 @@ def rows(result: dict[str, Any]) -> list[tuple[str, ...]]:
                 f"{100 * late / len(times):.1f}",
                 str(kinds[str(port)]["weight"]),
             )
-            found.append((*cells, str(len(times))))
-    return found
+            rows.append((*cells, str(len(times))))
+    return rows
 
 
 def picture(result: dict[str, Any]) -> str:

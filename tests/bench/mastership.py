@@ -25,7 +25,7 @@ def outside(cycles: str) -> None:
     os.execv(command[0], command)
 
 
-def said(what: str, figures: dict) -> None:
+def print_switch(what: str, figures: dict) -> None:
     """One line a switch."""
     print(
         f"{what:<28} pause {figures['switch'] * 1000:6.1f} ms (all the time {figures['pause'] * 1000:6.1f})  asked {figures['asked']:4}"
@@ -53,15 +53,15 @@ def main(cycles: int) -> None:
 
     pair, ours, theirs, idle = Pair(), [], [], []
     idle.append(pair.moved("d1", "d1", command="ping"))
-    said("no switch", idle[0])
+    print_switch("no switch", idle[0])
     for _cycle in range(cycles):
         for to, name, request in SWITCHES:
             ours.append(pair.moved(to, name, **request))
-            said(f"{request['command']} asked of {name}", ours[-1])
+            print_switch(f"{request['command']} asked of {name}", ours[-1])
     pair.run("keepalived", "keepalived")
     for _cycle in range(cycles):
         theirs.append(pair.moved("d2", "d1"))
-        said("keepalived: graceful stop", theirs[-1])
+        print_switch("keepalived: graceful stop", theirs[-1])
         pair.keepalived("d1")
         pair.wait_settled()
     summary("lvs-agent, planned", ours)

@@ -78,12 +78,12 @@ def configuration(routers: int, lines: str) -> str:
 
 def processes(parent: int) -> list[Path]:
     """The agent's processes, as folders of /proc."""
-    found = [Path(f"/proc/{parent}")]
+    processes = [Path(f"/proc/{parent}")]
     for entry in Path("/proc").glob("[0-9]*"):
         stat = (entry / "stat").read_text() if (entry / "stat").exists() else ""
         if stat and int(stat.rpartition(")")[2].split()[1]) == parent:
-            found.append(entry)
-    return found
+            processes.append(entry)
+    return processes
 
 
 def memory(folders: list[Path]) -> float:

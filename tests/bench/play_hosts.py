@@ -64,7 +64,7 @@ def inventory(folder: Path, count: int) -> Path:
     service = {"address": "10.3.9.9", "port": 80, "protocol": "TCP", "lvs_sched": "wrr", "lvs_method": "DR"}
     service.update(real_servers=[{"group": "real_servers", "weight": "{{ weight | int }}"}])
     router = {"name": "V", "interface": "eth0", "virtual_router_id": 51, "virtual_ipaddress": ["10.3.9.9/16"]}
-    said = {
+    variables = {
         "ansible_connection": "local",
         "ansible_pipelining": True,
         "director_service_manager": "none",
@@ -80,7 +80,7 @@ def inventory(folder: Path, count: int) -> Path:
     groups = {"directors": names[:2], "real_servers": names[2:]}
     children = {group: {"hosts": {name: hosts[name] for name in each}} for group, each in groups.items()}
     path = folder / "inventory.json"
-    path.write_text(json.dumps({"all": {"vars": said, "children": children}}))
+    path.write_text(json.dumps({"all": {"vars": variables, "children": children}}))
     return path
 
 

@@ -171,22 +171,22 @@ class Director:
     def clean(self) -> None:
         """Take virtual addresses away that a killed engine left."""
         with self.host:
-            found = subprocess.run(
+            result = subprocess.run(
                 ["ip", "-o", "-4", "addr", "show", "dev", "eth0"], check=False, capture_output=True, text=True
             )
-        left = [line.split()[3] for line in found.stdout.splitlines() if "/32" in line]
+        left = [line.split()[3] for line in result.stdout.splitlines() if "/32" in line]
         if left:
             self.host.batch(*(f"addr del {each} dev eth0" for each in left))
 
     def list_processes(self) -> dict[Path, list[str]]:
         """The processes of its session: their folders in /proc, and the fields of `stat` after the name."""
-        found = {}
+        processes = {}
         for entry in Path("/proc").glob("[0-9]*") if self.program else ():
             with suppress(OSError, ValueError, IndexError):
                 fields = (entry / "stat").read_text().rpartition(")")[2].split()
                 if int(fields[3]) == self.program.pid:
-                    found[entry] = fields
-        return found
+                    processes[entry] = fields
+        return processes
 
     def cpu(self) -> float:
         """Seconds of processor that everything of its session has used."""
@@ -229,10 +229,10 @@ class Witness:
     def take(self) -> list[Seen]:
         """What was seen since the last time."""
         self._pipe.send(("take",))
-        found = self._pipe.recv()
-        if isinstance(found, Exception):
-            raise found
-        return [Seen(*each) for each in found]
+        reply = self._pipe.recv()
+        if isinstance(reply, Exception):
+            raise reply
+        return [Seen(*each) for each in reply]
 
     def close(self) -> None:
         """End it."""
@@ -284,9 +284,9 @@ def _read(link: socket.socket, seen: list[tuple[float, str, str, int, int]]) -> 
         while True:
             frame, ancillary, _flags, _from = link.recvmsg(256, 64)
             seconds, nanoseconds = struct.unpack("=qq", ancillary[0][2])
-            found = _meaning(frame)
-            if found is not None:
-                seen.append((seconds + nanoseconds / 1e9, *found))
+            message = _meaning(frame)
+            if message is not None:
+                seen.append((seconds + nanoseconds / 1e9, *message))
 
 
 def _meaning(frame: bytes) -> tuple[str, str, int, int] | None:

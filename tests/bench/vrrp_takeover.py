@@ -60,8 +60,8 @@ def advert(source: str, priority: int, vips: int) -> bytes:
 
     group, own = socket.inet_aton("224.0.0.18"), socket.inet_aton(source)
     advertised = tuple(socket.inet_aton(stage.address(each)) for each in range(vips))
-    said = packet.Advert(3, VRID, priority, round(TIMING.advert_int * 100), advertised, 0)
-    return packet.ip4(packet.encode(said, own, group, b""), own, group, 255)
+    advert = packet.Advert(3, VRID, priority, round(TIMING.advert_int * 100), advertised, 0)
+    return packet.ip4(packet.encode(advert, own, group, b""), own, group, 255)
 
 
 def raw(host: stage.Host) -> socket.socket:
@@ -133,21 +133,21 @@ class Bench:
         if not stage.until(lambda: "VI_0" in self.director.log(), 15):
             raise RuntimeError(f"{engine} does not start: {self.director.log()}")
         time.sleep(1.0)
-        found = []
+        samples = []
         for _time in range(times):
             time.sleep(0.1 * (time.time() * 7919 % 1))
             ruler.stop()
             time.sleep(0.02)
             due = self.due()
             time.sleep(max(0.0, due - time.time()) + 0.4)
-            found.append(self.read(engine, due, vips))
+            samples.append(self.read(engine, due, vips))
             ruler = Ruler(self.wire, vips)
             time.sleep(1.0)
         ruler.stop()
         self.director.stop()
         self.director.ended()
         self.director.clean()
-        return found
+        return samples
 
     def floored(self, vips: int) -> tuple[float, ...]:
         process = self.floor.arm()
@@ -155,9 +155,9 @@ class Bench:
         time.sleep(0.02)
         due = self.due()
         process.communicate(f"{due:.9f}\n", timeout=5)
-        found = self.read(FLOOR, due, vips)
+        sample = self.read(FLOOR, due, vips)
         self.director.clean()
-        return found
+        return sample
 
     def due(self) -> float:
         """When the backup's timer ends: the ruler has fallen silent."""
@@ -171,9 +171,9 @@ class Bench:
         for each in announced:
             first.setdefault(each.who, each.at)
         if not adverts or len(first) != vips or len(announced) != vips * REPEAT:
-            said = "" if engine == FLOOR else self.director.log()
+            log = "" if engine == FLOOR else self.director.log()
             text = f"{engine}: {len(adverts)} adverts, {len(first)} of {vips} addresses, {len(announced)} announcements"
-            raise RuntimeError(f"{text}\n{said}")
+            raise RuntimeError(f"{text}\n{log}")
         moments = (adverts[0], announced[0].at, max(first.values()), announced[-1].at)
         return tuple(moment - due for moment in moments)
 

@@ -76,9 +76,9 @@ def answers(priority: int) -> Callable[[Stage], str | None]:
             start = time.monotonic()
             at = (stage.advert(start, 2 * stage.facts.interval + 1) or (start,))[0]
             time.sleep(max(0.0, at + 0.4 * stage.facts.interval - time.monotonic()))
-            said = stage.say(stage.says(priority=priority))
-            answer = stage.advert(said, 2 * stage.facts.interval)
-            took = answer[0] - said if answer else 99
+            sent_at = stage.say(stage.says(priority=priority))
+            answer = stage.advert(sent_at, 2 * stage.facts.interval)
+            took = answer[0] - sent_at if answer else 99
             expect(took < 0.3 * stage.facts.interval, f"the next advert came {took:.3f} s later, not at once")
             longest = max(longest, took)
         return f"answered within {1000 * longest:.0f} ms"
@@ -121,9 +121,9 @@ def loser_silence(stage: Stage) -> str | None:
         start = time.monotonic()
         at = (stage.advert(start, 2 * stage.facts.interval + 1) or (start,))[0]
         time.sleep(max(0.0, at + 0.3 - time.monotonic()))
-        said = stage.say(stage.says(priority=1))
-        answer = stage.advert(said, 2 * stage.facts.interval)
-        took = answer[0] - said if answer else 99
+        sent_at = stage.say(stage.says(priority=1))
+        answer = stage.advert(sent_at, 2 * stage.facts.interval)
+        took = answer[0] - sent_at if answer else 99
         expect(took > 0.4, f"answered after {took:.3f} s")
         near(took, 0.7, "the next regular advert", 0.3)
     return None
@@ -176,6 +176,8 @@ CHECKS: tuple[Check, ...] = (
         HALF.but(vrid=87),
     ),
     Check("S18", answers(50), stays_or_announces(priority=50), HALF.but(vrid=87)),
-    Check("S19", loser_silence, answers(0), V2.but(vrid=64), mend=("lower_prio_no_advert", {"loser_unanswered": True})),
+    Check(
+        "S19", loser_silence, answers(0), V2.but(vrid=64), remedy=("lower_prio_no_advert", {"loser_unanswered": True})
+    ),
     Check("S24", stale_down_timer, stale_adver_timer, HALF.but(vrid=92)),
 )

@@ -92,12 +92,12 @@ def backup_no_advertisement(stage: Stage) -> str | None:
             expect(not stage.resolve(vip), f"as Backup it answers for {vip}")
         stage.send(frames.router_solicitation(TESTER[6]))
         time.sleep(1.2)
-        said = [
+        messages = [
             (icmp.type, icmp.source)
             for _, icmp in stage.tap.since(Icmp, start, lambda icmp: icmp.type in (134, 136))
             if icmp.target in stage.facts.vips or icmp.source in stage.facts.vips
         ]
-        expect(not said, f"as Backup it sends {said}")
+        expect(not messages, f"as Backup it sends {messages}")
     return None
 
 
@@ -136,8 +136,8 @@ def becoming_active(stage: Stage) -> tuple[float, list[tuple[float, object]]]:
 
 def garps(stage: Stage) -> str | None:
     """A06."""
-    _, said = becoming_active(stage)
-    arps = [arp for _, arp in said if isinstance(arp, Arp)]
+    _, announcements = becoming_active(stage)
+    arps = [arp for _, arp in announcements if isinstance(arp, Arp)]
     for vip in stage.facts.vips:
         expect([arp for arp in arps if arp.sender == vip], f"no gratuitous ARP for {vip}")
     for arp in arps:
@@ -156,15 +156,15 @@ def no_garp_otherwise(stage: Stage) -> str | None:
     time.sleep(1)
     start = time.monotonic()
     time.sleep(1)
-    said = stage.announcements(start)
-    expect(not said, f"{len(said)} announcements in a second of peace")
+    announcements = stage.announcements(start)
+    expect(not announcements, f"{len(announcements)} announcements in a second of peace")
     return None
 
 
 def unsolicited(stage: Stage) -> str | None:
     """A07: R=1, S=0, O=1, to all nodes, the virtual MAC, hop limit 255."""
-    _, said = becoming_active(stage)
-    ads = [icmp for _, icmp in said if isinstance(icmp, Icmp)]
+    _, announcements = becoming_active(stage)
+    ads = [icmp for _, icmp in announcements if isinstance(icmp, Icmp)]
     for vip in stage.facts.vips:
         expect([icmp for icmp in ads if icmp.target == vip], f"no unsolicited NA for {vip}")
     for icmp in ads:
@@ -212,9 +212,9 @@ def router_advertisement(stage: Stage) -> str | None:
     start = time.monotonic()
     stage.send(frames.router_solicitation(TESTER[6]))
     vip = stage.facts.vips[0]
-    said = stage.tap.wait(Icmp, start, 4, lambda icmp: icmp.type == 134 and icmp.source == vip)
+    advertisement = stage.tap.wait(Icmp, start, 4, lambda icmp: icmp.type == 134 and icmp.source == vip)
     others = sorted({icmp.source for _, icmp in stage.tap.since(Icmp, start, lambda icmp: icmp.type == 134)})
-    expect(said, f"no router advertisement from {vip} (from: {', '.join(others) or 'nobody'}); radvd's work")
+    expect(advertisement, f"no router advertisement from {vip} (from: {', '.join(others) or 'nobody'}); radvd's work")
     return None
 
 
@@ -243,9 +243,9 @@ def configured_first(stage: Stage) -> str | None:
     end = start + stage.facts.down() + 15
     while time.monotonic() < end and not stage.announcements(start):
         time.sleep(0.002)
-    said = stage.announcements(start)
-    expect(said, "no announcement after the start")
-    what = said[0][1]
+    announcements = stage.announcements(start)
+    expect(announcements, "no announcement after the start")
+    what = announcements[0][1]
     vip = getattr(what, "sender", "") or getattr(what, "target", "")
     announced = getattr(what, "sender_mac", "") or getattr(what, "link_layer", "")
     mac = stage.resolve(vip)
@@ -290,8 +290,10 @@ def announced_again(stage: Stage) -> str | None:
     stage.running.stop()
     stage.start()
     stage.settle()
-    said = [what for _, what in stage.announcements(start) if getattr(what, "sender_mac", "") == virtual(stage)]
-    expect(said, "after a restart the address is not announced at the virtual MAC")
+    announcements = [
+        what for _, what in stage.announcements(start) if getattr(what, "sender_mac", "") == virtual(stage)
+    ]
+    expect(announcements, "after a restart the address is not announced at the virtual MAC")
     return None
 
 
@@ -328,9 +330,12 @@ def redirected(stage: Stage) -> str | None:
     for _ in range(3):
         stage.send(frames.echo_request(TESTER[4], "10.98.0.9", mac))
         time.sleep(0.1)
-    said = stage.tap.since(Icmp, start, lambda icmp: icmp.type == 5)
-    expect(not said or said[0][1].source in stage.facts.vips, f"a redirect from {said[0][1].source if said else ''}")
-    return None if said else "no redirects are sent"
+    redirects = stage.tap.since(Icmp, start, lambda icmp: icmp.type == 5)
+    expect(
+        not redirects or redirects[0][1].source in stage.facts.vips,
+        f"a redirect from {redirects[0][1].source if redirects else ''}",
+    )
+    return None if redirects else "no redirects are sent"
 
 
 def not_redirected_as_backup(stage: Stage) -> str | None:
@@ -381,8 +386,8 @@ def none_on_the_wire(stage: Stage) -> str | None:
     for kind in (Icmp, Other, frames.Advert):
         heard += [getattr(what, "source", "") for _, what in stage.tap.since(kind, 0)]
         heard += [getattr(what, "target", "") for _, what in stage.tap.since(kind, 0)]
-    found = sorted({address for address in heard if "200:5eff:fe00:" in address})
-    expect(not found, f"seen on the wire: {found}")
+    derived_addresses = sorted({address for address in heard if "200:5eff:fe00:" in address})
+    expect(not derived_addresses, f"seen on the wire: {derived_addresses}")
     return None
 
 
@@ -397,18 +402,18 @@ def with_facts(test: Test, **changes: object) -> Callable[[Stage], str | None]:
 
 
 CHECKS: tuple[Check, ...] = (
-    Check("A01", answers_virtual, never_physical, FOUR, mend=VMAC),
+    Check("A01", answers_virtual, never_physical, FOUR, remedy=VMAC),
     Check("A02", answered, backup_answers_nothing, FOUR),
     Check("A03", answered, backup_no_advertisement, SIX),
     Check("A04", echoes_and_forwards, backup_discards, FOUR),
     Check("A05", echoes_and_forwards, not_its_mac, FOUR),
-    Check("A06", garps, no_garp_otherwise, FOUR.but(vrid=102, addresses=("10.9.0.10", "10.9.0.11")), mend=VMAC),
-    Check("A07", unsolicited, no_garp_otherwise, SIX.but(vrid=102), mend=VMAC),
+    Check("A06", garps, no_garp_otherwise, FOUR.but(vrid=102, addresses=("10.9.0.10", "10.9.0.11")), remedy=VMAC),
+    Check("A07", unsolicited, no_garp_otherwise, SIX.but(vrid=102), remedy=VMAC),
     Check("A08", joined, not_joined, SIX),
     Check("A09", router_flag, backup_no_advertisement, SIX),
     Check("A10", router_advertisement, backup_no_advertisement, SIX.but(vrid=103)),
-    Check("A11", not_accepted, still_resolved, FOUR.but(vrid=104), mend=NO_ACCEPT),
-    Check("A12", not_accepted, still_resolved, V2.but(vrid=104), mend=NO_ACCEPT),
+    Check("A11", not_accepted, still_resolved, FOUR.but(vrid=104), remedy=NO_ACCEPT),
+    Check("A12", not_accepted, still_resolved, V2.but(vrid=104), remedy=NO_ACCEPT),
     Check("A13", configured_first, nothing_before_active, FOUR.but(vrid=105), alone=True),
     Check(
         "A14",
@@ -417,10 +422,10 @@ CHECKS: tuple[Check, ...] = (
         FOUR.but(vrid=106, priority=255, master=True),
         alone=True,
         skip=NO_OWNER,
-        mend=VMAC,
+        remedy=VMAC,
     ),
     Check("A15", no_dad, defended, SIX.but(vrid=107)),
-    Check("A16", redirected, not_redirected_as_backup, FOUR.but(vrid=108), mend=VMAC),
-    Check("A17", forwards_others, not_forwarded, FOUR.but(vrid=109), mend=NO_ACCEPT),
+    Check("A16", redirected, not_redirected_as_backup, FOUR.but(vrid=108), remedy=VMAC),
+    Check("A17", forwards_others, not_forwarded, FOUR.but(vrid=109), remedy=NO_ACCEPT),
     Check("A18", no_derived_identifier, none_on_the_wire, SIX.but(vrid=110, vmac=True)),
 )

@@ -280,8 +280,8 @@ def million(stage: Stage) -> str | None:
     seconds = time.monotonic() - start
     time.sleep(1)
     expect(stage.running.alive(), "it died")
-    said = stage.announcements(start)
-    expect(not said, f"{len(said)} announcements: it stepped down and up")
+    announcements = stage.announcements(start)
+    expect(not announcements, f"{len(announcements)} announcements: it stepped down and up")
     stamps = [start, *(at for at, _ in stage.adverts(start)), time.monotonic()]
     longest = max(later - earlier for earlier, later in zip(stamps, stamps[1:]))
     expect(
@@ -365,7 +365,7 @@ CHECKS: tuple[Check, ...] = (
         unicast_checks,
         UNICAST,
         skip=NO_UNICAST,
-        mend=("vrrp_check_unicast_src", {"check_peers": True}),
+        remedy=("vrrp_check_unicast_src", {"check_peers": True}),
     ),
     Check("X07", million, still_listens, Facts(interval=1, garp_once=True, vrid=124), alone=True),
     Check("X08", flood, calm, Facts(interval=1, garp_once=True, vrid=125), alone=True),

@@ -23,7 +23,7 @@ class Check:
 
     Checks with equal facts share a running speaker unless `alone`; with `start` false the test starts it itself;
     `guest`: it needs a clock of its own and runs in a User Mode Linux guest.
-    `mend`: (its words, changes of the facts) tried when the row deviates by default. `skip`: speaker name -> why
+    `remedy`: (its words, changes of the facts) tried when the row deviates by default. `skip`: speaker name -> why
     the row does not apply to it.
     """
 
@@ -34,5 +34,5 @@ class Check:
     alone: bool = False
     start: bool = True
     guest: bool = False
-    mend: tuple[str, Mapping[str, object]] | None = None
+    remedy: tuple[str, Mapping[str, object]] | None = None
     skip: Mapping[str, str] = field(default_factory=dict)

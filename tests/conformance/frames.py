@@ -342,7 +342,7 @@ def _advert(mac_from: str, mac_to: str, source: bytes, destination: bytes, ttl: 
         form = "pseudo"
     else:
         form = "message" if internet_checksum(summed) == 0 else "wrong"
-    found = tuple(str(ipaddress.ip_address(message[at : at + size])) for at in range(8, min(end, len(message)), size)
+    addresses = tuple(str(ipaddress.ip_address(message[at : at + size])) for at in range(8, min(end, len(message)), size)
                   if at + size <= len(message))  # fmt: skip
     return Advert(
         mac_from,
@@ -360,7 +360,7 @@ def _advert(mac_from: str, mac_to: str, source: bytes, destination: bytes, ttl: 
         0 if version == 2 else message[4] >> 4,
         message[4] if version == 2 else 0,
         message[end : end + rest],
-        found,
+        addresses,
         form,
         message[end + rest :],
         message,

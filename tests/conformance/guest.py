@@ -42,9 +42,9 @@ def row(speaker: Speaker, name: str, place: Path) -> Result:
         check=False,
     )
     try:
-        said = json.loads(done.stdout[done.stdout.index("{") : done.stdout.rindex("}") + 1])
-        found = next(iter(said.values()))[name]
-        return Result(name, Verdict(found["verdict"]), found["note"], found["mended"])
+        tables = json.loads(done.stdout[done.stdout.index("{") : done.stdout.rindex("}") + 1])
+        row = next(iter(tables.values()))[name]
+        return Result(name, Verdict(row["verdict"]), row["note"], row["mended"])
     except (ValueError, KeyError):
         why = " ".join((done.stdout + done.stderr)[-300:].split())
         return Result(name, Verdict.NOT_TESTED, f"the guest ended with status {done.returncode}: {why}")

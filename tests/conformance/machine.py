@@ -222,7 +222,7 @@ CHECKS: tuple[Check, ...] = (
         Facts(interval=1, priority=255, garp_once=True),
         start=False,
         skip=NO_OWNER,
-        mend=("state MASTER", {"master": True}),
+        remedy=("state MASTER", {"master": True}),
     ),
     Check("S02", backup_first, backup_listens, SECOND, start=False),
     Check("S03", skew((1, 0.4), (1, 1), (254, 1)), skew((128, 1), (128, 0.4)), SECOND.but(vrid=80)),

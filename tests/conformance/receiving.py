@@ -393,7 +393,7 @@ CHECKS: tuple[Check, ...] = (
         untouched_by_stranger,
         UNICAST,
         skip=NO_UNICAST,
-        mend=("vrrp_check_unicast_src", {"check_peers": True}),
+        remedy=("vrrp_check_unicast_src", {"check_peers": True}),
     ),
     Check("R26", counted, not_counted, QUICK.but(vrid=54)),
     Check("R27", with_options, shifted, QUICK.but(vrid=12)),

@@ -21,8 +21,8 @@ def render(tables: Tables, form: str) -> str:
 
 def counts(table: dict[str, Result]) -> str:
     """`95 ok, 2 DEVIATES, ...`."""
-    found = Counter(result.verdict for result in table.values())
-    return ", ".join(f"{found[verdict]} {verdict.value}" for verdict in Verdict if found[verdict])
+    counts = Counter(result.verdict for result in table.values())
+    return ", ".join(f"{counts[verdict]} {verdict.value}" for verdict in Verdict if counts[verdict])
 
 
 def text(tables: Tables) -> str:
@@ -75,14 +75,14 @@ def as_json(tables: Tables) -> str:
     )
 
 
-def read(said: str) -> Tables:
+def read(json_text: str) -> Tables:
     """What as_json wrote: tables of an earlier run."""
     return {
         title: {
             row: Result(row, Verdict(result["verdict"]), result["note"], result["mended"])
             for row, result in table.items()
         }
-        for title, table in json.loads(said).items()
+        for title, table in json.loads(json_text).items()
     }
 
 

@@ -51,13 +51,13 @@ class Run:
         self,
         speaker: Speaker,
         place: Path,
-        told: Callable[[Result], None] = lambda _: None,
+        on_result: Callable[[Result], None] = lambda _: None,
         *,
         numbers: Iterator[int] | None = None,
         again: bool = True,
     ) -> None:
         """`numbers` are shared by runs at the same time; `again`: a deviation is tried twice."""
-        self.speaker, self.place, self._told, self._again = speaker, place, told, again
+        self.speaker, self.place, self._on_result, self._again = speaker, place, on_result, again
         self._numbers = itertools.count(1) if numbers is None else numbers
 
     def table(self, rows: Sequence[str], workers: int = 8) -> dict[str, Result]:
@@ -76,7 +76,7 @@ class Run:
                 else:
                     todo.append(check)
         for result in results.values():
-            self._told(result)
+            self._on_result(result)
         with ThreadPoolExecutor(workers) as pool:
             for part in pool.map(self._scene, scenes(todo)):
                 results.update({result.row: result for result in part})
@@ -90,28 +90,28 @@ class Run:
             results = [guest.row(self.speaker, check.row, place / check.row) for check in checks]
             results = [replace(result, seconds=time.monotonic() - started) for result in results]
             for result in results:
-                self._told(result)
+                self._on_result(result)
             return results
         try:
             with Stage(self.speaker, checks[0].facts, place, self._numbers, start=checks[0].start) as stage:
                 for check in checks:
                     started = time.monotonic()
                     results.append(self._judge(check, *_attempt(check, stage), started))
-                    self._told(results[-1])
+                    self._on_result(results[-1])
                     if results[-1].verdict is not Verdict.OK:  # what it left behind is not the next row's
                         stage.running.stop()
                         stage.start()
         except Refused as refused:
             for check in checks[len(results) :]:
                 results.append(Result(check.row, Verdict.DEVIATES, f"the configuration is refused: {refused}"))
-                self._told(results[-1])
+                self._on_result(results[-1])
             return results
         except Exception:  # the tester's own fault must not take other scenes with it
             traceback.print_exc()
         for check in checks[len(results) :]:
             started = time.monotonic()
             results.append(self._judge(check, *self._afresh(check, check.facts), started))
-            self._told(results[-1])
+            self._on_result(results[-1])
         return results
 
     def _afresh(self, check: Check, facts: Facts) -> tuple[Verdict, str]:
@@ -134,8 +134,8 @@ class Run:
             else:
                 verdict, note = again, words
         mended = ""
-        if verdict is Verdict.DEVIATES and check.mend is not None:
-            words, changes = check.mend
+        if verdict is Verdict.DEVIATES and check.remedy is not None:
+            words, changes = check.remedy
             facts = check.facts.but(**changes)
             if not self.speaker.lacks(facts) and self._afresh(check, facts)[0] is Verdict.OK:
                 mended = words

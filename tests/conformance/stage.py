@@ -235,8 +235,8 @@ class Stage:
         if ":" in address:
             sender = known.TESTER_GLOBAL[6] if address.startswith("fd") else known.TESTER[6]
             self.send(frames.solicitation(address, sender))
-            said = self.tap.wait(Icmp, start, limit, lambda icmp: icmp.type == 136 and icmp.target == address)
-            return said[1].link_layer if said else ""
+            reply = self.tap.wait(Icmp, start, limit, lambda icmp: icmp.type == 136 and icmp.target == address)
+            return reply[1].link_layer if reply else ""
         self.send(frames.arp_request(address, known.TESTER[4]))
         heard = self.tap.wait(Arp, start, limit, lambda arp: arp.operation == 2 and arp.sender == address)
         return heard[1].sender_mac if heard else ""

@@ -86,13 +86,13 @@ class Tap(threading.Thread):
             return self._match(kind, start, want, mine)
 
     def _match(self, kind: type[T], start: float, want: Callable[[T], bool], mine: bool) -> list[tuple[float, T]]:
-        found = []
+        matches = []
         for seen in reversed(self.seen):
             if seen.at < start - 1:
                 break
             if seen.at >= start and seen.mine == mine and isinstance(seen.what, kind) and want(seen.what):
-                found.append((seen.at, seen.what))
-        return sorted(found, key=lambda pair: pair[0])
+                matches.append((seen.at, seen.what))
+        return sorted(matches, key=lambda pair: pair[0])
 
     def wait(
         self,
@@ -108,9 +108,9 @@ class Tap(threading.Thread):
         end = time.monotonic() + limit
         with self._more:
             while True:
-                found = self._match(kind, start, want, mine)
-                if len(found) >= number:
-                    return found[number - 1]
+                matches = self._match(kind, start, want, mine)
+                if len(matches) >= number:
+                    return matches[number - 1]
                 left = end - time.monotonic()
                 if left <= 0:
                     return None

@@ -141,8 +141,11 @@ def _unsayable(stage: Stage, facts: Facts, fits: Callable[[Advert], bool]) -> st
         expect(fits(heard[1]), f"{facts.interval:g} s is sent as {heard[1].interval}")
         if heard[1].interval < 300:
             again = other.advert(heard[0] + 0.001, heard[1].interval / (100 if facts.version == 3 else 1) + 1)
-            said = heard[1].interval * (0.01 if facts.version == 3 else 1)
-            expect(again and abs(again[0] - heard[0] - said) < 0.1 * said + SLACK, "says one interval, keeps another")
+            interval = heard[1].interval * (0.01 if facts.version == 3 else 1)
+            expect(
+                again and abs(again[0] - heard[0] - interval) < 0.1 * interval + SLACK,
+                "says one interval, keeps another",
+            )
         return f"{facts.interval:g} s is sent as {heard[1].interval}"
 
 
@@ -271,7 +274,7 @@ CHECKS: tuple[Check, ...] = (
         *both(lambda s, a: a.source.startswith("fe80:") and a.source not in s.facts.vips, lambda a: f"from {a.source}"),
         facts=SIX,
     ),
-    Check("T08", *both(own_mac, mac), facts=FOUR, mend=VMAC),
+    Check("T08", *both(own_mac, mac), facts=FOUR, remedy=VMAC),
     Check(
         "T09",
         each(lambda _, a: a.message[0] == 0x31, lambda a: f"0x{a.message[0]:02x}"),
@@ -307,7 +310,7 @@ CHECKS: tuple[Check, ...] = (
         "T18",
         *both(lambda _, a: a.form == "message", lambda a: {"pseudo": "with the pseudo-header"}.get(a.form, a.form)),
         facts=Facts(vrid=74),
-        mend=MESSAGE_ALONE,
+        remedy=MESSAGE_ALONE,
     ),
     Check(
         "T19",

@@ -82,13 +82,13 @@ class Demo:
 
     def table(self, name: str) -> dict[str, int]:
         """Real server -> weight, as the kernel of a director has them."""
-        found = {}
+        weights = {}
         for line in self.on(name, TABLE).splitlines():
             words = line.split()
             if words[:1] == ["->"] and ":" in words[1] and not words[1].startswith("Remote"):
                 address = ".".join(str(int(words[1][i : i + 2], 16)) for i in (0, 2, 4, 6))
-                found[address] = int(words[3])
-        return found
+                weights[address] = int(words[3])
+        return weights
 
     def serving(self, name: str) -> int:
         """How many real servers a director sends to."""

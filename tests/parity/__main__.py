@@ -34,20 +34,20 @@ def private() -> None:
     os.execvp(command[0], command)
 
 
-def told(played: Played, *, everything: bool) -> bool:
+def print_result(played: Played, *, everything: bool) -> bool:
     """Print what became of a row; True when it is as the row says."""
     row = ROWS[played.row]
-    said = verdict(row, played)
-    lines = [f"{'WRONG' if said else 'ok   '} {row.name}: {row.what}", *filter(None, [said])]
+    problems = verdict(row, played)
+    lines = [f"{'WRONG' if problems else 'ok   '} {row.name}: {row.what}", *filter(None, [problems])]
     if everything:
         lines += [
-            f"  {ENGINES[name].title} | {step!r} | {look}"
-            for name, looks in played.seen.items()
-            for step, look in zip(row.play, looks)
+            f"  {ENGINES[name].title} | {step!r} | {snapshot}"
+            for name, snapshots in played.seen.items()
+            for step, snapshot in zip(row.play, snapshots)
         ]
         lines += played.logs.values()
     print("\n".join(lines), flush=True)
-    return not said
+    return not problems
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -77,7 +77,7 @@ def main(arguments: Sequence[str]) -> int:
         for job in as_completed(jobs):
             for played in job.result():
                 saved.save(played)
-                right &= told(played, everything=options.seen)
+                right &= print_result(played, everything=options.seen)
     if options.page:
         options.page.write_text(page.render(saved.load(ROWS)))
     return int(not right)

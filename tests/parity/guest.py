@@ -42,11 +42,11 @@ def play(rows: Sequence[Row], engines: Sequence[str], *, again: bool = True) -> 
     played: list[Played] = []
     left = [row.name for row in rows]
     while left:
-        found, last_words = _guest(left, engines, again=again)
-        if not found:
+        results, last_words = _guest(left, engines, again=again)
+        if not results:
             raise RuntimeError(f"{left} in a guest: {last_words}")
-        played += found.values()
-        left = [name for name in left if name not in found]
+        played += results.values()
+        left = [name for name in left if name not in results]
     return played
 
 
@@ -59,7 +59,7 @@ def _guest(names: Sequence[str], engines: Sequence[str], *, again: bool) -> tupl
         done = subprocess.run(
             command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False
         )
-        found = saved.load(names, Path(out) / "seen")
-    for each in found.values():
+        results = saved.load(names, Path(out) / "seen")
+    for each in results.values():
         saved.save(each)  # whatever becomes of the others
-    return found, f"status {done.returncode}: {done.stdout[-3000:]}"
+    return results, f"status {done.returncode}: {done.stdout[-3000:]}"

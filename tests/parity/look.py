@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an operator sees of a director: one look is taken after each step, and two looks can be compared."""
+"""What an operator sees of a director: a snapshot is taken after each step, and two can be compared."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from .place import Place
 
-Look = dict[str, list[str]]
+Snapshot = dict[str, list[str]]
 """Aspect -> lines."""
 
 ASPECTS: dict[str, str] = {
@@ -49,19 +49,19 @@ WHOSE = re.compile(r'(?i)\b(instance|group) "?([^" ]+)')
 DELETED = re.compile(r"^Deleted \d+: (\S+) +inet6? (\S+)", re.MULTILINE)
 
 
-def kernel(place: Place) -> Look:
+def kernel(place: Place) -> Snapshot:
     """What the kernel of this host has now."""
-    found: Look = {aspect: [] for aspect in KERNEL}
+    snapshot: Snapshot = {aspect: [] for aspect in KERNEL}
     aspect = "addresses"
     for line in place.sh(ASK).splitlines():
         if line.startswith("== "):
             aspect = line[3:]
         elif kept := re.sub(LEFT_OUT.get(aspect, "$^"), "", line):
-            found[aspect].append(" ".join(NOISE.sub("", kept).split()))
-    return found
+            snapshot[aspect].append(" ".join(NOISE.sub("", kept).split()))
+    return snapshot
 
 
-def beside(now: Look, before: Look) -> Look:
+def beside(now: Snapshot, before: Snapshot) -> Snapshot:
     """What is new, and with a minus what is gone."""
     return {
         aspect: sorted(
@@ -100,14 +100,14 @@ class Watch:
         servers = re.sub(r"\d+ +\d+ *$", "", table.read_text(), flags=re.MULTILINE) if table.exists() else ""
         return (*sizes, self.place.size("ended"), servers)
 
-    def look(self, said: str) -> Look:
+    def snapshot(self, output: str) -> Snapshot:
         """All aspects now."""
         new = {name: place.read(name)[self._seen[name] :] for name, place in self._grows.items()}
-        found: Look = {
+        snapshot: Snapshot = {
             name: by_instance(NOT_A_STATE.sub("", new[name]).splitlines()) for name in ("states", "calls", "mails")
         }
-        found.update(beside(kernel(self.place), self.before))
-        found["lost"] = sorted({f"{address} {device}" for device, address in DELETED.findall(new["monitor"])})
-        found["status"] = self.place.read("ended").split()
-        found["said"] = said.splitlines()
-        return {aspect: found[aspect] for aspect in ASPECTS if found[aspect]}
+        snapshot.update(beside(kernel(self.place), self.before))
+        snapshot["lost"] = sorted({f"{address} {device}" for device, address in DELETED.findall(new["monitor"])})
+        snapshot["status"] = self.place.read("ended").split()
+        snapshot["said"] = output.splitlines()
+        return {aspect: snapshot[aspect] for aspect in ASPECTS if snapshot[aspect]}

@@ -12,7 +12,7 @@ from .engine import AGENT, ENGINES
 from .rows import ROWS, SUBJECTS
 
 if TYPE_CHECKING:
-    from .look import Look
+    from .look import Snapshot
     from .play import Played
 
 STATE = re.compile(r'(?:INSTANCE|GROUP) "([^"]*)" (\S+).*')
@@ -111,7 +111,9 @@ def _difference(played: Played) -> str:
     row = ROWS[played.row]
     aspects = {aspect for _step, aspect in played.differences()}
     theirs, ours = (
-        _story([{name: lines for name, lines in look.items() if name in aspects} for look in played.seen[engine]])
+        _story(
+            [{name: lines for name, lines in snapshot.items() if name in aspects} for snapshot in played.seen[engine]]
+        )
         for engine in (played.reference, AGENT)
     )
     why = row.differs.why if row.differs and aspects <= {*row.differs.aspects} else FAULT
@@ -122,34 +124,38 @@ def _cell(text: str) -> str:
     return text.replace("|", "\\|").replace("<", "&lt;").replace("\n", " ")
 
 
-def _story(looks: Iterable[Look]) -> str:
+def _story(snapshots: Iterable[Snapshot]) -> str:
     """Step by step what is new."""
     steps: list[str] = []
-    before: Look = {}
-    for look in looks:
-        steps.append("; ".join(_news(look, before)) or "nothing")
-        before = look
+    before: Snapshot = {}
+    for snapshot in snapshots:
+        steps.append("; ".join(_news(snapshot, before)) or "nothing")
+        before = snapshot
     return " → ".join(steps)
 
 
-def _news(look: Look, before: Look) -> list[str]:
-    told = [_state(line) for line in look.get("states", [])]
-    news = [", ".join(told)] if told else []
-    news += [f"calls {', '.join(f'`{call}`' for call in look['calls'])}"] if "calls" in look else []
-    news += [f"mails {', '.join(mail.removeprefix('Subject: ') for mail in look['mails'])}"] if "mails" in look else []
+def _news(snapshot: Snapshot, before: Snapshot) -> list[str]:
+    states = [_state(line) for line in snapshot.get("states", [])]
+    news = [", ".join(states)] if states else []
+    news += [f"calls {', '.join(f'`{call}`' for call in snapshot['calls'])}"] if "calls" in snapshot else []
+    news += (
+        [f"mails {', '.join(mail.removeprefix('Subject: ') for mail in snapshot['mails'])}"]
+        if "mails" in snapshot
+        else []
+    )
     for aspect in ("addresses", "routes", "rules", "links", "ipvs"):
-        now, then = look.get(aspect, []), before.get(aspect, [])
+        now, then = snapshot.get(aspect, []), before.get(aspect, [])
         news += [_change(line, there=True) for line in now if line not in then]
         news += [_change(line, there=False) for line in then if line not in now]
-    if look.get("status") != before.get("status") and "status" in look:
-        news.append(f"ends with {' '.join(look['status'])}")
-    news += [f"`{' / '.join(look['said'])}`"] if "said" in look else []
+    if snapshot.get("status") != before.get("status") and "status" in snapshot:
+        news.append(f"ends with {' '.join(snapshot['status'])}")
+    news += [f"`{' / '.join(snapshot['said'])}`"] if "said" in snapshot else []
     return news
 
 
 def _state(line: str) -> str:
-    found = STATE.fullmatch(line)
-    return f"{found[1]} {found[2]}" if found else f"`{line}`"
+    match = STATE.fullmatch(line)
+    return f"{match[1]} {match[2]}" if match else f"`{line}`"
 
 
 def _change(line: str, *, there: bool) -> str:

@@ -47,8 +47,8 @@ class Place:
                 raise RuntimeError(f"{name}: no such host could be made")
             time.sleep(0.05)
             if not self.pid:
-                found = subprocess.run(["pgrep", "-P", str(self._maker.pid)], stdout=subprocess.PIPE, check=False)
-                self.pid = int(found.stdout or 0)
+                pgrep = subprocess.run(["pgrep", "-P", str(self._maker.pid)], stdout=subprocess.PIPE, check=False)
+                self.pid = int(pgrep.stdout or 0)
         if not (self.root / WORDS.relative_to("/")).exists():  # no engine would start, and all rows be the same
             self.close()
             raise RuntimeError(f"{name} does not see {ROOT}: use a checkout on the root file system, outside /tmp")

@@ -19,7 +19,7 @@ from .place import PAUSE
 from .stage import Stage
 
 if TYPE_CHECKING:
-    from .look import Look
+    from .look import Snapshot
     from .row import Row
 
 PATIENCE = 12.0
@@ -34,7 +34,7 @@ class Played:
     """What was seen: engine -> one look a step."""
 
     row: str
-    seen: dict[str, list[Look]]
+    seen: dict[str, list[Snapshot]]
     logs: dict[str, str]
     """What each engine said."""
 
@@ -57,12 +57,14 @@ class Played:
         return self.unlike(AGENT, self.reference) if AGENT in self.seen else []
 
 
-def alike(looks: Mapping[str, Look]) -> bool:
+def alike(snapshots: Mapping[str, Snapshot]) -> bool:
     """The agent, where it plays too, shows what one of the others does."""
-    return AGENT not in looks or any(look == looks[AGENT] for name, look in looks.items() if name != AGENT)
+    return AGENT not in snapshots or any(
+        snapshot == snapshots[AGENT] for name, snapshot in snapshots.items() if name != AGENT
+    )
 
 
-def _settle(stages: dict[str, Stage], row: Row, pool: ThreadPoolExecutor) -> dict[str, Look]:
+def _settle(stages: dict[str, Stage], row: Row, pool: ThreadPoolExecutor) -> dict[str, Snapshot]:
     begin = changed = time.monotonic()
     pulses: dict[str, object] = {}
     looked = 0.0
@@ -75,22 +77,22 @@ def _settle(stages: dict[str, Stage], row: Row, pool: ThreadPoolExecutor) -> dic
         over = now - begin > LIMIT
         if not over and (now - changed < row.quiet or now - looked < max(1, 3 * PAUSE)):
             continue
-        looks = dict(zip(stages, pool.map(Stage.look, stages.values())))
+        snapshots = dict(zip(stages, pool.map(Stage.snapshot, stages.values())))
         looked = time.monotonic()
         patience = SHORT if row.differs else PATIENCE
-        if over or alike(looks) or now - changed > row.quiet + patience:
-            return looks
+        if over or alike(snapshots) or now - changed > row.quiet + patience:
+            return snapshots
 
 
 def _once(row: Row, engines: tuple[str, ...]) -> Played:
-    seen: dict[str, list[Look]] = {name: [] for name in engines}
+    seen: dict[str, list[Snapshot]] = {name: [] for name in engines}
     with ThreadPoolExecutor(len(engines)) as pool:
         stages = dict(zip(engines, pool.map(lambda name: Stage(row, ENGINES[name]), engines)))
         try:
             for lines in row.play:
                 list(pool.map(lambda stage, step=lines: stage.step(step), stages.values()))
-                for name, look in _settle(stages, row, pool).items():
-                    seen[name].append(look)
+                for name, snapshot in _settle(stages, row, pool).items():
+                    seen[name].append(snapshot)
             return Played(row.name, seen, {name: stage.log() for name, stage in stages.items()})
         finally:
             for stage in stages.values():
@@ -105,15 +107,15 @@ def play(row: Row, engines: tuple[str, ...], *, again: bool = True) -> Played:
 
 def verdict(row: Row, played: Played) -> str:
     """Nothing when it is as the row says; else what is wrong."""
-    found = played.differences()
+    differences = played.differences()
     allowed = row.differs.aspects if row.differs else ()
     lines: list[str] = []
-    for step, aspect in found:
+    for step, aspect in differences:
         if aspect not in allowed:
             lines.append(f"{row.play[step]!r}, {aspect}:")
             for name in (played.reference, AGENT):
                 shown = played.seen[name][step].get(aspect, ["nothing"])
                 lines.append(f"    {ENGINES[name].title}: " + "; ".join(shown))
-    if row.differs and row.differs.always and not found and AGENT in played.seen:
+    if row.differs and row.differs.always and not differences and AGENT in played.seen:
         lines.append(f"the agent does what keepalived does, yet the row says that it differs: {row.differs.why}")
     return "\n".join(lines)

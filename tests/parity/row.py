@@ -77,5 +77,5 @@ def tracked(kind: str, *names: str) -> str:
 
 ROOT = block("global_defs", "script_user root")
 SECURE = block("global_defs", "script_user root", "enable_script_security")
-TOLD = "/usr/local/sbin/told"
+RECORDER = "/usr/local/sbin/told"
 """A script that writes down how it was called."""

@@ -28,5 +28,5 @@ def save(played: Played) -> None:
 
 def load(rows: Iterable[str], folder: Path = FOLDER) -> dict[str, Played]:
     """Those of these rows that were ever played."""
-    found = {name: folder / f"{name}.json" for name in rows}
-    return {name: Played(name, **json.loads(path.read_text())) for name, path in found.items() if path.exists()}
+    paths = {name: folder / f"{name}.json" for name in rows}
+    return {name: Played(name, **json.loads(path.read_text())) for name, path in paths.items() if path.exists()}

@@ -12,7 +12,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from .engine import PROGRAM
-from .look import Look, Watch
+from .look import Snapshot, Watch
 from .place import Place, cable
 
 if TYPE_CHECKING:
@@ -29,25 +29,25 @@ link set eth1 up
 END"""
 SERVERS = "ip addr add 10.1.0.21/24 dev eth1; ip addr add 10.1.0.22/24 dev eth1"
 STATES = "global_defs {\n    notify_fifo /run/notify.fifo\n}\n"
-TOLD = '#!/bin/sh\necho "$(basename "$0")" "$@" >>/run/calls\n'
+RECORDER_SCRIPT = '#!/bin/sh\necho "$(basename "$0")" "$@" >>/run/calls\n'
 """A script for the rows: /usr/local/sbin/told."""
 CONF = "etc/keepalived/keepalived.conf"
 
 
 class Stage:
-    """`step` does what a row says, `look` sees what became of it."""
+    """`step` does what a row says, `snapshot` returns the resulting state."""
 
     def __init__(self, row: Row, engine: Engine) -> None:
         self.engine = engine
         self.director, self.lan = Place("director", engine.environment), Place("lan", {})
-        self.said = ""
+        self.output = ""
         for number, device in enumerate(("eth0", "eth1")):
             cable(self.director, self.lan, device, number)
         self.lan.sh(SET_UP.format(9) + "\n" + SERVERS)
         self.director.sh(SET_UP.format(1))
         self.director.write("run/log", "")
         self.director.write(PROGRAM, engine.program)
-        self.director.write("usr/local/sbin/told", TOLD)
+        self.director.write("usr/local/sbin/told", RECORDER_SCRIPT)
         self.director.write(CONF, row.conf if row.plain else STATES + row.conf)
         for name, text in row.files.items():
             whole = text if row.plain or not name.endswith(".conf") else STATES + text
@@ -66,11 +66,11 @@ class Stage:
                 hosts.append(place)
                 parts.append([])
             parts[-1].append(line.strip().removeprefix("lan:"))
-        self.said = "".join(place.sh("\n".join(part)) for place, part in zip(hosts, parts))
+        self.output = "".join(place.sh("\n".join(part)) for place, part in zip(hosts, parts))
 
-    def look(self) -> Look:
+    def snapshot(self) -> Snapshot:
         """What there is to see since the step began."""
-        return self.watch.look(self.said)
+        return self.watch.snapshot(self.output)
 
     def log(self) -> str:
         """The engine's own words."""

@@ -76,11 +76,11 @@ def test_each_changed_number_is_named_and_no_other(tmp_path, task: str, wanted: 
         cwd=tmp_path, env=dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_PYTHON_INTERPRETER=sys.executable),
         stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
-    said = " ".join((done.stdout + done.stderr).split())
-    assert done.returncode == 0, said
-    assert set(re.findall(r"YAML reads (\S+) in [^:]*/(\S+) as (\S+)", said)) == wanted
-    assert "lvs_cluster.vrrp_instances[0].virtual_router_id: warning[" in said
-    assert 'write "051", in quotes; or 41 if that is meant' in said
-    assert re.search(r"YAML has changed the number in [^:]*/all.yml:13 ", said)
-    assert "1234567" not in said
-    assert "342391" not in said
+    output = " ".join((done.stdout + done.stderr).split())
+    assert done.returncode == 0, output
+    assert set(re.findall(r"YAML reads (\S+) in [^:]*/(\S+) as (\S+)", output)) == wanted
+    assert "lvs_cluster.vrrp_instances[0].virtual_router_id: warning[" in output
+    assert 'write "051", in quotes; or 41 if that is meant' in output
+    assert re.search(r"YAML has changed the number in [^:]*/all.yml:13 ", output)
+    assert "1234567" not in output
+    assert "342391" not in output

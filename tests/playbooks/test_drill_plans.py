@@ -45,18 +45,20 @@ def play(folder, plan, *arguments):
     ],
 )
 def test_refused_before_any_host_is_asked(tmp_path, drill, words):
-    status, said = play(tmp_path, f"drills:\n  - scenario: kill\n  - {{scenario: stop, {drill}}}")
+    status, output = play(tmp_path, f"drills:\n  - scenario: kill\n  - {{scenario: stop, {drill}}}")
     assert status != 0
-    assert words in said
-    assert "Observe the segment" not in said
+    assert words in output
+    assert "Observe the segment" not in output
     assert not (tmp_path / "drill-reports").exists()
 
 
 def test_a_plan_without_mistakes_comes_to_its_first_drill(tmp_path):
-    status, said = play(tmp_path, "drills:\n  - {scenario: kill, confirmed_by: Anna}", "-e", "drill_confirmed_by=anna")
+    status, output = play(
+        tmp_path, "drills:\n  - {scenario: kill, confirmed_by: Anna}", "-e", "drill_confirmed_by=anna"
+    )
     assert status != 0
-    assert "Observe the segment" in said
-    assert "The plan ended at drill 1" in said
+    assert "Observe the segment" in output
+    assert "The plan ended at drill 1" in output
     assert len(list(tmp_path.glob("drill-reports/game-day-*/report.html"))) == 1
 
 

@@ -55,17 +55,17 @@ def run(folder, playbook, directors, **variables):
     ],
 )
 def test_site_ends_before_any_host_is_asked(tmp_path, directors, variables, words):
-    status, said = run(tmp_path, FOLDER / "site.yml", directors, **variables)
+    status, output = run(tmp_path, FOLDER / "site.yml", directors, **variables)
     assert status != 0
-    assert words in said
-    assert "Inspect the directors" not in said
+    assert words in output
+    assert "Inspect the directors" not in output
 
 
 def test_other_playbooks_fail_without_directors(tmp_path):
-    status, said = run(tmp_path, FOLDER / "drain.yml", "lbs", drain_server="r1")
+    status, output = run(tmp_path, FOLDER / "drain.yml", "lbs", drain_server="r1")
     assert status != 0
-    assert "no host in the group directors: put the directors into it" in said
-    assert "See who has it" not in said
+    assert "no host in the group directors: put the directors into it" in output
+    assert "See who has it" not in output
 
 
 def test_groups_with_names_of_their_own(tmp_path):
@@ -80,9 +80,9 @@ def test_groups_with_names_of_their_own(tmp_path):
                 expected.append("<d1 d2 r1 r2>" if "lvs_real_servers_group" in play["hosts"] else "<d1 d2>")
     (tmp_path / "play.yml").write_text(json.dumps(plays))
     names = {"lvs_directors_group": "lbs", "lvs_real_servers_group": "shops"}
-    status, said = run(tmp_path, tmp_path / "play.yml", "lbs", **names)
-    assert status == 0, said
-    assert [f"<{part.split('>')[0]}>" for part in said.split("<")[1:]] == expected
+    status, output = run(tmp_path, tmp_path / "play.yml", "lbs", **names)
+    assert status == 0, output
+    assert [f"<{part.split('>')[0]}>" for part in output.split("<")[1:]] == expected
     assert len(expected) == len(NAMES) + 2, "upgrade and rollback have a second play, for the verdict"
 
 
@@ -102,8 +102,8 @@ def test_a_host_that_cannot_be_reached_stops_nobody(tmp_path, name, dead):
         if "lvs_directors_group" in str(play.get("hosts")) or "'real_servers')" in str(play.get("hosts")):
             kept = {key: value for key, value in play.items() if key not in ("tasks", "roles", "tags", "vars", "name")}
             plays.append({**kept, "tasks": [{"ansible.builtin.ping": {}}] * 2})
-    said = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-    hosts = {host: DEAD if host == dead else said for host in ("d1", "d2", "r1", "r2")}
+    local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+    hosts = {host: DEAD if host == dead else local for host in ("d1", "d2", "r1", "r2")}
     groups = {"directors": ("d1", "d2"), "real_servers": ("r1", "r2")}
     children = {group: {"hosts": {host: hosts[host] for host in names}} for group, names in groups.items()}
     (tmp_path / "inventory.json").write_text(json.dumps({"all": {"children": children}}))

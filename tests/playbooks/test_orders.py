@@ -38,7 +38,7 @@ SETTLED = {"bare": "b3"}
 ANYBODY = {"hosts": "all", "tasks": [{"ansible.builtin.debug": {"msg": "a play before it"}}]}
 
 
-def told(words, host=""):
+def director_info(words, host=""):
     """A director that was asked."""
     holds = ["192.0.2.80"] if "holds" in words else []
     return {"settled": host in SETTLED.values(), "director": {"engine": "agent", "holds": holds}}
@@ -46,8 +46,12 @@ def told(words, host=""):
 
 def asked(variable, checked):
     """The directors, after they and cluster_check were asked."""
-    said = {**LEAVING, **{host: words for of in CLUSTERS.values() for host, words in of.items()}}
-    return {"directors": {"hosts": {host: {variable: told(words, host), **checked} for host, words in said.items()}}}
+    states = {**LEAVING, **{host: words for of in CLUSTERS.values() for host, words in of.items()}}
+    return {
+        "directors": {
+            "hosts": {host: {variable: director_info(words, host), **checked} for host, words in states.items()}
+        }
+    }
 
 
 def play(folder, groups, plays):
@@ -73,7 +77,7 @@ def known():
 def looked(words, host=""):
     """The result of director_look."""
     standing = Standing("old", "agent", ("192.0.2.80",) if "holds" in words else ()).dump()
-    return {**told(words, host), "standing": standing, "token": "t", "leaves": host in LEAVING}
+    return {**director_info(words, host), "standing": standing, "token": "t", "leaves": host in LEAVING}
 
 
 def test_site_changes_last_who_holds_addresses_and_else_who_will(tmp_path):
@@ -85,10 +89,10 @@ def test_site_changes_last_who_holds_addresses_and_else_who_will(tmp_path):
         for host, words in of.items()
     }
     plays = [ANYBODY, {"hosts": turns["hosts"], "serial": turns["serial"], "tasks": [say]}]
-    found = re.findall(r"turn of (\w+)", play(tmp_path, {"directors": {"hosts": hosts}}, plays))
-    assert not set(found) & set(SETTLED.values())
+    sequence = re.findall(r"turn of (\w+)", play(tmp_path, {"directors": {"hosts": hosts}}, plays))
+    assert not set(sequence) & set(SETTLED.values())
     for first, last in FIRST_AND_LAST:
-        turn = [host for host in found if host in first + last]
+        turn = [host for host in sequence if host in first + last]
         assert (sorted(turn[: len(first)]), sorted(turn[len(first) :])) == (first, last)
 
 

@@ -83,10 +83,10 @@ class Faulty(World):
         able = [n for n in able if self.routers[n].state in (State.BACKUP, State.MASTER)]
         islands = self.islands or [frozenset(able)]
         return [
-            found
+            group
             for island in islands
             for clock in sorted({self._hour(n) for n in able})
-            if (found := [n for n in able if self.nodes[n].host in island and self._hour(n) == clock])
+            if (group := [n for n in able if self.nodes[n].host in island and self._hour(n) == clock])
         ]
 
     def bound(self, what: str, island: list[str]) -> float:

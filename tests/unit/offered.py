@@ -72,16 +72,16 @@ def _python(root: Path, *arguments: str) -> str:
 def _commands(root: Path) -> dict[str, list[str]]:
     usage = _python(root, "-m", "lvs_agent", "--help")
     names = dict.fromkeys(re.findall(r"^ +lvs-agent ([a-z]+)", usage, re.MULTILINE))
-    said = {name: _python(root, "-m", "lvs_agent", name, "--help") for name in names}
+    help_texts = {name: _python(root, "-m", "lvs_agent", name, "--help") for name in names}
     chosen = {
-        name: [word for each in _CHOICES.findall(text) for word in each.split(",")] for name, text in said.items()
+        name: [word for each in _CHOICES.findall(text) for word in each.split(",")] for name, text in help_texts.items()
     }
-    return {name: sorted({*_FLAG.findall(text), *chosen[name]}) for name, text in said.items()}
+    return {name: sorted({*_FLAG.findall(text), *chosen[name]}) for name, text in help_texts.items()}
 
 
 def _keywords(reference: str) -> dict[str, list[str]]:
     """The words of each block, older spellings and the keys in YAML included."""
-    found: dict[str, list[str]] = {}
+    sections: dict[str, list[str]] = {}
     title = ""
     for line in reference.splitlines():
         if line.startswith("#"):
@@ -89,29 +89,31 @@ def _keywords(reference: str) -> dict[str, list[str]]:
         elif line.startswith("| `"):
             cells = [each.strip() for each in line.strip("|").replace("\\|", " ").split("|")]
             words = [word for cell in (cells[0], *cells[5:]) for word in re.findall(r"`([^`]+)`", cell)]
-            found.setdefault(title, []).extend(words)
-    return found
+            sections.setdefault(title, []).extend(words)
+    return sections
 
 
 def _options(options: dict[str, object], before: str = "") -> list[str]:
     """Paths of options with their other names and choices."""
-    found = []
-    for name, said in options.items():
+    names = []
+    for name, option in options.items():
         path = f"{before}{name}"
-        paths = [path, *(f"{before}{each}" for each in said.get("aliases", ()))]
-        found += [*paths, *(f"{one}={each}" for one in paths for each in said.get("choices", ()))]
+        paths = [path, *(f"{before}{each}" for each in option.get("aliases", ()))]
+        names += [*paths, *(f"{one}={each}" for one in paths for each in option.get("choices", ()))]
         for within in ("options", "suboptions", "contains"):
-            found += _options(said.get(within) or {}, f"{path}.")
-    return found
+            names += _options(option.get(within) or {}, f"{path}.")
+    return names
 
 
 def _modules(root: Path, what: str = "DOCUMENTATION") -> dict[str, list[str]]:
-    found = {}
+    by_name = {}
     for path in sorted(root.glob("plugins/modules/*.py")):
         text = re.search(rf'^{what} = r?"""(.*?)"""', path.read_text(), re.MULTILINE | re.DOTALL)
-        said = yaml.safe_load(text[1]) if text else {}
-        found[path.stem] = sorted(_options((said or {}).get("options", {}) if what == "DOCUMENTATION" else said or {}))
-    return found
+        documentation = yaml.safe_load(text[1]) if text else {}
+        by_name[path.stem] = sorted(
+            _options((documentation or {}).get("options", {}) if what == "DOCUMENTATION" else documentation or {})
+        )
+    return by_name
 
 
 if __name__ == "__main__":

@@ -80,39 +80,39 @@ def does_io(path: pathlib.Path) -> bool:
 
 @pytest.mark.parametrize("path", [p for p in FILES if not does_io(p)], ids=lambda p: str(p.relative_to(ROOT)))
 def test_logic_has_no_clock_socket_or_loop(path: pathlib.Path) -> None:
-    found: list[str] = []
+    violations: list[str] = []
     for module, names, line in imports(path):
         top = module.split(".")[0]
         if top not in IO_MODULES:
             continue
         if top == "socket" and names and all(name.startswith(CONSTANTS) for name in names):
             continue
-        found.append(f"line {line}: {module} {' '.join(names)}")
-    assert not found, "pass the time as an argument, or move this to a *_io.py file (docs/DESIGN.md, rule 3)"
+        violations.append(f"line {line}: {module} {' '.join(names)}")
+    assert not violations, "pass the time as an argument, or move this to a *_io.py file (docs/DESIGN.md, rule 3)"
 
 
 @pytest.mark.parametrize("package", SUBJECTS)
 def test_packages_never_import_one_another(package: str) -> None:
-    found = []
+    violations = []
     for path in (AGENT / package).rglob("*.py"):
         for module, names, line in imports(path):
             parts = module.split(".")
             if parts[0] != "lvs_agent":
                 continue
             others = set(parts[1:2]) | (set(names) if len(parts) == 1 else set())
-            found += [f"{path.name}:{line}: {other}" for other in others & set(SUBJECTS) - {package, "system"}]
-    assert not found, "two subjects meet in a process's package or in plan/ (docs/DESIGN.md, rule 3)"
+            violations += [f"{path.name}:{line}: {other}" for other in others & set(SUBJECTS) - {package, "system"}]
+    assert not violations, "two subjects meet in a process's package or in plan/ (docs/DESIGN.md, rule 3)"
 
 
 @pytest.mark.parametrize("package", SUBJECTS)
 def test_packages_do_not_know_the_language(package: str) -> None:
-    found = [
+    violations = [
         f"{path.name}:{line}"
         for path in (AGENT / package).rglob("*.py")
         for module, _names, line in imports(path)
         if "module_utils" in module
     ]
-    assert not found
+    assert not violations
 
 
 def source_path(module: str) -> pathlib.Path | None:

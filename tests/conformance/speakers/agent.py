@@ -80,8 +80,8 @@ class RunningAgent(Running):
         return dict(json.loads(done.stdout)) if done.returncode == 0 else {}
 
     def counters(self) -> Counters | None:
-        found: Counters = {}
+        counters: Counters = {}
         for instance in self.status().get("vrrp", {}).get("instances", {}).values():
-            found.update(instance["counters"])
-            found.update({f"discard {cause}": number for cause, number in instance["discards"].items()})
-        return found or None
+            counters.update(instance["counters"])
+            counters.update({f"discard {cause}": number for cause, number in instance["discards"].items()})
+        return counters or None

@@ -45,9 +45,11 @@ class Frr:
 
     def title(self) -> str:
         """As it reports itself."""
-        said = subprocess.run([str(HOME / "vrrpd"), "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
-        found = re.search(r"version ([\d.]+)", said)
-        return f"FRR vrrpd {found.group(1) if found else '?'}"
+        output = subprocess.run(
+            [str(HOME / "vrrpd"), "--version"], stdout=subprocess.PIPE, text=True, check=True
+        ).stdout
+        match = re.search(r"version ([\d.]+)", output)
+        return f"FRR vrrpd {match.group(1) if match else '?'}"
 
     def lacks(self, facts: Facts) -> str:
         """What its command line has no words for."""
@@ -113,8 +115,10 @@ class RunningFrr(Running):
             routers = json.loads(self.vtysh("show vrrp json"))
         except ValueError:
             return None
-        found: Counters = {}
+        counters: Counters = {}
         for router in routers:
             for family in ("v4", "v6"):
-                found.update({k: v for k, v in router.get(family, {}).get("stats", {}).items() if isinstance(v, int)})
-        return found or None
+                counters.update(
+                    {k: v for k, v in router.get(family, {}).get("stats", {}).items() if isinstance(v, int)}
+                )
+        return counters or None

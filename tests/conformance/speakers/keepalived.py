@@ -71,9 +71,9 @@ class Keepalived:
 
     def title(self) -> str:
         """As it reports itself."""
-        said = subprocess.run(["keepalived", "--version"], stderr=subprocess.PIPE, text=True, check=True).stderr
-        found = re.search(r"v([\d.]+)", said)
-        return f"keepalived {found.group(1) if found else '?'}"
+        output = subprocess.run(["keepalived", "--version"], stderr=subprocess.PIPE, text=True, check=True).stderr
+        match = re.search(r"v([\d.]+)", output)
+        return f"keepalived {match.group(1) if match else '?'}"
 
     def lacks(self, facts: Facts) -> str:
         """auth_hmac came with 2.4.0."""
@@ -119,12 +119,12 @@ class RunningKeepalived(Running):
 
 def _numbers(text: str) -> Counters:
     """`Packet Errors:` and below it `TTL: 3` become "packet errors ttl": 3."""
-    found: Counters = {}
+    counters: Counters = {}
     section = ""
     for line in text.splitlines():
         match = re.match(r"\s+([A-Za-z ]+): *(\d*)$", line)
         if match and match.group(2):
-            found[f"{section} {match.group(1)}".strip().lower()] = int(match.group(2))
+            counters[f"{section} {match.group(1)}".strip().lower()] = int(match.group(2))
         elif match:
             section = match.group(1)
-    return found
+    return counters

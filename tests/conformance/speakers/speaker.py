@@ -86,11 +86,11 @@ class Running:
 
 def children(pid: int) -> tuple[int, ...]:
     """All descendants of a process."""
-    found: list[int] = []
+    pids: list[int] = []
     for thread in Path(f"/proc/{pid}/task").glob("*/children"):
         try:
             for child in map(int, thread.read_text().split()):
-                found += [child, *children(child)]
+                pids += [child, *children(child)]
         except OSError:
             continue
-    return tuple(found)
+    return tuple(pids)

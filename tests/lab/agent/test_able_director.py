@@ -29,9 +29,9 @@ UNREACHABLE_TABLE = "net_namespace_ipvs absent\n"
 
 @pytest.fixture
 def segment():
-    made = Segment()
-    yield made
-    made.close()
+    segment = Segment()
+    yield segment
+    segment.close()
 
 
 @pytest.mark.parametrize("kind", FILES)

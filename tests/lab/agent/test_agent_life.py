@@ -21,17 +21,17 @@ INTERVAL = 4
 
 @pytest.fixture(scope="module")
 def cluster():
-    made = Cluster()
+    cluster = Cluster()
     try:
-        for director in (made.d1, made.d2):
+        for director in (cluster.d1, cluster.d2):
             director.facts["interval"] = INTERVAL
             director.write()
             director.up()
-        yield made
+        yield cluster
     finally:
-        for director in (made.d1, made.d2):
+        for director in (cluster.d1, cluster.d2):
             print(f"--- {director.name}\n{director.log()[-4000:]}")
-        made.close()
+        cluster.close()
 
 
 @pytest.fixture(autouse=True)
@@ -91,10 +91,10 @@ def test_a_hup_changes_only_what_changed(cluster) -> None:
 def test_diff_shows_what_a_file_would_change(cluster) -> None:
     d1 = cluster.d1
     d1.write(weight=9)
-    said = d1.run(*d1.agent("diff", d1.conf))
+    output = d1.run(*d1.agent("diff", d1.conf))
     d1.write()
-    assert said.splitlines() == [line for line in said.splitlines() if "192.168.140.137:80" in line]
-    assert "9" in said
+    assert output.splitlines() == [line for line in output.splitlines() if "192.168.140.137:80" in line]
+    assert "9" in output
     assert "nothing would change" in d1.run(*d1.agent("diff", d1.conf))
 
 

@@ -49,18 +49,18 @@ FULL = {
 
 @pytest.fixture(scope="module")
 def cluster():
-    made = Cluster()
+    cluster = Cluster()
     try:
-        for director in (made.d1, made.d2):
+        for director in (cluster.d1, cluster.d2):
             director.facts["interval"] = INTERVAL
             director.write(after=LOADED)
             director.up()
-        assert wait(lambda: settled(made), 90, 0.1) is not None
-        yield made
+        assert wait(lambda: settled(cluster), 90, 0.1) is not None
+        yield cluster
     finally:
-        for director in (made.d1, made.d2):
+        for director in (cluster.d1, cluster.d2):
             print(f"--- {director.name}\n{director.log()[-4000:]}")
-        made.close()
+        cluster.close()
 
 
 def holds(director) -> bool:

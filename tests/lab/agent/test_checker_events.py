@@ -47,8 +47,8 @@ def test_events_of_a_stop(texts, option, expected) -> None:
         finally:
             os._exit(status)
     assert os.waitpid(pid, 0)[1] == 0
-    said = ours.unread()
-    after = said[[type(each) for each in said].index(messages.StatusPart) :]
+    unread = ours.unread()
+    after = unread[[type(each) for each in unread].index(messages.StatusPart) :]
     assert [type(each.what).__name__ for each in after if isinstance(each, messages.Event)] == expected
     ours.close()
     theirs.close()

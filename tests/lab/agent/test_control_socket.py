@@ -53,10 +53,10 @@ class Agent:
                 os.setgroups([grp.getgrnam(name).gr_gid for name in groups])
                 os.setgid(entry.pw_gid)
                 os.setuid(entry.pw_uid)
-                said = "in" if unix.ask({"command": "ping"}, self.socket)["ok"] else "refused"
+                outcome = "in" if unix.ask({"command": "ping"}, self.socket)["ok"] else "refused"
             except OSError as error:
-                said = type(error).__name__
-            os.write(writer, said.encode())
+                outcome = type(error).__name__
+            os.write(writer, outcome.encode())
             os._exit(0)
         os.close(writer)
         os.wait()
@@ -72,10 +72,10 @@ class Agent:
 @pytest.fixture
 def agent(request):
     with tempfile.TemporaryDirectory() as folder:  # pytest's own folders are closed to others
-        made = Agent(Path(folder), request.param)
-        yield made
-        made.process.send_signal(signal.SIGTERM)
-        made.process.wait(20)
+        agent = Agent(Path(folder), request.param)
+        yield agent
+        agent.process.send_signal(signal.SIGTERM)
+        agent.process.wait(20)
 
 
 @pytest.mark.parametrize("agent", [""], indirect=True)

@@ -19,9 +19,9 @@ LINK = "global_defs {\n @lvs_agent peer 10.9.0.2\n @lvs_agent peer_key " + "k" *
 
 @pytest.fixture
 def segment():
-    made = Segment()
-    yield made
-    made.close()
+    segment = Segment()
+    yield segment
+    segment.close()
 
 
 def service(*checks: str) -> str:

@@ -203,19 +203,19 @@ class Director(Host):
         path = self.folder / "boxes" / "all"
         if not path.exists():
             return []
-        with closing(mailbox.mbox(path, create=False)) as found:
-            return [each for each in found if each["To"] == f"{box}@lab.example"]
+        with closing(mailbox.mbox(path, create=False)) as inbox:
+            return [each for each in inbox if each["To"] == f"{box}@lab.example"]
 
     def news(self) -> Counter:
         """(subject, body) of the mails that came since it was last asked."""
-        said: Counter = Counter()
+        counts: Counter = Counter()
         for each in self.mails():
             assert each["X-Mailer"] == "Keepalived"
             assert each["From"] == "director@lab.example"
             assert each["Date"]
             assert each["Subject"].startswith("[lab] ")
-            said[each["Subject"][6:], each.get_payload().strip()] += 1
-        new, self.seen = said - self.seen, said
+            counts[each["Subject"][6:], each.get_payload().strip()] += 1
+        new, self.seen = counts - self.seen, counts
         return new
 
     def up(self) -> None:
@@ -237,11 +237,11 @@ class Theirs(Director):
 @pytest.fixture(scope="module")
 def directors() -> Iterator[tuple[Ours, Theirs]]:
     Path("/run/misc").touch()
-    made = (Ours("ours"), Theirs("theirs"))
+    directors = (Ours("ours"), Theirs("theirs"))
     try:
-        yield made
+        yield directors
     finally:
-        for director in made:
+        for director in directors:
             for name in ("log", "exim.out", "mainlog", "paniclog"):
                 path = director.folder / name
                 print(f"--- {director.name} {name}\n{path.read_text()[-3000:] if path.exists() else 'none'}")
@@ -271,14 +271,14 @@ def happen(director: Director, event: str) -> None:
 
 def collected(director: Director, wanted: list[tuple[str, str]]) -> Counter:
     """The news, waited for until all that is wanted has come, and a moment longer for what is not."""
-    found: Counter = Counter()
+    counts: Counter = Counter()
 
     def enough() -> bool:
-        found.update(director.news())
-        return not Counter(wanted) - found
+        counts.update(director.news())
+        return not Counter(wanted) - counts
 
     wait(enough, 40, 0.2)
-    return found
+    return counts
 
 
 def test_the_same_events_make_the_same_mails(directors) -> None:
@@ -287,8 +287,8 @@ def test_the_same_events_make_the_same_mails(directors) -> None:
             happen(director, event)
         for director in directors:
             due = wanted if director is directors[0] else [each for each in wanted if each[0].startswith("VRRP")]
-            said = collected(director, due)
-            assert list((Counter(due) - said) + (said - Counter(due))) == [], f"{event}: {director.name}"
+            counts = collected(director, due)
+            assert list((Counter(due) - counts) + (counts - Counter(due))) == [], f"{event}: {director.name}"
 
 
 def test_the_last_mails_are_delivered_too(directors) -> None:

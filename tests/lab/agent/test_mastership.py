@@ -21,9 +21,9 @@ pytestmark = pytest.mark.uml(limit=300)
 
 @pytest.fixture(scope="module")
 def pair():
-    made = Pair()
-    yield made
-    made.close()
+    pair = Pair()
+    yield pair
+    pair.close()
 
 
 def test_no_request_fails(pair) -> None:

@@ -67,26 +67,28 @@ def instances() -> bytes:
 
 @pytest.fixture(scope="module")
 def agent():
-    made = Speaker("odd", "lvs-agent")
-    made.batch("link add eth0 type veth peer name eth1", "link set eth0 up", "link set eth1 up")
-    made.batch("address add 192.0.2.1/24 dev eth0")
-    made.conf.write_bytes(CONFIG.replace(b"%s", instances(), 1))
-    told = Path("/run/odd/told")
-    told.write_text('#!/bin/sh\nprintf "%s\\n" "$2" >>/run/odd/names.$3\n')
-    told.chmod(0o755)
-    made.program = made.start(*made.agent("run", "-n", "-l", "-D", "-f", str(made.conf)), log=f"{made.folder}/log")
-    assert wait(lambda: len(masters(made)) == len(NAMES), 60, 0.2) is not None, made.log()
-    yield made
-    made.down()
-    made.close()
+    speaker = Speaker("odd", "lvs-agent")
+    speaker.batch("link add eth0 type veth peer name eth1", "link set eth0 up", "link set eth1 up")
+    speaker.batch("address add 192.0.2.1/24 dev eth0")
+    speaker.conf.write_bytes(CONFIG.replace(b"%s", instances(), 1))
+    script = Path("/run/odd/told")
+    script.write_text('#!/bin/sh\nprintf "%s\\n" "$2" >>/run/odd/names.$3\n')
+    script.chmod(0o755)
+    speaker.program = speaker.start(
+        *speaker.agent("run", "-n", "-l", "-D", "-f", str(speaker.conf)), log=f"{speaker.folder}/log"
+    )
+    assert wait(lambda: len(masters(speaker)) == len(NAMES), 60, 0.2) is not None, speaker.log()
+    yield speaker
+    speaker.down()
+    speaker.close()
 
 
 def masters(agent):
     try:
-        found = agent.status()["instances"]
+        by_name = agent.status()["instances"]
     except (RuntimeError, KeyError, TypeError, ValueError):
         return []
-    return [name for name, each in found.items() if each["state"] == "MASTER"]
+    return [name for name, each in by_name.items() if each["state"] == "MASTER"]
 
 
 def processes(agent):

@@ -63,9 +63,9 @@ class Director(Host):
 @pytest.fixture(scope="module")
 def hosts():
     os.system("modprobe -a ip_vs ip_vs_rr; ip link add br0 type bridge forward_delay 0; ip link set br0 up")
-    made = Director("d1", 141), Director("d2", 142)
-    yield made
-    for each in made:
+    directors = Director("d1", 141), Director("d2", 142)
+    yield directors
+    for each in directors:
         print(f"--- {each.name}\n{each.log()[-4000:]}")
         each.close()
 

@@ -132,8 +132,8 @@ def theirs(words: list[str]) -> subprocess.CompletedProcess[str]:
 @pytest.mark.parametrize("form", TAKEN)
 def test_what_keepalived_takes_is_taken(path: str, form: str) -> None:
     words = ["-f", path, "-t", *form.split()]
-    told = theirs(words)
-    assert told.returncode != 1, told.stderr  # 5: it complains of a value and goes on
+    result = theirs(words)
+    assert result.returncode != 1, result.stderr  # 5: it complains of a value and goes on
     assert ours(words) == 0
 
 
@@ -150,8 +150,8 @@ def test_signals_have_the_same_numbers(name: str, capsys) -> None:
 
 
 def test_there_is_no_option_that_is_not_tried() -> None:
-    said = theirs(["--help"]).stderr
-    shown = set(re.findall(r"--([a-z_-]+)", said))
+    usage = theirs(["--help"]).stderr
+    shown = set(re.findall(r"--([a-z_-]+)", usage))
     assert shown <= {option.long for option in OPTIONS}
     tried = " ".join((*TAKEN, "--use-file --signum --config-test --genhash --version --help"))
     assert {name for name in shown if f"--{name}" not in tried} == set()

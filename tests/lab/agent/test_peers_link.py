@@ -83,9 +83,9 @@ class Director(Host):
 @pytest.fixture
 def pair():
     bridge("br0")
-    made = Director("d1", 1), Director("d2", 2)
-    yield made
-    for each in made:
+    directors = Director("d1", 1), Director("d2", 2)
+    yield directors
+    for each in directors:
         print(f"--- {each.name}\n{each.log()[-3000:]}")
         each.close()
     subprocess.run(["ip", "link", "del", "br0"], check=True)
@@ -141,10 +141,10 @@ def test_forgers_change_and_delay_nothing(pair):
 
 @pytest.fixture
 def gateway(pair):
-    made = Host("gateway")
-    plug(made, "eth0", "br0", "10.0.0.254/24")
-    yield made
-    made.close()
+    host = Host("gateway")
+    plug(host, "eth0", "br0", "10.0.0.254/24")
+    yield host
+    host.close()
 
 
 def drop(host: Host, packets: str) -> None:
@@ -183,8 +183,8 @@ def test_clients_return_to_a_master_that_never_heard_the_second_one(pair, gatewa
     for each in pair:
         drop(each, "ip protocol vrrp")
     assert wait(lambda: reaches(d2), 30, 0.2) is not None
-    told = "the director 10.0.0.2 is MASTER of VI_1 too"
-    assert wait(lambda: told in " ".join(status_text.list_problems(d1.status())), 20, 0.2) is not None
+    problem = "the director 10.0.0.2 is MASTER of VI_1 too"
+    assert wait(lambda: problem in " ".join(status_text.list_problems(d1.status())), 20, 0.2) is not None
     drop(d2, "")
     assert wait(lambda: reaches(d1) and not d2.has(VIP), 20, 0.2) is not None
 

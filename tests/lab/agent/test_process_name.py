@@ -35,7 +35,7 @@ vrrp_instance V {
 """
 
 
-def found() -> list[int]:
+def keepalived_pids() -> list[int]:
     """Processes whose first word in ps is keepalived, as gen2brain/keepalived_exporter searches for them."""
     lines = subprocess.run(["ps", "-axwwo", "pid,args"], capture_output=True, text=True, check=True).stdout.splitlines()
     return [int(line.split()[0]) for line in lines[1:] if os.path.basename(line.split()[1]) == "keepalived"]
@@ -56,14 +56,14 @@ def test_the_parent_is_found_by_its_name(director) -> None:
     command = [*AGENT, "run", "-n", "-l", "-f", CONF, "--socket", SOCKET]
     parent = director.start(*command, log="/run/log")
     assert wait(lambda: director.has("10.0.0.80"), 60) is not None
-    assert found()[0] == parent.pid
+    assert keepalived_pids()[0] == parent.pid
     assert str(parent.pid) in director.run("pidof", "keepalived").split()
 
     director.run(*AGENT, "restart", "--socket", SOCKET)
     assert (
         wait(
             lambda: (
-                found()[:1] == [parent.pid]
+                keepalived_pids()[:1] == [parent.pid]
                 and "ready" in director.run(*AGENT, "status", "--json", "--socket", SOCKET, check=False)
             ),
             60,
@@ -74,8 +74,8 @@ def test_the_parent_is_found_by_its_name(director) -> None:
     parent.send_signal(signal.SIGKILL)
     parent.wait()
     director.programs.remove(parent)
-    assert found() != []  # its children serve on
+    assert keepalived_pids() != []  # its children serve on
     following = director.start(*command, log="/run/log")
-    assert wait(lambda: following.pid in found() or following.poll() is not None, 60) is not None
+    assert wait(lambda: following.pid in keepalived_pids() or following.poll() is not None, 60) is not None
     with open("/run/log", encoding="utf-8") as file:
         assert following.poll() is None, file.read()

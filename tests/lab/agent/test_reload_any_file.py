@@ -39,22 +39,22 @@ def texts() -> dict:
         return {
             path.name: path.read_text(errors="surrogateescape") for path in sorted(Path(os.environ["CASES"]).iterdir())
         }
-    found = {}
+    texts = {}
     for code in explain.codes():
         one = explain.explain(code)
         if not re.search("<[A-Z]+>", one.bad):
-            found |= {f"{code}, wrong": one.bad, f"{code}, right": one.good}
-    return found
+            texts |= {f"{code}, wrong": one.bad, f"{code}, right": one.good}
+    return texts
 
 
 @pytest.fixture
 def host():
     bridge("br0")
-    made = Host("d1")
-    plug(made, "served", "br0", "10.77.0.1/24")
-    plug(made, "eth0", "br0", "10.0.0.1/24")
-    yield made
-    made.close()
+    host = Host("d1")
+    plug(host, "served", "br0", "10.77.0.1/24")
+    plug(host, "eth0", "br0", "10.0.0.1/24")
+    yield host
+    host.close()
     os.system("ip link del br0")
 
 

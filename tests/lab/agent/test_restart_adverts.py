@@ -67,12 +67,12 @@ class Director(Host):
 @pytest.fixture
 def pair():
     bridge("br0")
-    made = Director("d1", 1), Director("d2", 2), Host("client")
-    plug(made[2], "eth0", "br0", "10.0.0.9/24")
-    yield made
-    for each in made[:2]:
+    hosts = Director("d1", 1), Director("d2", 2), Host("client")
+    plug(hosts[2], "eth0", "br0", "10.0.0.9/24")
+    yield hosts
+    for each in hosts[:2]:
         print(f"--- {each.name}\n{each.log()[-3000:]}")
-    for each in made:
+    for each in hosts:
         each.close()
     os.system("ip link del br0")
 

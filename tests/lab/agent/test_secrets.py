@@ -92,19 +92,19 @@ COMMANDS = (
 @pytest.fixture(scope="module")
 def agent():
     """An agent that serves this file, its checks failing; and all that it was heard to say."""
-    made = Speaker("secrets", "lvs-agent")
-    made.batch("link add eth0 type veth peer name eth1", "link set eth0 up", "link set eth1 up")
-    made.batch("address add 192.0.2.1/24 dev eth0")
-    made.conf.write_text(CONFIG)
-    words = ("run", "-n", "-l", "-D", "-f", str(made.conf))
-    made.program = made.start(*made.agent(*words), log=f"{made.folder}/log")
-    assert wait(made.child, 60, 0.2), made.log()
-    yield made
-    made.down()
-    made.close()
+    speaker = Speaker("secrets", "lvs-agent")
+    speaker.batch("link add eth0 type veth peer name eth1", "link set eth0 up", "link set eth1 up")
+    speaker.batch("address add 192.0.2.1/24 dev eth0")
+    speaker.conf.write_text(CONFIG)
+    words = ("run", "-n", "-l", "-D", "-f", str(speaker.conf))
+    speaker.program = speaker.start(*speaker.agent(*words), log=f"{speaker.folder}/log")
+    assert wait(speaker.child, 60, 0.2), speaker.log()
+    yield speaker
+    speaker.down()
+    speaker.close()
 
 
-def said(host, *words: str) -> str:
+def output_of(host, *words: str) -> str:
     """What a command prints, whatever it thinks of the file."""
     line = [word.format(conf=host.conf) for word in words]
     command = host.agent(*line) if words[0] in ("status", "reload", "drain") else host.agent(*line)[:-2]
@@ -116,7 +116,7 @@ def said(host, *words: str) -> str:
 
 def test_a_file_that_serves(agent) -> None:
     for words in COMMANDS:
-        assert not shows(said(agent, *words), MARK), words
+        assert not shows(output_of(agent, *words), MARK), words
     with agent:
         metrics = subprocess.run(["curl", "-s", "http://127.0.0.1:9650/metrics"], capture_output=True, check=False)
     assert b"lvs_agent_" in metrics.stdout
@@ -129,7 +129,7 @@ def test_a_file_that_is_refused_or_odd(agent, line) -> None:
     agent.conf.write_text(CONFIG.replace("auth_pass ${PW}", line))
     try:
         for words in (("check", "{conf}"), ("reload",), ("status",), ("status", "--json")):
-            text = said(agent, *words)
+            text = output_of(agent, *words)
             assert not shows(text, MARK), words
             assert words[0] != "check" or ":16:" in text, "the mistake has its place and its reason"
     finally:

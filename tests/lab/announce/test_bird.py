@@ -15,8 +15,8 @@ ROUTERS = [{"address": "192.0.2.1", "as": 65000}, {"address": "2001:db8::1", "as
 @pytest.mark.parametrize("password", [None, "a $b {c} # 'd' \\", 12])
 def test_bird_accepts_the_file(tmp_path, password) -> None:
     more = {} if password is None else {"password": password}
-    found, _findings = announce.read({"as": 65010, "routers": ROUTERS, **more}, "announce")
+    settings, _findings = announce.read({"as": 65010, "routers": ROUTERS, **more}, "announce")
     file = tmp_path / "bird.conf"
-    file.write_text(bird_config.render(found, announce.TABLE, ["192.0.2.11"]))
+    file.write_text(bird_config.render(settings, announce.TABLE, ["192.0.2.11"]))
     done = subprocess.run(["bird", "-p", "-c", str(file)], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")

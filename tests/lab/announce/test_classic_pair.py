@@ -156,7 +156,7 @@ def test_the_pair_serves_after(traffic, step) -> None:
     if net.drained:
         net.reload()
     if not net.servers[0].programs:
-        net.found_dead(1)
+        net.wait_until_down(1)
     elif traffic.broken():
         traffic.renew()
     assert wait(lambda: net.synced(traffic.open()), 60, 0.5) is not None

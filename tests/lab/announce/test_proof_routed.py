@@ -29,8 +29,8 @@ def test_the_proof_finds_its_way_back(family, vip, lan, rest) -> None:
     try:
         for host in directors:
             host.batch(f"route add local {vip} dev lo protocol 76", f"route add blackhole {vip} table 9651 protocol 76")
-        found = observe.list_announcements(lambda words: (0, directors[0].run(*words), ""))
-        assert found == {"routed": [vip], "announced": [vip]}
+        announcements = observe.list_announcements(lambda words: (0, directors[0].run(*words), ""))
+        assert announcements == {"routed": [vip], "announced": [vip]}
         for host in directors * 4:
             with host:
                 prover.prove(vip, (f"{lan}3", 8749), "word", host.name, 8, routed=True)

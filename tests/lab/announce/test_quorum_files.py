@@ -62,17 +62,17 @@ def test_the_files_follow_the_quorum_until_the_end() -> None:
         words = ("run", "-C", "-n", "-l", "-f", f"{HOME}/conf", "--socket", f"{HOME}/control.sock")
         agent = host.start("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", *words, log=f"{HOME}/log")
 
-        def told(wanted: set) -> None:
+        def expect_ready(wanted: set) -> None:
             assert wait(lambda: ready() == wanted, 40, 0.1) is not None, (ready(), (HOME / "log").read_text()[-3000:])
 
         assert wait(lambda: "failed" in (HOME / "log").read_text(), 40, 0.1) is not None
         assert ready() == set()  # alpha: nothing is announced before a check succeeds
         servers = {family: host.web(reals[0]) for family, reals in REALS.items()}
-        told({"v4", "v6"})
+        expect_ready({"v4", "v6"})
         host.stop(servers["v4"], 9)
-        told({"v6"})
+        expect_ready({"v6"})
         host.stop(agent, limit=30)
-        told(set())  # omega
+        expect_ready(set())  # omega
     finally:
         print((HOME / "log").read_text()[-3000:])
         host.close()

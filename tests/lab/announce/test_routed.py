@@ -19,12 +19,12 @@ KEPT = (0, 0)
 
 @pytest.fixture(scope="module")
 def net():
-    made = Routed(DIRECTORS, SERVERS, every=EVERY)
+    network = Routed(DIRECTORS, SERVERS, every=EVERY)
     try:
-        yield made
+        yield network
     finally:
-        print(made.logs())
-        made.close()
+        print(network.logs())
+        network.close()
 
 
 @pytest.fixture(scope="module")
@@ -107,5 +107,5 @@ def test_a_real_server_is_added(net, traffic) -> None:
         net.listed.append(SERVERS + 1)
         net.reload()
 
-    net.found_dead(1)
+    net.wait_until_down(1)
     assert traffic.during("real server added", change, 3)[:2] == KEPT

@@ -35,8 +35,8 @@ def pasted(start: str) -> str:
 
 ROUTER = pasted("# /etc/bird/bird.conf").replace("hold time 3", "hold time 9")
 ROUTER = ROUTER.replace("protocol bfd { }", 'protocol bfd { interface "*" { interval 2 s; }; }')
-SAID = yaml.safe_load(pasted("lvs_cluster:"))["lvs_cluster"]
-SAID["announce"].update(hold_time=9, routers=SAID["announce"]["routers"][:1])
+DESCRIPTION = yaml.safe_load(pasted("lvs_cluster:"))["lvs_cluster"]
+DESCRIPTION["announce"].update(hold_time=9, routers=DESCRIPTION["announce"]["routers"][:1])
 FILES = """\
 /usr/sbin/bird /usr/sbin/birdc /usr/lib/bird/prepare-environment /lib/systemd/system/bird.service /etc/bird/envvars
 /usr/share/bird2/bird.conf"""
@@ -47,8 +47,8 @@ chmod 640 /etc/bird/bird.conf; systemctl daemon-reload"""
 
 def install_bird(cluster, name: str) -> None:
     """BIRD of this machine and its libraries, as Debian's package installs them."""
-    told = subprocess.run(["ldd", "/usr/sbin/bird", "/usr/sbin/birdc"], capture_output=True, text=True, check=True)
-    libraries = sorted(path for path in re.findall(r"=> (/\S+)", told.stdout) if "/libc.so" not in path)
+    ldd = subprocess.run(["ldd", "/usr/sbin/bird", "/usr/sbin/birdc"], capture_output=True, text=True, check=True)
+    libraries = sorted(path for path in re.findall(r"=> (/\S+)", ldd.stdout) if "/libc.so" not in path)
     words = " ".join((*FILES.split(), *libraries))
     ssh = f"ssh -F {cluster.folder}/ssh_config {name}"
     subprocess.run(["bash", "-ec", f"set -o pipefail; tar cPh {words} | {ssh} tar xP"], check=True)
@@ -57,19 +57,19 @@ def install_bird(cluster, name: str) -> None:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = plays.up(tmp_path_factory.mktemp("announce") / "lab", 1500)
+    cluster = plays.up(tmp_path_factory.mktemp("announce") / "lab", 1500)
     folder = tmp_path_factory.mktemp("router")
     (folder / "bird.conf").write_text(ROUTER)
     paths = ("-c", f"{folder}/bird.conf", "-s", f"{folder}/ctl", "-P", f"{folder}/pid")
-    with subprocess.Popen(made.inside(["bird", "-f", *paths])) as router:
+    with subprocess.Popen(cluster.inside(["bird", "-f", *paths])) as router:
         try:
-            made.run(pasted("$ sysctl").split()[1:])
+            cluster.run(pasted("$ sysctl").split()[1:])
             for name in DIRECTORS:
-                install_bird(made, name)
-            yield made, plays.inventory(tmp_path_factory.mktemp("inventory"), SAID)
+                install_bird(cluster, name)
+            yield cluster, plays.inventory(tmp_path_factory.mktemp("inventory"), DESCRIPTION)
         finally:
             router.terminate()
-            made.down()
+            cluster.down()
 
 
 def hops(cluster) -> list:
@@ -154,8 +154,8 @@ def test_a_removed_director_leaves_the_file_of_the_package(cluster) -> None:
 
 def test_a_director_is_not_added_while_real_servers_change(cluster, tmp_path) -> None:
     hosts, path = cluster
-    (service,) = SAID["virtual_servers"]
-    fewer = {**SAID, "virtual_servers": [{**service, "real_servers": "r1"}]}
+    (service,) = DESCRIPTION["virtual_servers"]
+    fewer = {**DESCRIPTION, "virtual_servers": [{**service, "real_servers": "r1"}]}
     refused = plays.Play(hosts, plays.inventory(tmp_path, fewer))
     assert not refused.good
     assert "d2 is a new director, and the configuration of d1 changes too" in refused.output

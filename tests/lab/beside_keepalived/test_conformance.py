@@ -32,12 +32,12 @@ ROWS = (
 def table(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Result]:
     """What surprises is looked at again by itself: a deviation is one when it was seen in two runs."""
     speaker = speakers.speaker("agent")
-    found = dict(runner.Run(speaker, tmp_path_factory.mktemp("ledger")).table(ROWS))
+    results = dict(runner.Run(speaker, tmp_path_factory.mktemp("ledger")).table(ROWS))
     wanted = {row: Verdict.DEVIATES if row in DEPARTURES else Verdict.OK for row in ROWS}
-    surprises = tuple(row for row in ROWS if found[row].verdict is not wanted[row])
+    surprises = tuple(row for row in ROWS if results[row].verdict is not wanted[row])
     if surprises:
-        found.update(runner.Run(speaker, tmp_path_factory.mktemp("again")).table(surprises))
-    return found
+        results.update(runner.Run(speaker, tmp_path_factory.mktemp("again")).table(surprises))
+    return results
 
 
 @pytest.mark.parametrize("row", ROWS)

@@ -105,9 +105,9 @@ def judged(text: str, folder: Path) -> tuple[int, set[str]]:
     done = subprocess.run(
         ["keepalived", "-t", "-f", str(path)], capture_output=True, text=True, timeout=20, check=False
     )
-    said = re.sub(r"\((?:\S+: )?Line \d+\) ", "", done.stdout + done.stderr)
+    output = re.sub(r"\((?:\S+: )?Line \d+\) ", "", done.stdout + done.stderr)
     # Debian's release ends itself when a script runs as somebody else; what it said before counts
-    return done.returncode, {line for line in said.splitlines() if line and line != "Terminated"}
+    return done.returncode, {line for line in output.splitlines() if line and line != "Terminated"}
 
 
 def dumped(text: str, folder: Path) -> list[str]:
@@ -124,9 +124,9 @@ def dumped(text: str, folder: Path) -> list[str]:
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.name)
 def test_what_is_written_is_taken_as_the_original_was(file: Path, tmp_path: Path) -> None:
     original = file.read_text()
-    status, said = judged(original, tmp_path)
-    again, said_again = judged(write(read(original, file.name).document), tmp_path)
-    assert said_again <= said
+    status, messages = judged(original, tmp_path)
+    again, messages_again = judged(write(read(original, file.name).document), tmp_path)
+    assert messages_again <= messages
     assert again <= status
 
 
@@ -147,9 +147,9 @@ def test_good_examples_are_written_as_well_as_they_were(name: str, text: str, tm
 
 @pytest.mark.parametrize(("name", "text"), BAD, ids=[name for name, _text in BAD])
 def test_what_keepalived_takes_without_a_word_has_no_errors(name: str, text: str, tmp_path: Path) -> None:
-    status, said = judged(text, tmp_path)
-    errors = {found.code for found in read(text, name).errors} - OTHER_MEANING
-    assert not (status == 0 and not said and errors), errors
+    status, messages = judged(text, tmp_path)
+    errors = {finding.code for finding in read(text, name).errors} - OTHER_MEANING
+    assert not (status == 0 and not messages and errors), errors
 
 
 def test_it_sees_nothing_of_the_agent_s_own_checks(tmp_path: Path) -> None:

@@ -33,6 +33,6 @@ def played():
 
 @pytest.mark.parametrize("row", QUICK, ids=lambda row: row.name)
 def test_row(row, played) -> None:
-    found = played[row.name].result()
-    print(found.logs)
-    assert not verdict(row, found)
+    result = played[row.name].result()
+    print(result.logs)
+    assert not verdict(row, result)

@@ -72,37 +72,37 @@ MASTERS, FAULTS = ["INTEGER: 2", "INTEGER: 2"], ["INTEGER: 3", "INTEGER: 3"]
 
 @pytest.fixture(scope="module")
 def both() -> Iterator[tuple[Watched, Watched]]:
-    made = pair()
-    for each in made:
+    directors = pair()
+    for each in directors:
         each.trapd()
         each.dbus()
         each.up(CONF.replace("@HERE@", str(each.folder)))
-    for each in made:
+    for each in directors:
         assert wait(lambda each=each: states(each) == MASTERS, 60) is not None, each.log.read_text()
-    yield made
-    for each in made:
+    yield directors
+    for each in directors:
         each.close()
 
 
 def test_nothing_can_be_set(both) -> None:
-    said = both[1].ask("snmpset", f"{KEEPALIVED}.2.3.1.7.1", "i", "7", community="private")
-    assert "notWritable" in said
+    output = both[1].ask("snmpset", f"{KEEPALIVED}.2.3.1.7.1", "i", "7", community="private")
+    assert "notWritable" in output
 
 
 def test_the_bus_has_the_same_objects(both) -> None:
-    found: list[list[str]] = []
+    outputs: list[list[str]] = []
     for each in both:
-        said = [
+        replies = [
             each.busctl("tree", "--list", NAME),
             each.busctl("get-property", NAME, INSTANCE, f"{NAME}.Instance", "State"),
             each.busctl("get-property", NAME, INSTANCE, f"{NAME}.Instance", "Name"),
         ]
         for path in (DAEMON, INSTANCE):
             lines = each.busctl("introspect", NAME, path).splitlines()
-            said += sorted(" ".join(line.split()) for line in lines)
-        found.append(said)
-    assert found[0] == found[1]
-    assert found[1][1] == '(us) 2 "Master"\n'
+            replies += sorted(" ".join(line.split()) for line in lines)
+        outputs.append(replies)
+    assert outputs[0] == outputs[1]
+    assert outputs[1][1] == '(us) 2 "Master"\n'
 
 
 def test_a_call_writes_the_data(both) -> None:
@@ -121,7 +121,7 @@ def test_the_same_signals_and_notifications_for_the_same_events(both) -> None:
     }
     before = [(len(each.traps), len(each.signals)) for each in both]
 
-    def told(place: int) -> tuple[list[tuple[str, ...]], list[str]]:
+    def notifications(place: int) -> tuple[list[tuple[str, ...]], list[str]]:
         """What one has sent since. Which of two virtual routers was a moment earlier does not count."""
         traps, signals = before[place]
         return sorted(both[place].traps[traps:]), sorted(both[place].signals[signals:])
@@ -131,8 +131,8 @@ def test_the_same_signals_and_notifications_for_the_same_events(both) -> None:
             event(each)
         for each in both:
             assert wait(lambda each=each, over=over: over(each), 60) is not None, (name, each.log.read_text())
-        wait(lambda: told(0) == told(1), 20)
-        assert told(0) == told(1), name
+        wait(lambda: notifications(0) == notifications(1), 20)
+        assert notifications(0) == notifications(1), name
 
 
 def test_a_snmpd_that_is_restarted_has_the_tables_back_in_ten_seconds(both) -> None:

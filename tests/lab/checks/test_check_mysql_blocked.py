@@ -92,7 +92,7 @@ def test_only_interrupted_handshakes_block_the_director(server: service_servers.
     planned = plan_checks.plan(conf.read(configuration(), "keepalived.conf").document)
     loop = Loop()
     ended = dict.fromkeys(CASES, 0)
-    said = {}
+    outcomes = {}
     names = dict(zip(planned.services, CASES))
     runner = Runner(loop, lambda *_news: None, lambda: 0.0)
     runner.load(planned.checks, lambda _key: None)
@@ -106,10 +106,10 @@ def test_only_interrupted_handshakes_block_the_director(server: service_servers.
                 seen[name] = last.at
                 ended[name] += 1
                 if name == "TCP" or last.outcome.text != "connected":
-                    said[name] = last.outcome.text
+                    outcomes[name] = last.outcome.text
     runner.stop()
     loop.close()
-    wrong = {name: said[name] for name, case in CASES.items() if not said[name].startswith(case.text)}
+    wrong = {name: outcomes[name] for name, case in CASES.items() if not outcomes[name].startswith(case.text)}
     answers = {name: greeted(SOURCES[name]) for name in CASES}
     blocked = [name for name in CASES if answers[name][:3] == b"\xff\x69\x04"]
-    assert (wrong, blocked) == ({}, [name for name, case in CASES.items() if case.blocked]), (said, answers)
+    assert (wrong, blocked) == ({}, [name for name, case in CASES.items() if case.blocked]), (outcomes, answers)

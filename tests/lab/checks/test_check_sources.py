@@ -78,12 +78,12 @@ def hosts() -> Iterator[tuple[Host, Host]]:
 
 def listening(host: Host, address: str, kind: int) -> socket.socket:
     with host:
-        made = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
-        made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        made.bind((address, PORT))
+        sock = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
+        sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        sock.bind((address, PORT))
         if kind == socket.SOCK_STREAM:
-            made.listen(50)
-    return made
+            sock.listen(50)
+    return sock
 
 
 def checked(text: str, times: int) -> tuple[list[tuple[bool, str]], dict[str, int]]:
@@ -177,8 +177,8 @@ def test_the_interface_toward_a_server_among_many_addresses(hosts: tuple[Host, H
     director.batch(*(f"addr add 10.9.{number // 250}.{number % 250 + 1}/32 dev lo" for number in range(1500)))
     director.batch("link add last type bridge", "addr add 10.8.0.1/24 dev last", "link set last up")
     with director:
-        found = [interface(address) for address in ("10.8.0.9", SERVER, "10.2.0.2", "10.9.1.1", "203.0.113.1")]
-    assert found == ["last", "eth0", "eth1", "lo", ""]
+        interfaces = [interface(address) for address in ("10.8.0.9", SERVER, "10.2.0.2", "10.9.1.1", "203.0.113.1")]
+    assert interfaces == ["last", "eth0", "eth1", "lo", ""]
 
 
 @pytest.fixture

@@ -147,7 +147,7 @@ def text(when: int, engine: str) -> str:
     return "\n".join(lines).replace("@ENGINE@", engine) + "\n"
 
 
-class Told:
+class Notices:
     """What one engine has told so far: the scripts' words and the pipe's lines, and how many there were at each step."""
 
     def __init__(self, engine: str) -> None:
@@ -163,17 +163,17 @@ class Told:
 
     def of(self, number: int) -> list:
         """What was told of one virtual server in each step, in any order."""
-        before, found = ([], []), []
+        before, per_step = ([], []), []
         for step in self.steps:
             scripts, lines = (all_[len(old) :] for old, all_ in zip(before, step))
             mine = [line.partition(" ")[2] for line in scripts if line.startswith(f"{number} ")]
-            found.append(sorted(mine + [line for line in lines if f"[192.0.2.{number}]" in line]))
+            per_step.append(sorted(mine + [line for line in lines if f"[192.0.2.{number}]" in line]))
             before = step
-        return found
+        return per_step
 
 
 @pytest.fixture(scope="module")
-def told():
+def notices():
     """Both after the whole story."""
     HOME.mkdir()
     subprocess.run(["cc", "-shared", "-fPIC", "-o", f"{HOME}/no_ipvs.so", str(SHIM), "-ldl"], check=True)
@@ -184,7 +184,7 @@ def told():
     for address in ADDRESSES:
         subprocess.run(["ip", "addr", "add", f"{address}/32", "dev", "lo"], check=True)
         webs[address] = subprocess.Popen([str(WEB), "x", address, "80"], stdout=subprocess.DEVNULL)
-    both = {engine: Told(engine) for engine in ENGINES}
+    both = {engine: Notices(engine) for engine in ENGINES}
     daemons: list = []
 
     def world(number: int, when: int) -> None:
@@ -257,8 +257,8 @@ def told():
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_both_tell_the_same(told, name: str) -> None:
+def test_both_tell_the_same(notices, name: str) -> None:
     number = list(CASES).index(name) + 10
-    steps = zip(STEPS, *(one.of(number) for one in told.values()))
+    steps = zip(STEPS, *(one.of(number) for one in notices.values()))
     differ = {step: f"{step}:\nours: {ours}\nkeepalived's: {theirs}" for step, ours, theirs in steps if ours != theirs}
     assert differ.keys() == {step for case, step in DIFFERENT if case == name}, "\n".join(differ.values())

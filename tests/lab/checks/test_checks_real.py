@@ -244,21 +244,24 @@ def ours(text: str, seconds: float, expected):
 
     ready, end = settled(lambda: not wrong()), loop.now() + seconds + PATIENCE
 
-    def look(now: float) -> None:
+    def poll(now: float) -> None:
         if ready(now) or now >= end:
             loop.stop()
         else:
-            loop.wake("look", now + 0.25, look)
+            loop.wake("look", now + 0.25, poll)
 
-    loop.wake("look", loop.now() + seconds, look)
+    loop.wake("look", loop.now() + seconds, poll)
     loop.run()
-    seen, found = results(), wrong() if ready(loop.now()) else wrong() or {"all": f"not right for {SETTLED} s on end"}
+    seen, mismatches = (
+        results(),
+        wrong() if ready(loop.now()) else wrong() or {"all": f"not right for {SETTLED} s on end"},
+    )
     runner.stop()
     loop.wake("enough", loop.now() + REAP_INTERVAL + 0.5, lambda _now: loop.stop())  # killed scripts are reaped by it
     loop.run()
     loop.close()
     assert list(seen) == list(expected)
-    return found
+    return mismatches
 
 
 def verdicts(tmp_path, expected, seconds: float, delay: int = 1):
@@ -382,8 +385,8 @@ def test_keepalived_agrees_on_servers_that_are_stopped_and_killed(servers, tmp_p
     """The last test of this file: nothing of the servers is left."""
     number, expected, seconds = FAULTS[fault]
     pids = [daemon.process.pid for daemon in servers]
-    found = subprocess.run(["pgrep", "-P", ",".join(map(str, pids))], capture_output=True, text=True, check=False)
-    pids += map(int, found.stdout.split())  # nginx works in a child
+    pgrep = subprocess.run(["pgrep", "-P", ",".join(map(str, pids))], capture_output=True, text=True, check=False)
+    pids += map(int, pgrep.stdout.split())  # nginx works in a child
     for pid in pids:
         with contextlib.suppress(ProcessLookupError):  # exim has a child a connection
             os.kill(pid, number)

@@ -180,7 +180,7 @@ class Watch:
         return wrong
 
     def wrong(self, wanted: dict[str, bool]) -> dict[str, str]:
-        found = {}
+        mismatches = {}
         for key, state, last in self.runner.results():
             name = self.names[key.service]
             if (
@@ -189,8 +189,8 @@ class Watch:
                 or state.up is not wanted[name]
                 or last.outcome.ok is not wanted[name]
             ):
-                found[name] = last.outcome.text if last is not None else "no outcome"
-        return found
+                mismatches[name] = last.outcome.text if last is not None else "no outcome"
+        return mismatches
 
     def close(self) -> None:
         self.runner.stop()
@@ -200,9 +200,9 @@ class Watch:
 @pytest.fixture(scope="module")
 def root() -> Iterator[Path]:
     """A folder that servers of other users reach: pytest closes its own to them whenever another pytest starts."""
-    made = Path(tempfile.mkdtemp(prefix="lvs-services-"))
-    yield made
-    shutil.rmtree(made, ignore_errors=True)
+    folder = Path(tempfile.mkdtemp(prefix="lvs-services-"))
+    yield folder
+    shutil.rmtree(folder, ignore_errors=True)
 
 
 @pytest.fixture(scope="module")
@@ -214,9 +214,9 @@ def servers(root: Path) -> Iterator[dict[str, service_servers.Server]]:
 
 @pytest.fixture(scope="module")
 def watch(servers: dict[str, service_servers.Server], root: Path) -> Iterator[Watch]:
-    made = Watch(configuration(root, lambda case: case.port, HEALTHY), HEALTHY)
-    yield made
-    made.close()
+    watch = Watch(configuration(root, lambda case: case.port, HEALTHY), HEALTHY)
+    yield watch
+    watch.close()
 
 
 def test_healthy_servers_and_wrong_answers(watch: Watch) -> None:
@@ -224,8 +224,8 @@ def test_healthy_servers_and_wrong_answers(watch: Watch) -> None:
 
 
 def test_a_verified_certificate_that_ends_soon_is_said_once_a_check(watch: Watch) -> None:
-    told = sorted(text.partition(": ")[0] for text in watch.warnings)
-    assert set(told) == {f"{name}-{family}" for family in FAMILIES for name, case in CASES.items() if case.up and {"tls_verify", VERIFY} & set(case.lines)}  # fmt: skip
+    names = sorted(text.partition(": ")[0] for text in watch.warnings)
+    assert set(names) == {f"{name}-{family}" for family in FAMILIES for name, case in CASES.items() if case.up and {"tls_verify", VERIFY} & set(case.lines)}  # fmt: skip
     assert {text.partition(": ")[2] for text in watch.warnings} == {"the certificate ends in 10 days"}
 
 
@@ -253,18 +253,18 @@ def test_tls_compliant_ends_tls_with_a_good_bye(
     side = server.wrap_bio(incoming, outgoing, server_side=True)
     wanted = Tls(True, "lab", str(root / "ca.pem"), verify=True, expiry=9, compliant=compliant)
     talk = TlsConversation(create_context(wanted), "lab", Page(), wanted)
-    said, outcome = talk.opened()
+    request, outcome = talk.opened()
     while outcome is None:
-        incoming.write(said)
+        incoming.write(request)
         try:
             side.do_handshake()
             assert side.read(100) == b"hello"
             side.write(b"hi")
         except ssl.SSLWantReadError:
             pass
-        said, outcome = talk.received(outgoing.read())
+        request, outcome = talk.received(outgoing.read())
     assert outcome == Outcome(True, "hi")
-    incoming.write(said)
+    incoming.write(request)
     if compliant:
         assert side.read(100) == b""
     else:
@@ -293,9 +293,9 @@ def test_slow_servers(servers: dict[str, service_servers.Server], root: Path, sp
     ports = {(case.port, case.udp) for case in SLOW.values()}
     between = [Delay(OFFSET[speed] + port, port, DELAYS[speed], udp=udp) for port, udp in ports]
     wanted = dict.fromkeys(SLOW, speed == "slow")
-    made = Watch(configuration(root, lambda case: OFFSET[speed] + case.port, wanted), wanted)
-    wrong = made.settle(wanted, 25.0)
-    made.close()
+    slow_watch = Watch(configuration(root, lambda case: OFFSET[speed] + case.port, wanted), wanted)
+    wrong = slow_watch.settle(wanted, 25.0)
+    slow_watch.close()
     for delay in between:
         delay.close()
     assert wrong == {}

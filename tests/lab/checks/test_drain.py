@@ -21,9 +21,9 @@ BOTH = ("d1", "d2")
 
 @pytest.fixture(scope="module")
 def pair():
-    made = Pair()
-    yield made
-    made.close()
+    pair = Pair()
+    yield pair
+    pair.close()
 
 
 def weights(pair, name):

@@ -51,16 +51,16 @@ def dumped(text: str, folder: Path) -> list[str]:
     path.write_text(text)
     command = ["keepalived", "-C", "-n", "-l", "-d", "-f", str(path), "-p", str(folder / "1"), "-c", str(folder / "2")]
     process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True)
-    said, last, end = [b""], False, time.monotonic() + 20 * SLOWER
+    chunks, last, end = [b""], False, time.monotonic() + 20 * SLOWER
     assert process.stdout is not None
     # the whole is printed when nothing has come for a while behind its last part
     while time.monotonic() < end and select.select([process.stdout], [], [], 0.5 if last else 5 * SLOWER)[0]:
-        said.append(process.stdout.read1(65536))
-        last = last or b"LVS Topology" in said[-1]
+        chunks.append(process.stdout.read1(65536))
+        last = last or b"LVS Topology" in chunks[-1]
     os.killpg(process.pid, signal.SIGKILL)  # an orderly end takes longer than all the rest
     process.wait()
     process.stdout.close()
-    lines = [re.sub(r"^\w{3} \w{3} +\d+ [\d:]+ \d{4}: ", "", line) for line in b"".join(said).decode().splitlines()]
+    lines = [re.sub(r"^\w{3} \w{3} +\d+ [\d:]+ \d{4}: ", "", line) for line in b"".join(chunks).decode().splitlines()]
     starts = [number for number, line in enumerate(lines) if line.startswith("------<")]
     assert starts, lines
     assert any(LAST.search(line) for line in lines), lines[-5:]
@@ -76,9 +76,9 @@ def test_both_files_are_one_configuration(file: Path, tmp_path: Path) -> None:
 
 def test_what_is_compared_says_what_the_file_says(tmp_path: Path) -> None:
     text = (FOLDER / "whole" / "checkers.conf").read_text()
-    told = "\n".join(dumped(text, tmp_path))
+    dump = "\n".join(dumped(text, tmp_path))
     for what in ("initial weight = 5", "Dest = [198.51.100.12]:8080", "Type = MX", "Timeout = 1.25"):
-        assert what in told, what
+        assert what in dump, what
 
 
 # keepalived 2.2.7 gives a host without connect_timeout none at all, and it fails at once: each has one here.
@@ -120,12 +120,12 @@ HOSTS = """virtual_server 10.0.0.100 25 {
  }
 }
 """
-TOLD = re.compile(
+DUMP_LINE = re.compile(
     r" +((?:Alpha|Delay loop|Warmup|Retries|Delay before retry|Log all failures|Dest|Bind to|Mark|Timeout) = .*)"
 )
 
 
-def as_told(schedule: Schedule, end: Endpoint) -> list[str]:
+def dump_lines(schedule: Schedule, end: Endpoint) -> list[str]:
     """A check of ours in keepalived's words."""
     lines = [f"Alpha = {'yes' if schedule.alpha else 'no'}"]
     lines += [
@@ -146,7 +146,7 @@ def test_the_hosts_of_an_smtp_check(tmp_path: Path) -> None:
     """Where each connects to and when: the hosts' places by themselves, their times for the whole check."""
     lines = dumped(HOSTS, tmp_path)
     lines = lines[lines.index("------< Health checkers >------") :]
-    told = [found[1] for found in map(TOLD.fullmatch, lines) if found]
+    settings = [match[1] for match in map(DUMP_LINE.fullmatch, lines) if match]
     checks = plan_checks.plan(read(HOSTS, "keepalived.conf").document).checks
     assert len(checks) == 4
-    assert told == [line for schedule, check in checks.values() for line in as_told(schedule, check.endpoint)]
+    assert settings == [line for schedule, check in checks.values() for line in dump_lines(schedule, check.endpoint)]

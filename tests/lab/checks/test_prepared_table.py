@@ -34,12 +34,12 @@ EARLY = "import sys; from lvs_agent.config.prepared_table_io import send; print(
 @pytest.fixture
 def director():
     subprocess.run(["modprobe", "-a", *MODULES], check=True)
-    made = Ours("prepared")
-    for left in made.folder.iterdir():
+    director = Ours("prepared")
+    for left in director.folder.iterdir():
         left.unlink()
-    made.load(TEXT)
-    yield made
-    made.close()
+    director.load(TEXT)
+    yield director
+    director.close()
 
 
 def prepared(director) -> Path:
@@ -75,19 +75,19 @@ def end(director, number: int = signal.SIGTERM) -> str:
 def test_the_next_start_has_the_same_table_at_once(director) -> None:
     director.up()
     first = served(director)
-    made = director.saved()
-    assert made.count("-A") == 6
-    assert first["counters"]["changes"] == made.count("\n")
+    table = director.saved()
+    assert table.count("-A") == 6
+    assert first["counters"]["changes"] == table.count("\n")
     assert wait(prepared(director).exists, 30, 0.1) is not None
     end(director)
     assert director.saved() == ""
 
     line = ("run", "-C", "-n", "-l", "-D", "-f", director.conf, "--socket", f"{director.folder}/control.sock")
     assert director.run("env", ENVIRONMENT, sys.executable, "-c", EARLY, *line) == "True\n"
-    assert director.saved() == made, "before anything was read"
+    assert director.saved() == table, "before anything was read"
     director.up()
     second = served(director)
-    assert director.saved() == made
+    assert director.saved() == table
     assert second["counters"]["changes"] == 0, "it was there"
     assert pools(second) == pools(first), "they begin as at a first start"
     log = end(director)

@@ -197,15 +197,15 @@ class Segment:
 
 @pytest.fixture(scope="module")
 def segment():
-    made = Segment()
+    segment = Segment()
     try:
-        assert wait(lambda: made.director.run("ipvsadm", "-Sn").count("-a ") == 3 * len(CASES), 20, 0.1) is not None, (
-            made.director.log()
-        )
-        yield made
+        assert (
+            wait(lambda: segment.director.run("ipvsadm", "-Sn").count("-a ") == 3 * len(CASES), 20, 0.1) is not None
+        ), segment.director.log()
+        yield segment
     finally:
-        print(made.director.log()[-3000:])
-        made.close()
+        print(segment.director.log()[-3000:])
+        segment.close()
 
 
 def ask(segment: Segment, vip: str, count: int) -> list:

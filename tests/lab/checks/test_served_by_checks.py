@@ -122,12 +122,12 @@ class Segment:
 
 @pytest.fixture(scope="module")
 def segment():
-    made = Segment()
+    segment = Segment()
     try:
-        yield made
+        yield segment
     finally:
         print(Path("/run/d1/log").read_text()[-5000:])
-        made.close()
+        segment.close()
 
 
 def test_who_answers_as_servers_fail_and_heal(segment) -> None:

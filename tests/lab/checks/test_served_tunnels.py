@@ -111,12 +111,12 @@ def host_bits(address: str) -> int:
 
 @pytest.fixture(scope="module")
 def segment():
-    made = Segment()
+    segment = Segment()
     try:
-        yield made
+        yield segment
     finally:
-        print(made.log())
-        made.close()
+        print(segment.log())
+        segment.close()
 
 
 def kind(packet: bytes) -> tuple:

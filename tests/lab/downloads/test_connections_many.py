@@ -18,22 +18,22 @@ HELD, RATE, IDLE = 1000, 200, 100_000
 
 @pytest.fixture(scope="module")
 def lab():
-    made = Lab()
-    yield made
-    made.close()
+    lab = Lab()
+    yield lab
+    lab.close()
 
 
 @pytest.mark.parametrize("method", ["DR", "NAT", "TUN"])
 def test_with_the_agent_nobody_is_lost(lab, method):
-    found = take_turns(lab, method, "agent", HELD, RATE, pings=True)
-    assert [row["lost"] for row in found] == [0] * len(found)
-    assert found[1]["failed"] == {}
+    rows = take_turns(lab, method, "agent", HELD, RATE, pings=True)
+    assert [row["lost"] for row in rows] == [0] * len(rows)
+    assert rows[1]["failed"] == {}
 
 
 def test_with_keepalived_those_who_are_idle_are_lost(lab):
-    found = take_turns(lab, "DR", "keepalived", HELD, RATE, pings=True)
-    assert found[0]["lost"] == 0
-    assert sum(row["lost"] for row in found) > 0
+    rows = take_turns(lab, "DR", "keepalived", HELD, RATE, pings=True)
+    assert rows[0]["lost"] == 0
+    assert sum(row["lost"] for row in rows) > 0
 
 
 def test_the_newest_connections_survive_a_preemption(lab):

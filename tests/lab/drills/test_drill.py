@@ -134,18 +134,20 @@ def answers(pcap: Path, log) -> list:
 
     A port comes again within a drill: what follows a handshake is another connection's.
     """
-    said = subprocess.run(["tcpdump", "-tt", "-n", "-r", str(pcap)], capture_output=True, text=True, check=True).stdout
+    output = subprocess.run(
+        ["tcpdump", "-tt", "-n", "-r", str(pcap)], capture_output=True, text=True, check=True
+    ).stdout
     clocks = [(record["w"], record["t"]) for record in log if record["e"] in ("start", "clock", "end")]
     ports = {record["p"] for record in log if record["e"] == "new"}
     first, fresh = [], set()
-    for line in said.splitlines():
-        found = ANSWER.match(line)
-        if not found or int(found[2]) not in ports:
+    for line in output.splitlines():
+        match = ANSWER.match(line)
+        if not match or int(match[2]) not in ports:
             continue
-        wall, port = float(found[1]), int(found[2])
+        wall, port = float(match[1]), int(match[2])
         if "Flags [S.]" in line:
             fresh.add(port)
-        elif int(found[3]) and port in fresh:
+        elif int(match[3]) and port in fresh:
             fresh.discard(port)
             near, moment = min(clocks, key=lambda pair: abs(pair[0] - wall))
             first.append((port, wall - near + moment))
@@ -160,17 +162,17 @@ def blackout(pcap: Path, log) -> float:
     times = sorted(time for _port, time in first)
     edges = [max(t for t in times if t <= begin), *[t for t in times if begin < t < end]]
     edges += [min((t for t in times if t >= end), default=end)]
-    told = [record for record in log if record["e"] == "new" and record.get("a")]
-    apart = [min((abs(r["a"] - t) for p, t in first if p == r["p"]), default=math.inf) for r in told]
-    print(f"{len(told)} answers told, {len(times)} seen by tcpdump, apart by {max(apart):.4f} s at most")
+    records = [record for record in log if record["e"] == "new" and record.get("a")]
+    apart = [min((abs(r["a"] - t) for p, t in first if p == r["p"]), default=math.inf) for r in records]
+    print(f"{len(records)} answers told, {len(times)} seen by tcpdump, apart by {max(apart):.4f} s at most")
     return max(later - earlier for earlier, later in zip(edges, edges[1:]))
 
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory):
-    made = Lab(tmp_path_factory.mktemp("drill"))
-    yield made
-    made.cluster.down()
+    lab = Lab(tmp_path_factory.mktemp("drill"))
+    yield lab
+    lab.cluster.down()
 
 
 AGENT = ("takeover", "standby")

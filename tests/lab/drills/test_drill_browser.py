@@ -83,17 +83,17 @@ def rgb(text: str) -> tuple:
 
 @pytest.fixture
 def report(tmp_path):
-    seen, found = drawn()
+    seen, summary = drawn()
     path = tmp_path / "report.html"
-    path.write_text(page(seen, found, NAMES))
-    return path, picture.pictures(seen, found, NAMES)
+    path.write_text(page(seen, summary, NAMES))
+    return path, picture.pictures(seen, summary, NAMES)
 
 
 def test_nothing_is_complained_of_and_nothing_is_fetched(report) -> None:
     done = browse(report[0], "--dump-dom")
     assert "</html>" in done.stdout
-    said = [line for line in done.stderr.splitlines() if re.search("CONSOLE|ERR_|net_error|Refused", line)]
-    assert said == []
+    errors = [line for line in done.stderr.splitlines() if re.search("CONSOLE|ERR_|net_error|Refused", line)]
+    assert errors == []
 
 
 @pytest.mark.parametrize(

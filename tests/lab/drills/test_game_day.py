@@ -31,10 +31,10 @@ PLAYED = {"passed", "unmeasured"}
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory):
-    made = Lab(tmp_path_factory.mktemp("game-day"))
-    made.site("agent")
-    yield made
-    made.cluster.down()
+    lab = Lab(tmp_path_factory.mktemp("game-day"))
+    lab.site("agent")
+    yield lab
+    lab.cluster.down()
 
 
 def plan(lab, drills, **variables):
@@ -58,9 +58,9 @@ def test_a_mistake_is_refused_before_any_host_is_asked(lab):
     nowhere = {"ansible_connection": "local", "ansible_python_interpreter": "/nowhere"}
     done = lab.play("drill.yml", **plan(lab, [*FOUR[:2], {"scenario": "stop", "target": "d3"}]), **nowhere)
     assert done.returncode != 0
-    said = re.sub(r"\s+", " ", done.stdout)
-    assert "drills[2].target: error[unknown-host]: the inventory has no host 'd3' help: did you mean 'd1'?" in said
-    assert "/nowhere" not in said
+    output = re.sub(r"\s+", " ", done.stdout)
+    assert "drills[2].target: error[unknown-host]: the inventory has no host 'd3' help: did you mean 'd1'?" in output
+    assert "/nowhere" not in output
     assert days(lab) == []
     assert lab.state() == before
 

@@ -13,7 +13,7 @@ RUNS = 100
 
 def test_healthy_a_hundred_times():
     segment = Segment()
-    found = [finding for _run in range(RUNS) for finding in segment.healthy()]
+    findings = [finding for _run in range(RUNS) for finding in segment.healthy()]
     segment.close()
-    print(f"{len(found)} findings in {RUNS} looks of four hosts together and of two directors alone")
-    assert found == []
+    print(f"{len(findings)} findings in {RUNS} looks of four hosts together and of two directors alone")
+    assert findings == []

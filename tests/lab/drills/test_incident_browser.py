@@ -20,7 +20,7 @@ from test_drill_browser import browse
 
 from lvs_agent.control import events
 
-LOOK = """
+INSPECT_SCRIPT = """
 const inside = frame.contentDocument, root = inside.documentElement;
 const shown = [...inside.querySelectorAll('body *')].filter(one => one.getClientRects().length);
 const outside = shown.filter(one => !one.closest('figure') && one.getBoundingClientRect().right > frame.clientWidth + 1);
@@ -56,31 +56,31 @@ def text():
     return page.page(report.report(answers, {"d3": "No route to host"}, BEGIN, BEGIN + 600))
 
 
-def look(folder: Path, text: str, width: int) -> dict:
-    """What LOOK tells of the page. Nothing is complained of, and nothing is fetched."""
+def inspect_page(folder: Path, text: str, width: int) -> dict:
+    """The result of INSPECT_SCRIPT for the page. Nothing is complained of, and nothing is fetched."""
     around = folder / "around.html"
     around.write_text(
         f'<!DOCTYPE html><pre id="told"></pre><iframe id="frame" style="border:0" width="{width}" height="900"'
-        f' srcdoc="{html.escape(text)}"></iframe><script>frame.onload = () => {{{LOOK}}}</script>'
+        f' srcdoc="{html.escape(text)}"></iframe><script>frame.onload = () => {{{INSPECT_SCRIPT}}}</script>'
     )
     done = browse(around, "--dump-dom", f"--window-size={width + 50},1000")
     assert [line for line in done.stderr.splitlines() if re.search("CONSOLE|ERR_|net_error|Refused", line)] == []
-    found = re.search(r'<pre id="told">(.*?)</pre>', done.stdout, re.DOTALL)
-    assert found
-    seen = json.loads(html.unescape(found[1]))
+    match = re.search(r'<pre id="told">(.*?)</pre>', done.stdout, re.DOTALL)
+    assert match
+    seen = json.loads(html.unescape(match[1]))
     assert seen["fetched"] == []
     return seen
 
 
 def test_on_a_phone_and_by_keyboard(text, tmp_path) -> None:
-    seen = look(tmp_path, text, 400)
+    seen = inspect_page(tmp_path, text, 400)
     assert (seen["width"], seen["outside"]) == (400, [])
     assert seen["reached"] == seen["keys"] > seen["figures"] >= 1  # pictures scroll by themselves, by keys too
     assert seen["dead"] == []
 
 
 def test_on_paper(text, tmp_path) -> None:
-    seen = look(tmp_path, text.replace("@media print", "@media all"), 680)
+    seen = inspect_page(tmp_path, text.replace("@media print", "@media all"), 680)
     assert (seen["width"], seen["outside"]) == (680, [])
     assert all(width <= 680 for width in seen["pictures"])
     assert seen["keys"] == seen["figures"], "links to places of the page are of no use on paper"

@@ -35,11 +35,11 @@ WRONG = {
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory):
-    made = Lab(tmp_path_factory.mktemp("incident"))
+    lab = Lab(tmp_path_factory.mktemp("incident"))
     for name in ("d1", "d2"):
-        made.cluster.ssh(name, KEEP_JOURNAL)
-    yield made
-    made.cluster.down()
+        lab.cluster.ssh(name, KEEP_JOURNAL)
+    yield lab
+    lab.cluster.down()
 
 
 def cause_faults(cluster, unit):
@@ -77,9 +77,11 @@ def test_each_fault_is_told_with_its_cause(lab, engine, unit, tmp_path):
     lab.cluster.ssh("d2", "date -s '-40 seconds'")
     assert done.returncode == 0, done.stdout
     assert set(re.findall(r"changed=(\d+)", done.stdout)) == {"0"}
-    told = json.loads((tmp_path / "incident.json").read_text())
-    print(*told["summary"], *((row["at"], row["host"], row["what"], row["cause"]) for row in told["events"]), sep="\n")
-    assert [one["clock"]["offset"] for one in told["directors"]] == pytest.approx([0, 40], abs=2)
-    rows = iter(told["events"])
+    report = json.loads((tmp_path / "incident.json").read_text())
+    print(
+        *report["summary"], *((row["at"], row["host"], row["what"], row["cause"]) for row in report["events"]), sep="\n"
+    )
+    assert [one["clock"]["offset"] for one in report["directors"]] == pytest.approx([0, 40], abs=2)
+    rows = iter(report["events"])
     for name, what, cause in (*FAULTS, WRONG[engine]):
         assert any(row["host"] == name and what in row["what"] and cause in row["cause"] for row in rows), what

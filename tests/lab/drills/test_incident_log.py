@@ -118,16 +118,18 @@ def test_each_fault_is_told_with_its_cause(engine, tmp_path) -> None:
     d1.until("999")
     masters(*(("d1",) if engine == "agent" else ("d1", "d2")))  # keepalived ends, and leaves its address
 
-    said = play(tmp_path, "incident.yml", (d1, d2), since=str(since), **places)
-    assert {int(number) for number in re.findall(r"changed=(\d+)", said)} == {0}
-    told = json.loads((tmp_path / "report" / "incident.json").read_text())
+    output = play(tmp_path, "incident.yml", (d1, d2), since=str(since), **places)
+    assert {int(number) for number in re.findall(r"changed=(\d+)", output)} == {0}
+    report = json.loads((tmp_path / "report" / "incident.json").read_text())
     d1.cut()
     assert "d1 could not be asked" in play(tmp_path, "incident.yml", (d1, d2), since=str(since), **places)
     for host in (d1, d2, server):
         host.close()
     subprocess.run(["ip", "link", "del", "br0"], check=True)
-    print(*told["summary"], *((row["at"], row["host"], row["what"], row["cause"]) for row in told["events"]), sep="\n")
-    assert [round(one["clock"]["offset"]) for one in told["directors"]] == [0, 40]
-    rows = iter(told["events"])
+    print(
+        *report["summary"], *((row["at"], row["host"], row["what"], row["cause"]) for row in report["events"]), sep="\n"
+    )
+    assert [round(one["clock"]["offset"]) for one in report["directors"]] == [0, 40]
+    rows = iter(report["events"])
     for name, what, cause in (*FAULTS, *WRONG[engine]):
         assert any(row["host"] == name and what in row["what"] and cause in row["cause"] for row in rows), what

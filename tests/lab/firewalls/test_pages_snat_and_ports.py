@@ -116,12 +116,12 @@ def read_states(site, names):
 def site(request, tmp_path_factory):
     cluster = Cluster.up(tmp_path_factory.mktemp("arm") / "lab", HOSTS, ttl=1200 * SLOWER)
     try:
-        made = SimpleNamespace(cluster=cluster, firewalls=FIREWALLS[request.param])
+        lab = SimpleNamespace(cluster=cluster, firewalls=FIREWALLS[request.param])
         for name in cluster.hosts:
-            prepare_host(cluster, name, made.firewalls.get(name))
-        made.user = pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
-        made.before = read_states(made, cluster.hosts)
-        yield made
+            prepare_host(cluster, name, lab.firewalls.get(name))
+        lab.user = pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
+        lab.before = read_states(lab, cluster.hosts)
+        yield lab
     finally:
         cluster.down()
 

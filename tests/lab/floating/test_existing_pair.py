@@ -23,16 +23,16 @@ NO_SHARED_CONNECTION = "ansible_ssh_args=-o BatchMode=yes\n"  # by default the p
 @pytest.fixture(scope="module")
 def cluster():
     with tempfile.TemporaryDirectory(prefix="pair") as folder:
-        made = Cluster.up(Path(folder, "lab"), PAIR, ttl=2400)
+        cluster = Cluster.up(Path(folder, "lab"), PAIR, ttl=2400)
         try:
             for name, priority in (("d1", "110"), ("d2", "100")):
-                serve(made, name)
-                write(made, name, {path: text.replace("PRIORITY", priority) for path, text in FILES.items()})
-                made.ssh(name, "systemctl enable --now keepalived")
-            assert wait(lambda: holders(made) == ["d1"], 30, 0.5) is not None
-            yield made
+                serve(cluster, name)
+                write(cluster, name, {path: text.replace("PRIORITY", priority) for path, text in FILES.items()})
+                cluster.ssh(name, "systemctl enable --now keepalived")
+            assert wait(lambda: holders(cluster) == ["d1"], 30, 0.5) is not None
+            yield cluster
         finally:
-            made.down()
+            cluster.down()
 
 
 def test_adopt_fails_if_its_preview_reaches_no_host(cluster):

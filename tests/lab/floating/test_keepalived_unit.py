@@ -70,14 +70,14 @@ def host():
         topology = Topology((HostSpec("d1", (("lan", "10.7.0.1/24"),)),), (("lan", "10.7.0.10/24"),))
         cluster = Cluster.up(Path(name, "lab"), topology, ttl=1800)
         try:
-            made = Host(cluster, Path(name))
-            made.write("/etc/keepalived/keepalived.conf", CONFIG)
-            made.write(f"{alias.DROP_IN_FOLDER}/override.conf", DROP_IN)
-            made.write("/etc/systemd/system/follower.service", FOLLOWER)
-            made.sh("systemctl daemon-reload; systemctl enable --now keepalived")
-            made.original = made.sh(STATE).splitlines()
-            made.use("agent")
-            yield made
+            host = Host(cluster, Path(name))
+            host.write("/etc/keepalived/keepalived.conf", CONFIG)
+            host.write(f"{alias.DROP_IN_FOLDER}/override.conf", DROP_IN)
+            host.write("/etc/systemd/system/follower.service", FOLLOWER)
+            host.sh("systemctl daemon-reload; systemctl enable --now keepalived")
+            host.original = host.sh(STATE).splitlines()
+            host.use("agent")
+            yield host
         finally:
             cluster.down()
 

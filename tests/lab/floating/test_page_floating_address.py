@@ -29,9 +29,9 @@ PAGE = "floating-address"
 
 @pytest.fixture(scope="module")
 def user():
-    with paste_recipe("proxy") as made:
-        start_proxies(made.cluster)
-        yield made
+    with paste_recipe("proxy") as user:
+        start_proxies(user.cluster)
+        yield user
 
 
 def measure(cluster, engine, signal):

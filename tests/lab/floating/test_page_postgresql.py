@@ -40,10 +40,10 @@ def measure(cluster, engine):
 
 @pytest.fixture(scope="module")
 def user():
-    with paste_recipe("primary") as made:
-        write_vault(made)
-        install_databases(made.cluster)
-        yield made
+    with paste_recipe("primary") as user:
+        write_vault(user)
+        install_databases(user.cluster)
+        yield user
 
 
 def test_the_time_of_keepalived_with_a_script(user):

@@ -87,8 +87,8 @@ class Pair:
         return (advert.source == self.facts[True].source) is ours
 
     def logs(self) -> str:
-        told = self.running[False].vtysh("show vrrp") if isinstance(self.running[False], RunningFrr) else ""
-        return told + "\n".join(f"--- {ours}\n{running.log[-2000:]}" for ours, running in self.running.items())
+        status = self.running[False].vtysh("show vrrp") if isinstance(self.running[False], RunningFrr) else ""
+        return status + "\n".join(f"--- {ours}\n{running.log[-2000:]}" for ours, running in self.running.items())
 
 
 @pytest.fixture(params=[4, 6], ids=["IPv4", "IPv6"])

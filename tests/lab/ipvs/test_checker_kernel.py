@@ -221,20 +221,20 @@ def test_the_clients_of_a_drained_server_get_another(directors, scheduler):
 
 def test_notify_scripts_run(directors):
     ours = directors[0]
-    told = ours.folder / "told"
-    lines = [f"{word} \"/bin/sh -c 'echo {word} >> {told}'\"" for word in ("quorum_up", "quorum_down")]
-    words = "\n".join(f"{word} \"/bin/sh -c 'echo {word} >> {told}'\"" for word in ("notify_up", "notify_down"))
+    log_file = ours.folder / "told"
+    lines = [f"{word} \"/bin/sh -c 'echo {word} >> {log_file}'\"" for word in ("quorum_up", "quorum_down")]
+    words = "\n".join(f"{word} \"/bin/sh -c 'echo {word} >> {log_file}'\"" for word in ("notify_up", "notify_down"))
     run((ours,), virtual("192.0.2.1 80", *PLAIN, "lvs_method DR", "omega", *lines, servers=(("10.0.0.1 80", words),)))
     checked(directors)
     ours.kill_web("10.0.0.1")
-    assert wait(lambda: told.exists() and "quorum_down" in told.read_text(), 20) is not None
+    assert wait(lambda: log_file.exists() and "quorum_down" in log_file.read_text(), 20) is not None
     ours.revive_web("10.0.0.1")
-    assert wait(lambda: told.read_text().count("quorum_up") == 2, 20) is not None
+    assert wait(lambda: log_file.read_text().count("quorum_up") == 2, 20) is not None
     ours.stop(ours.daemon)
     ours.daemon = None
-    assert wait(lambda: told.read_text().count("quorum_down") == 2, 10) is not None
+    assert wait(lambda: log_file.read_text().count("quorum_down") == 2, 10) is not None
     expected = "quorum_up notify_down quorum_down notify_up quorum_up notify_down quorum_down"
-    becomes(lambda: sorted(told.read_text().split()), sorted(expected.split()))
+    becomes(lambda: sorted(log_file.read_text().split()), sorted(expected.split()))
 
 
 def test_pipes_hear_of_servers_and_quorums(directors):
@@ -243,9 +243,9 @@ def test_pipes_hear_of_servers_and_quorums(directors):
     text = "".join(virtual(*words, servers=(("10.0.0.1 80", ""),)) for words in files)
     heard = {}
     for director in directors:
-        pipe, told = director.folder / "pipe", director.folder / "lines"
+        pipe, log_file = director.folder / "pipe", director.folder / "lines"
         reader = director.folder / "reader"
-        reader.write_text(f'#!/bin/sh\nexec cat "$1" > {told}\n')
+        reader.write_text(f'#!/bin/sh\nexec cat "$1" > {log_file}\n')
         reader.chmod(0o755)
         words = f"global_defs {{\n script_user root\n lvs_notify_fifo {pipe}\n lvs_notify_fifo_script {reader}\n}}\n"
         run((director,), text)
@@ -253,18 +253,21 @@ def test_pipes_hear_of_servers_and_quorums(directors):
         Path(director.conf).write_text(words + text)
         director.stop(director.daemon)
         director.up()
-        heard[director] = told
+        heard[director] = log_file
     checked(directors)
-    assert wait(lambda: all(told.exists() and "UP" in told.read_text() for told in heard.values()), 20) is not None
+    assert (
+        wait(lambda: all(log_file.exists() and "UP" in log_file.read_text() for log_file in heard.values()), 20)
+        is not None
+    )
     for director in directors:
         director.kill_web("10.0.0.1")
-    assert wait(lambda: all(told.read_text().count("DOWN") == 4 for told in heard.values()), 20) is not None
+    assert wait(lambda: all(log_file.read_text().count("DOWN") == 4 for log_file in heard.values()), 20) is not None
     for director in directors:
         director.revive_web("10.0.0.1")
-    assert wait(lambda: all(told.read_text().count("UP") >= 6 for told in heard.values()), 20) is not None
+    assert wait(lambda: all(log_file.read_text().count("UP") >= 6 for log_file in heard.values()), 20) is not None
 
     def lines() -> list:
-        return [sorted(told.read_text().replace("\0", "").splitlines()) for told in heard.values()]
+        return [sorted(log_file.read_text().replace("\0", "").splitlines()) for log_file in heard.values()]
 
     wait(lambda: lines()[0] == lines()[1], 10)
     ours, theirs = lines()

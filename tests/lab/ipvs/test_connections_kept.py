@@ -23,14 +23,14 @@ pytestmark = pytest.mark.uml(limit=300)
 
 @pytest.fixture(scope="module")
 def lab():
-    with contextlib.closing(Lab()) as made:
-        yield made
+    with contextlib.closing(Lab()) as lab:
+        yield lab
 
 
 def test_nobody_is_lost(lab: Lab):
-    found = take_turns(lab, "DR", "agent", held=30, rate=20)
-    assert [row["lost"] for row in found] == [0] * len(found)
-    assert found[1]["failed"] == {}
+    rows = take_turns(lab, "DR", "agent", held=30, rate=20)
+    assert [row["lost"] for row in rows] == [0] * len(rows)
+    assert rows[1]["failed"] == {}
 
 
 def connect_switches(director: Director, *, connected: bool) -> None:

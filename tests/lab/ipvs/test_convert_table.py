@@ -35,10 +35,10 @@ def agent(host, *words):
 @pytest.fixture
 def host():
     subprocess.run(["modprobe", "-a", "ip_vs", "ipip"], check=True)
-    made = Host("director")
-    made.batch(*ADDRESSES)
-    yield made
-    made.close()
+    host = Host("director")
+    host.batch(*ADDRESSES)
+    yield host
+    host.close()
 
 
 def saved_and_proven(host, table, folder):
@@ -49,16 +49,16 @@ def saved_and_proven(host, table, folder):
     assert status == 0
     file = folder / "saved"
     file.write_text(text)
-    status, told, *took = agent(host, "convert", "--prove", str(file))
+    status, output, *took = agent(host, "convert", "--prove", str(file))
     services = [line[2:].partition(" -s ")[0] for line in table.splitlines() if line.startswith("-A")]
     empty = [service for service in services if f"-a{service} -r " not in table]
     assert status == bool(empty)
-    stays = [line.partition(":")[0] for line in told.splitlines()]
-    assert stays == ["stays, without servers"] * len(empty) or (told == SAME and not empty)
+    stays = [line.partition(":")[0] for line in output.splitlines()]
+    assert stays == ["stays, without servers"] * len(empty) or (output == SAME and not empty)
     host.run("ipvsadm", "-C")
-    status, told, *_ = agent(host, "convert", "--prove", str(file))
+    status, output, *_ = agent(host, "convert", "--prove", str(file))
     assert status == 1
-    assert told != SAME
+    assert output != SAME
     return [one + other for one, other in zip(saving, took)]
 
 

@@ -65,14 +65,14 @@ def test_it_says_what_ipvsadm_says():
     subprocess.run(MODULES, check=True)
     for line in TABLE.splitlines():
         subprocess.run(["ipvsadm", *line.split()], check=True)
-    found, _shown = play(host, module="ipvs_info")
-    assert found["loaded"]
-    assert found["sysctls"]["expire_nodest_conn"] == "0"
-    lines = [line for service in found["virtual_servers"] for line in saved(service)]
+    info, _shown = play(host, module="ipvs_info")
+    assert info["loaded"]
+    assert info["sysctls"]["expire_nodest_conn"] == "0"
+    lines = [line for service in info["virtual_servers"] for line in saved(service)]
     assert sorted(lines) == sorted(TABLE.splitlines())
 
 
-def said(host, *words, text=b""):
+def run_ipvs(host, *words, text=b""):
     """`lvs-agent ipvs WORDS` in a host: its status, what it prints, what it complains of."""
     out, err, stdin = io.StringIO(), io.StringIO(), sys.stdin
     sys.stdin = io.TextIOWrapper(io.BytesIO(text if isinstance(text, bytes) else text.encode()))
@@ -87,7 +87,7 @@ def said(host, *words, text=b""):
 def agreed(host, words, command, tidy=str.splitlines):
     """What ours prints and ipvsadm does, asked until nothing has changed between the two: connections age."""
     for _try in range(20):
-        before = tidy(said(host, *words)[1])
+        before = tidy(run_ipvs(host, *words)[1])
         theirs = tidy(host.run(*command))
         if before == theirs:
             break
@@ -98,11 +98,11 @@ def agreed(host, words, command, tidy=str.splitlines):
 @pytest.fixture
 def hosts():
     subprocess.run(MODULES, check=True)
-    made = [Host(name) for name in ("one", "other")]
-    for host in made:
+    hosts = [Host(name) for name in ("one", "other")]
+    for host in hosts:
         host.batch(*ADDRESSES)
-    yield made
-    for host in made:
+    yield hosts
+    for host in hosts:
         host.close()
 
 
@@ -112,22 +112,22 @@ def test_saved_by_one_and_restored_by_the_other(hosts):
     with one:
         subprocess.run(["ipvsadm", "-R"], input=EVERY_KIND, text=True, check=True)
     theirs = one.run("ipvsadm", "-Sn")
-    status, ours, complaints = said(one, "save")
+    status, ours, complaints = run_ipvs(one, "save")
     assert (status, without_thresholds(ours), complaints) == (0, theirs, "")
     assert [line for line in ours.splitlines() if line not in theirs.splitlines()] == [
         "-a -u 192.0.2.2:53 -r 10.0.0.1:53 -m -w 100 -x 1000 -y 500"
     ]
-    assert said(other, "restore", text=theirs) == (0, "", "")
+    assert run_ipvs(other, "restore", text=theirs) == (0, "", "")
     assert other.run("ipvsadm", "-Sn") == theirs
     other.run("ipvsadm", "-C")
     with other:
         subprocess.run(["ipvsadm", "-R"], input=ours, text=True, check=True)
     for words in (["-Sn"], ["-Ln", "--thresholds"], ["-Ln"]):
         assert other.run("ipvsadm", *words) == one.run("ipvsadm", *words)
-    assert said(other, "save")[1] == ours
+    assert run_ipvs(other, "save")[1] == ours
     for words, command in ((["list"], ["-Ln"]), (["stats"], ["-Ln", "--stats"]), (["rate"], ["-Ln", "--rate"])):
         agreed(one, words, ["ipvsadm", *command])
-    whole = json.loads(said(one, "save", "--json")[1])
+    whole = json.loads(run_ipvs(one, "save", "--json")[1])
     assert len(whole) == ours.count("-A ")
     assert sum(len(service["destinations"]) for service in whole) == ours.count("-a ")
 
@@ -137,16 +137,16 @@ def test_restore_changes_what_is_named_and_with_clear_the_rest_too(hosts, tmp_pa
     here = "-A -t 192.0.2.1:80 -s rr\n-a -t 192.0.2.1:80 -r 10.0.0.1:80 -g -w 1\n-A -f 3 -s wlc\n"
     wanted = "-A -t 192.0.2.1:80 -s wrr\n-a -t 192.0.2.1:80 -r 10.0.0.2:80 -g -w 7\n"
     (tmp_path / "table").write_text(wanted)
-    assert said(one, "restore", text=here) == (0, "", "")
-    assert said(one, "restore", str(tmp_path / "table")) == (0, "", "")
+    assert run_ipvs(one, "restore", text=here) == (0, "", "")
+    assert run_ipvs(one, "restore", str(tmp_path / "table")) == (0, "", "")
     assert one.run("ipvsadm", "-Sn") == wanted + "-A -f 3 -s wlc\n"
-    assert said(one, "restore", "--clear", text=wanted) == (0, "", "")
+    assert run_ipvs(one, "restore", "--clear", text=wanted) == (0, "", "")
     assert one.run("ipvsadm", "-Sn") == wanted
-    status, _out, complaints = said(one, "restore", text="-A -t 192.0.2.1:81 -s nosuch\n-A -t 192.0.2.1:82 -s rr\n")
+    status, _out, complaints = run_ipvs(one, "restore", text="-A -t 192.0.2.1:81 -s nosuch\n-A -t 192.0.2.1:82 -s rr\n")
     assert status == 2
     assert "modprobe ip_vs_nosuch" in complaints
     assert one.run("ipvsadm", "-Sn") == wanted + "-A -t 192.0.2.1:82 -s rr\n"
-    status, _out, complaints = said(one, "restore", str(tmp_path / "none"))
+    status, _out, complaints = run_ipvs(one, "restore", str(tmp_path / "none"))
     assert (status, complaints) == (3, f"lvs-agent: cannot read {tmp_path}/none: No such file or directory\n")
 
 
@@ -165,8 +165,8 @@ BAD = {
 def test_bad_input_is_told_with_its_place_and_changes_nothing(hosts, text, words):
     one, _other = hosts
     here = "-A -t 192.0.2.1:80 -s rr\n-a -t 192.0.2.1:80 -r 10.0.0.1:80 -g -w 1\n"
-    said(one, "restore", text=here)
-    status, out, complaints = said(one, "restore", *words, text=text)
+    run_ipvs(one, "restore", text=here)
+    status, out, complaints = run_ipvs(one, "restore", *words, text=text)
     assert (status, out, complaints.splitlines()[0]) == (2, "", f"<stdin>:{BAD[text]}")
     assert one.run("ipvsadm", "-Sn") == here
 
@@ -196,7 +196,7 @@ def asked():
     server.batch("addr add 10.1.0.100/32 dev lo", "addr add fd01::100/128 dev lo nodad")
     server.web("0.0.0.0", 80, 81)
     server.web("fd01::100")
-    assert said(director, "restore", text=SERVED) == (0, "", "")
+    assert run_ipvs(director, "restore", text=SERVED) == (0, "", "")
     with client:
         answers = [get("10.1.0.100", timeout=5) for _ in range(5)] + [get("10.1.0.100", 81, timeout=5)]
         answers += [get("fd01::100", timeout=5) for _ in range(3)]
@@ -242,20 +242,20 @@ def test_a_part_of_it_is_what_ipvsadm_shows(asked, words):
 
 
 def test_views_for_programs(asked):
-    assert json.loads(said(asked, "list", "--timeout", "--json")[1]) == {"tcp": 800, "tcp_fin": 100, "udp": 200}
-    told = json.loads(said(asked, "list", "--daemon", "--json")[1])
-    assert [(one["state"], one["interface"], one["syncid"]) for one in told] == [
+    assert json.loads(run_ipvs(asked, "list", "--timeout", "--json")[1]) == {"tcp": 800, "tcp_fin": 100, "udp": 200}
+    daemons = json.loads(run_ipvs(asked, "list", "--daemon", "--json")[1])
+    assert [(one["state"], one["interface"], one["syncid"]) for one in daemons] == [
         ("master", "eth0", 7),
         ("backup", "eth0", 7),
     ]
-    (one,) = json.loads(said(asked, "list", "--json", "-t", "10.1.0.100:81")[1])
+    (one,) = json.loads(run_ipvs(asked, "list", "--json", "-t", "10.1.0.100:81")[1])
     assert (one["port"], one["destinations"][0]["weight"]) == (81, 3)
 
 
 @pytest.mark.parametrize("action", ["list", "stats", "zero"])
 def test_a_service_that_is_not_there(asked, action):
     refused = (2, "", "lvs-agent: the kernel has no service TCP  10.1.0.100:99\n")
-    assert said(asked, action, "-t", "10.1.0.100:99") == refused
+    assert run_ipvs(asked, action, "-t", "10.1.0.100:99") == refused
 
 
 @pytest.mark.parametrize("words", SHOWN)
@@ -272,27 +272,27 @@ def test_connections_are_those_that_ipvsadm_shows(asked):
         places = [(entry[f"{end}"], entry[f"{end}_port"]) for end in ("client", "virtual", "destination")]
         return [entry["protocol"], entry["state"], *(f"[{a}]:{p}" if ":" in a else f"{a}:{p}" for a, p in places)]
 
-    told = [in_words(entry) for entry in json.loads(said(asked, "conns", "--json")[1])]
+    entries = [in_words(entry) for entry in json.loads(run_ipvs(asked, "conns", "--json")[1])]
     shown = [line.split() for line in asked.run("ipvsadm", "-Lnc").splitlines()[2:]]
-    assert sorted(told) == sorted([words[0], *words[2:]] for words in shown)
+    assert sorted(entries) == sorted([words[0], *words[2:]] for words in shown)
 
 
 def test_json_has_the_numbers_of_the_text(asked):
     for action in ("list", "stats", "rate"):
-        told = json.loads(said(asked, action, "--json")[1])
-        assert [service["stats"]["conns"] for service in told] == [5, 1, 1, 3]
-        assert [service["destinations"][0]["weight"] for service in told] == [1, 3, 1, 1]
+        services = json.loads(run_ipvs(asked, action, "--json")[1])
+        assert [service["stats"]["conns"] for service in services] == [5, 1, 1, 3]
+        assert [service["destinations"][0]["weight"] for service in services] == [1, 3, 1, 1]
     stats = [line.split() for line in asked.run("ipvsadm", "-Ln", "--stats", "--exact").splitlines()[3:]]
     numbers = [[int(word) for word in words[2:]] for words in stats if words[0] != "->"]
     keys = ("conns", "inpkts", "outpkts", "inbytes", "outbytes")
-    assert [[service["stats"][key] for key in keys] for service in told] == numbers
+    assert [[service["stats"][key] for key in keys] for service in services] == numbers
 
 
 def test_zero_of_one_service(asked):
     """Before the test that sets all of them to zero."""
-    before = json.loads(said(asked, "stats", "--json")[1])
-    assert said(asked, "zero", "-t", "10.1.0.100:81") == (0, "", "")
-    after = json.loads(said(asked, "stats", "--json")[1])
+    before = json.loads(run_ipvs(asked, "stats", "--json")[1])
+    assert run_ipvs(asked, "zero", "-t", "10.1.0.100:81") == (0, "", "")
+    after = json.loads(run_ipvs(asked, "stats", "--json")[1])
     assert [one["stats"]["conns"] for one in before] == [5, 1, 1, 3]
     assert [one["stats"]["conns"] for one in after] == [5, 0, 1, 3]
     agreed(asked, ["stats", "--exact"], ["ipvsadm", "-Ln", "--stats", "--exact"])
@@ -300,8 +300,8 @@ def test_zero_of_one_service(asked):
 
 def test_zero_is_what_ipvsadm_makes_of_it(asked):
     """The last test with these connections."""
-    assert said(asked, "zero") == (0, "", "")
-    ours = said(asked, "stats", "--exact")[1]
+    assert run_ipvs(asked, "zero") == (0, "", "")
+    ours = run_ipvs(asked, "stats", "--exact")[1]
     assert {word for line in ours.splitlines()[3:] for word in line.split()[2:]} == {"0"}
     asked.run("ipvsadm", "-Z")
     assert asked.run("ipvsadm", "-Ln", "--stats", "--exact") == ours

@@ -163,10 +163,10 @@ def modules():
 
 @pytest.fixture
 def host():
-    made = Host("ours")
-    made.batch(*ADDRESSES)
-    yield made
-    made.close()
+    host = Host("ours")
+    host.batch(*ADDRESSES)
+    yield host
+    host.close()
 
 
 @pytest.fixture
@@ -442,8 +442,8 @@ def test_counters_and_connections_of_real_traffic(ipvs, host):
     assert [entry.counters.conns for entry in ipvs.stats()] == [0, 0]
     ipvs.flush()
     assert ipvs.dump() == {}
-    for made in (client, server):
-        made.close()
+    for other_host in (client, server):
+        other_host.close()
 
 
 def host_lines(*command):

@@ -32,12 +32,12 @@ def modules():
 @pytest.fixture
 def hosts():
     bridge("lan")
-    made = {name: Host(name) for name in ("client", "director", "server", "listener")}
-    for number, host in enumerate(made.values(), 10):
+    hosts = {name: Host(name) for name in ("client", "director", "server", "listener")}
+    for number, host in enumerate(hosts.values(), 10):
         plug(host, "eth0", "lan", f"10.1.0.{number}/24", f"2001:db8::{number}/64")
         host.batch("route add default dev eth0")
-    yield made
-    for host in made.values():
+    yield hosts
+    for host in hosts.values():
         host.close()
     subprocess.run(["ip", "link", "del", "lan"], check=True)
 
@@ -66,10 +66,10 @@ def test_what_the_master_daemon_sends(hosts):
     records, raw = [], []
     while len({(record.client_port) for record in records}) < 6:  # five connections and their template
         datagram = heard.recv(65535)
-        syncid, found = sync.read(datagram)
+        syncid, batch = sync.read(datagram)
         assert syncid == 7
         raw.append(datagram)
-        records += found
+        records += batch
     heard.close()
     # Byte for byte what we would have sent.
     for datagram in raw:

@@ -47,7 +47,7 @@ SERVICES = """virtual_server 10.0.0.100 80 {
 @pytest.fixture(scope="module")
 def segment() -> Iterator[Segment]:
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=True)
-    made = Segment(SERVICES)
+    segment = Segment(SERVICES)
     servers: list[Host] = []
     try:
         for last in (11, 12):
@@ -59,12 +59,12 @@ def segment() -> Iterator[Segment]:
             program = str(Path(__file__).parents[1] / "support" / "held_connections.py")
             server.start(sys.executable, program, "serve", "0.0.0.0", "80", log=f"/run/{server.name}.log")
         for name in NAMES:
-            made.boot(name)
-        yield made
+            segment.boot(name)
+        yield segment
     finally:
         for host in servers:
             host.close()
-        made.close()
+        segment.close()
 
 
 def test_no_connection_breaks(segment: Segment) -> None:

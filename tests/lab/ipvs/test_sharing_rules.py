@@ -80,9 +80,9 @@ def directors(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[Director]]:
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=True)
     front()
     bridge("br0")
-    made = [Director(last) for last in (1, 2, 3)]
-    yield made
-    for director in made:
+    directors = [Director(last) for last in (1, 2, 3)]
+    yield directors
+    for director in directors:
         director.close()
 
 

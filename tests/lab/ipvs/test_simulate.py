@@ -102,8 +102,8 @@ def crowd(seed: object, family: int = 4) -> list:
         4: lambda: f"{drawn.randrange(1, 255)}.{drawn.randrange(1, 255)}",
         6: lambda: f"{drawn.randrange(1, 65536):x}",
     }
-    found = {(CLIENTS[family] + last[family](), drawn.randrange(20000, 60000)) for _number in range(COUNT)}
-    return drawn.sample(sorted(found), len(found))
+    endpoints = {(CLIENTS[family] + last[family](), drawn.randrange(20000, 60000)) for _number in range(COUNT)}
+    return drawn.sample(sorted(endpoints), len(endpoints))
 
 
 def knock(client: Host, people: list, port: int, protocol: str = "u", address: str = "") -> list:

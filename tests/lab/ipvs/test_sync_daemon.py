@@ -24,14 +24,14 @@ LINES = {
 
 @pytest.fixture(scope="module")
 def cluster():
-    made = Cluster()
+    cluster = Cluster()
     try:
-        yield made
+        yield cluster
     finally:
-        for director in (made.d1, made.d2):
+        for director in (cluster.d1, cluster.d2):
             log = Path(director.folder, "log")
             print(f"--- {director.name}\n{log.read_text()[-4000:] if log.exists() else ''}")
-        made.close()
+        cluster.close()
 
 
 def begin(cluster: Cluster, line: str) -> None:
@@ -61,8 +61,8 @@ def test_both_run_the_same_daemons_and_a_connection_goes_on(cluster, name: str) 
     d1, d2 = cluster.d1, cluster.d2
     begin(cluster, LINES[name])
     becomes(lambda: [[line.split()[0] for line in daemons(d)] for d in (d1, d2)], [["master"], ["backup"]])
-    said = [daemons(d1), daemons(d2)]
-    assert said[0][0].split("(")[1].replace("master", "") == said[1][0].split("(")[1].replace("backup", "")
+    listings = [daemons(d1), daemons(d2)]
+    assert listings[0][0].split("(")[1].replace("master", "") == listings[1][0].split("(")[1].replace("backup", "")
     stays = KeepOpen(cluster.client, VIP)
     assert wait(lambda: stays.count > 20, 20) is not None
     port = f" {stays.source_port:04X} "  # the kernel keeps news back for some seconds
@@ -80,18 +80,18 @@ def test_both_run_the_same_daemons_and_a_connection_goes_on(cluster, name: str) 
     assert wait(lambda: stays.count > count + 10 or stays.dead, 20) is not None
     stays.stop()
     assert (stays.dead, len(stays.names)) == (None, 1)
-    becomes(lambda: daemons(d2), said[1])
-    assert wait(lambda: daemons(d1) == said[0], 5, 0.2) is not None
+    becomes(lambda: daemons(d2), listings[1])
+    assert wait(lambda: daemons(d1) == listings[0], 5, 0.2) is not None
 
 
 def test_a_new_checker_leaves_the_daemon_of_a_master_alone(cluster) -> None:
     d1 = cluster.d1
-    before, said, killed = daemons(d1), len(d1.log()), d1.child("checker")
+    before, log_offset, killed = daemons(d1), len(d1.log()), d1.child("checker")
     assert killed  # 0 would be the tests' own process group
     os.kill(killed, signal.SIGKILL)
     assert wait(lambda: d1.child("checker") not in (None, killed) and d1.serves(), 20, 0.3) is not None
     assert daemons(d1) == before
-    assert "sync daemon" not in d1.log()[said:]
+    assert "sync daemon" not in d1.log()[log_offset:]
 
 
 def test_what_others_stop_runs_again(cluster) -> None:

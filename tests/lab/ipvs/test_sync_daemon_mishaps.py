@@ -16,13 +16,13 @@ pytestmark = pytest.mark.uml(limit=300, mem="900M")
 
 @pytest.fixture(scope="module")
 def site():
-    began, made = time.monotonic(), Site("link", 3)
+    began, site = time.monotonic(), Site("link", 3)
     try:
-        made.expect_recovery()
-        yield made
+        site.expect_recovery()
+        yield site
     finally:
-        print(made.describe(began))
-        made.close()
+        print(site.describe(began))
+        site.close()
 
 
 def test_a_restart_leaves_the_daemons_of_the_master_running(site: Site) -> None:

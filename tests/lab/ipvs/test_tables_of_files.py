@@ -31,7 +31,7 @@ def has_servers(text: str) -> bool:
     return re.search(r"^\s*virtual_server\s", text, re.MULTILINE) is not None
 
 
-def found() -> dict:
+def collect_files() -> dict:
     texts = {
         str(path.relative_to(folder)): path.read_text(errors="replace")
         for folder in FOLDERS
@@ -41,7 +41,7 @@ def found() -> dict:
     return {name: text for name, text in texts.items() if has_servers(text)}
 
 
-FILES = found()
+FILES = collect_files()
 
 # What the agent refuses as a whole, for its VRRP part, and what makes it take it; both engines get the changed file.
 CHANGED = {
@@ -76,13 +76,13 @@ def listen(director, ports: set) -> list:
 @pytest.fixture(scope="module")
 def directors():
     subprocess.run(["modprobe", "-aq", *MODULES], check=True)
-    made = (Ours("ours"), Theirs("theirs"))
+    directors = (Ours("ours"), Theirs("theirs"))
     words = (
         re.findall(r"(?:real_server|sorry_server)\s+\S+\s+(\d+)|connect_port\s+(\d+)", text) for text in FILES.values()
     )
     ports = {int(port) for pairs in words for pair in pairs for port in pair if port} - {0, 80}
     listeners: list = []
-    for director in made:
+    for director in directors:
         director.kill()
         director.batch("route add local default dev lo", "route add local ::/0 dev lo")
         listeners += listen(director, ports | {80})
@@ -90,11 +90,11 @@ def directors():
             "virtual_server 192.0.2.249 9 {\n protocol TCP\n lvs_sched rr\n real_server 192.0.2.250 9 {\n }\n}\n"
         )
         director.up()
-    assert wait(lambda: all("192.0.2.249" in director.saved() for director in made), 20, 0.1) is not None
-    yield made
+    assert wait(lambda: all("192.0.2.249" in director.saved() for director in directors), 20, 0.1) is not None
+    yield directors
     for listener in listeners:
         listener.close()
-    for director in made:
+    for director in directors:
         director.close()
 
 

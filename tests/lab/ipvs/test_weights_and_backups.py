@@ -24,11 +24,11 @@ TEXT = virtual("192.0.2.1 80", *PLAIN, "lvs_method DR")
 @pytest.fixture(scope="module")
 def director():
     subprocess.run(["modprobe", "ip_vs_wrr"], check=True)
-    made = Ours("ours")
-    made.load(TEXT)
-    made.up()
-    yield made
-    made.close()
+    director = Ours("ours")
+    director.load(TEXT)
+    director.up()
+    yield director
+    director.close()
 
 
 def weights(director):

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.netns(limit=300)
 
 CONF = Path("/etc/bird/bird.conf")
 WORD = "not $for {everybody}"
-SAID = {
+DESCRIPTION = {
     "announce": {"as": 65010, "password": WORD, "routers": [{"address": "192.0.2.1", "as": 65000}]},
     "virtual_servers": [
         {
@@ -31,9 +31,9 @@ SAID = {
 @pytest.fixture(scope="module")
 def host(tmp_path_factory):
     own_files(tmp_path_factory.mktemp("own"))
-    made = Host("d1")
-    yield made
-    made.close()
+    host = Host("d1")
+    yield host
+    host.close()
 
 
 def announce(host, check=False, **options):
@@ -44,12 +44,12 @@ def announce(host, check=False, **options):
 
 def test_the_package_s_file_is_replaced_and_put_back(host) -> None:
     packaged = CONF.read_bytes()
-    assert announce(host, check=True, description=SAID)["changed"]
+    assert announce(host, check=True, description=DESCRIPTION)["changed"]
     assert CONF.read_bytes() == packaged
-    assert announce(host, description=SAID)["changed"]
+    assert announce(host, description=DESCRIPTION)["changed"]
     assert f'password "{WORD}"' in CONF.read_text()
-    assert not announce(host, description=SAID)["changed"]
-    without = {key: value for key, value in SAID.items() if key != "announce"}
+    assert not announce(host, description=DESCRIPTION)["changed"]
+    without = {key: value for key, value in DESCRIPTION.items() if key != "announce"}
     assert announce(host, description=without)["changed"]
     assert CONF.read_bytes() == packaged
     assert not announce(host, state="absent")["changed"]
@@ -57,13 +57,13 @@ def test_the_package_s_file_is_replaced_and_put_back(host) -> None:
 
 def test_bird_can_read_a_file_that_replaced_none(host) -> None:
     CONF.unlink()
-    assert announce(host, description=SAID)["changed"]
+    assert announce(host, description=DESCRIPTION)["changed"]
     host.run("setpriv", "--reuid=bird", "--regid=bird", "--clear-groups", "bird", "-p", "-c", str(CONF))
     assert announce(host, state="absent")["changed"]
 
 
 def test_a_file_of_somebody_else_is_kept(host) -> None:
     CONF.write_text("router id 192.0.2.1;\n")
-    assert "/etc/bird/bird.conf was not written by this collection" in announce(host, description=SAID)["msg"]
+    assert "/etc/bird/bird.conf was not written by this collection" in announce(host, description=DESCRIPTION)["msg"]
     assert not announce(host, state="absent")["changed"]
     assert CONF.read_text() == "router id 192.0.2.1;\n"

@@ -26,14 +26,14 @@ def hosts(tmp_path_factory):
     """A director, its peer and a stranger on one segment."""
     own_files(tmp_path_factory.mktemp("files"))
     bridge("br0")
-    made = [Host("director"), Host("peer"), Host("stranger")]
-    for number, host in enumerate(made, 1):
+    hosts = [Host("director"), Host("peer"), Host("stranger")]
+    for number, host in enumerate(hosts, 1):
         plug(host, "eth0", "br0", f"10.1.0.{number}/24")
         host.batch("route add 224.0.0.0/4 dev eth0")
     # IPv6's own addresses settle in the first seconds; they are part of what is compared.
-    assert wait(lambda: not any("tentative" in host.run("ip", "-6", "address") for host in made), 10) is not None
-    yield made
-    for host in made:
+    assert wait(lambda: not any("tentative" in host.run("ip", "-6", "address") for host in hosts), 10) is not None
+    yield hosts
+    for host in hosts:
         host.close()
     subprocess.run(["ip", "link", "del", "br0"], check=True)
 

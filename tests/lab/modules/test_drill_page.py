@@ -40,14 +40,14 @@ class Reader(html.parser.HTMLParser):
 
 @pytest.mark.parametrize("how", [{}, {"dark": (1003.0, 1003.0)}, {"fault": None}, {"undo": 1008.0}, {"held": "kept"}])
 def test_page_is_whole_and_needs_nothing_else(how):
-    seen, found = drawn(**how)
-    text = page(seen, found, NAMES)
+    seen, summary = drawn(**how)
+    text = page(seen, summary, NAMES)
     reader = Reader()
     reader.feed(text)
     assert reader.open == []
     assert reader.references == []
     assert not re.search(r"url\(|@import|<script", text)
-    assert found["verdict"] in "".join(reader.text)
+    assert summary["verdict"] in "".join(reader.text)
     assert sum(1 for tag, _attributes in reader.seen if tag == "svg") >= 1
     for _tag, attributes in reader.seen:
         for name in ("x", "y", "width", "height", "x1", "x2"):
@@ -56,24 +56,24 @@ def test_page_is_whole_and_needs_nothing_else(how):
 
 
 def test_a_comparison_stands_on_the_page():
-    seen, found = drawn()
-    text = page(seen, found, NAMES, compare.compare(dict(found, started="2026-01-02T03:04:05Z"), found))
+    seen, summary = drawn()
+    text = page(seen, summary, NAMES, compare.compare(dict(summary, started="2026-01-02T03:04:05Z"), summary))
     assert "Beside the drill of 2026-01-02 03:04:05 UTC" in text
     assert "not comparable" not in text
     _seen, other = drawn(dark=(1003.0, 1004.0))
-    text = page(seen, found, NAMES, compare.compare(dict(other, probe=dict(other["probe"], port=81)), found))
+    text = page(seen, summary, NAMES, compare.compare(dict(other, probe=dict(other["probe"], port=81)), summary))
     assert '<td class="number">+2.5</td><td class="worse">worse</td>' in text
     assert "not comparable: probe port: 81 and 80" in text
 
 
 def test_words_from_outside_are_quoted():
-    seen, found = drawn(scenario="<script>alert(1)</script>")
-    assert "<script" not in page(seen, found, NAMES)
+    seen, summary = drawn(scenario="<script>alert(1)</script>")
+    assert "<script" not in page(seen, summary, NAMES)
 
 
 def test_the_picture_shows_what_was_measured():
-    seen, found = drawn()
-    whole = picture.pictures(seen, found, NAMES)[-1]
+    seen, summary = drawn()
+    whole = picture.pictures(seen, summary, NAMES)[-1]
     (band,) = whole["bands"]
     plot = whole["right"] - whole["left"]
     # 3.51 s of 10 s, from 2.992 s on.
@@ -100,17 +100,17 @@ def test_the_picture_shows_what_was_measured():
     ],
 )
 def test_a_label_has_no_more_than_its_room(name, label):
-    seen, found = drawn()
-    for holder in found["holders"]:
+    seen, summary = drawn()
+    for holder in summary["holders"]:
         holder["host"] = name if holder["host"] == "dir1" else holder["host"]
-    labels = [lane["label"] for lane in picture.pictures(seen, found, NAMES)[-1]["lanes"]]
+    labels = [lane["label"] for lane in picture.pictures(seen, summary, NAMES)[-1]["lanes"]]
     assert label in labels
     assert max(map(len, labels)) <= picture.MAX_LABEL_LENGTH
 
 
 def test_a_long_observation_is_shown_twice():
-    seen, found = drawn(end=1030.0)
-    near, whole = picture.pictures(seen, found, NAMES)
+    seen, summary = drawn(end=1030.0)
+    near, whole = picture.pictures(seen, summary, NAMES)
     assert near["bands"][0]["w"] > 3 * whole["bands"][0]["w"]
 
 

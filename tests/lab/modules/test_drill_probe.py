@@ -75,9 +75,9 @@ class Pair:
 
 @pytest.fixture
 def pair():
-    made = Pair()
-    yield made
-    made.close()
+    pair = Pair()
+    yield pair
+    pair.close()
 
 
 def probe(pair: Pair, tmp_path: Path, **more) -> Settings:
@@ -112,10 +112,10 @@ class Dump:
         )
         first, count = {}, {}
         for line in done.stdout.splitlines():
-            found = self.LINE.match(line)
-            if found and found[2] == VIP and int(found[6]):
-                port = int(found[5])
-                first.setdefault(port, float(found[1]))
+            match = self.LINE.match(line)
+            if match and match[2] == VIP and int(match[6]):
+                port = int(match[5])
+                first.setdefault(port, float(match[1]))
                 count[port] = count.get(port, 0) + 1
         return sorted(t for port, t in first.items() if count[port] == 1)
 
@@ -222,9 +222,9 @@ def test_the_probe_never_announces(pair, tmp_path):
     dump.send_signal(signal.SIGINT)
     dump.wait(10)
     dump.stderr.close()
-    said = subprocess.run(
+    lines = subprocess.run(
         ["tcpdump", "-n", "-r", str(path)], capture_output=True, text=True, check=True
     ).stdout.splitlines()
-    asked = [line for line in said if f"who-has {VIP} tell 0.0.0.0" in line]
+    asked = [line for line in lines if f"who-has {VIP} tell 0.0.0.0" in line]
     assert 8 <= len(asked) <= 10 * lived + 2, "ten a second"
-    assert not [line for line in said if f"tell {VIP}" in line or f"Reply {VIP}" in line]
+    assert not [line for line in lines if f"tell {VIP}" in line or f"Reply {VIP}" in line]

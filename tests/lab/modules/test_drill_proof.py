@@ -58,15 +58,15 @@ class Net:
         return play(self[client], "drill_probe", **{**asked, **options})[0]
 
     def end(self, client: str) -> None:
-        said = play(self[client], "drill_probe", log=f"/run/{client}.jsonl", state="stopped")[0]
-        assert said["changed"], said
+        result = play(self[client], "drill_probe", log=f"/run/{client}.jsonl", state="stopped")[0]
+        assert result["changed"], result
 
 
 @pytest.fixture(scope="module")
 def net():
-    made = Net()
-    yield made
-    for host in made.hosts.values():
+    net = Net()
+    yield net
+    for host in net.hosts.values():
         host.close()
 
 
@@ -81,14 +81,14 @@ def holder(net, request):
 
 def test_on_the_segment_the_director_s_mac_address_counts(net, holder):
     before = net.sent("near")
-    said = net.probe("near")
+    result = net.probe("near")
     if holder == "director":
-        assert said["waits"] is False, said
+        assert result["waits"] is False, result
         assert wait(lambda: net.sent("near") > before + 10, 20) is not None
         net.end("near")
         return
     reason = "nobody answers" if holder is None else f"{net.mac('stranger')} answers"
-    assert f"nothing was sent: {reason} for {VIP} on eth0" in said["msg"]
+    assert f"nothing was sent: {reason} for {VIP} on eth0" in result["msg"]
     assert net.sent("near") == before
 
 
@@ -103,8 +103,8 @@ def test_behind_a_router_a_director_proves_it(net):
     assert f"this host does not have {VIP}" in play(net["director"], "drill_fault", token=TOKEN, **proof)[0]["msg"]
     assert net.sent("far") == before
     net["director"].batch(f"addr add {VIP}/24 dev eth0")
-    told = play(net["director"], "drill_fault", token=TOKEN, **{**proof, "limit": 20})[0]
-    assert "msg" not in told, told
+    fault_result = play(net["director"], "drill_fault", token=TOKEN, **{**proof, "limit": 20})[0]
+    assert "msg" not in fault_result, fault_result
     assert wait(lambda: net.sent("far") > before + 10, 20) is not None
     net["director"].batch(f"addr del {VIP}/24 dev eth0")
     net.end("far")
@@ -112,9 +112,9 @@ def test_behind_a_router_a_director_proves_it(net):
 
 def test_behind_a_router_without_a_place_for_the_proof(net):
     before = net.sent("far")
-    said = net.probe("far")
-    assert "nothing was sent" in said["msg"]
-    assert "drill_probe_address" in said["msg"]
+    result = net.probe("far")
+    assert "nothing was sent" in result["msg"]
+    assert "drill_probe_address" in result["msg"]
     assert net.sent("far") == before
 
 

@@ -46,11 +46,11 @@ NEEDS = {"modules": ["ip_vs", "ip_vs_rr"], "sysctls": {"net.ipv4.ip_forward": "1
 @pytest.fixture(scope="module")
 def host(tmp_path_factory):
     own_files(tmp_path_factory.mktemp("files"))
-    made = Host("director")
+    host = Host("director")
     # keepalived's own test wants the interfaces of the file.
-    made.batch("link add eth0 type veth peer name eth1")
-    yield made
-    made.close()
+    host.batch("link add eth0 type veth peer name eth1")
+    yield host
+    host.close()
 
 
 @pytest.fixture
@@ -101,8 +101,8 @@ def test_a_file_that_was_there_before_comes_back(config):
     assert "\nvrrp_instance W {\n" in answer["diff"]["after"]
     assert FILE.read_bytes() != old
     assert config(state="absent")[0]["changed"]
-    found = FILE.stat()
-    assert (FILE.read_bytes(), found.st_mode & 0o7777, found.st_uid, found.st_gid) == (old, 0o604, 0, 1)
+    stat = FILE.stat()
+    assert (FILE.read_bytes(), stat.st_mode & 0o7777, stat.st_uid, stat.st_gid) == (old, 0o604, 0, 1)
     assert not config(state="absent")[0]["changed"], "it is somebody else's again"
     assert not Path("/var/lib/lvs-cluster").exists()
     FILE.unlink()

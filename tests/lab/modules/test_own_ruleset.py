@@ -43,13 +43,13 @@ NEEDS = {
 def hosts(tmp_path_factory):
     own_files(tmp_path_factory.mktemp("files"))
     bridge("br0")
-    made = [Host("director"), Host("peer"), Host("blocked")]
-    for number, host in enumerate(made, 1):
+    hosts = [Host("director"), Host("peer"), Host("blocked")]
+    for number, host in enumerate(hosts, 1):
         plug(host, "eth0", "br0", f"10.1.0.{number}/24")
-    made[0].web("0.0.0.0", 80, 81)
-    load(made[0])
-    yield made
-    for host in made:
+    hosts[0].web("0.0.0.0", 80, 81)
+    load(hosts[0])
+    yield hosts
+    for host in hosts:
         host.close()
 
 

@@ -17,9 +17,9 @@ pytestmark = pytest.mark.netns
 def test_a_keepalived_conf_beside_the_inventory_is_found(tmp_path):
     for name, start in (("inventory.yml", "# inventory.yml"), ("keepalived.conf.j2", "vrrp_instance")):
         (tmp_path / name).write_text(pages.shown("from-keepalived", start))
-    look = "- hosts: directors\n  gather_facts: false\n  tasks: [{lvs.cluster.cluster_check: , run_once: true}]\n"
+    playbook = "- hosts: directors\n  gather_facts: false\n  tasks: [{lvs.cluster.cluster_check: , run_once: true}]\n"
     (tmp_path / "elsewhere").mkdir()
-    (tmp_path / "elsewhere" / "look.yml").write_text(look)
+    (tmp_path / "elsewhere" / "look.yml").write_text(playbook)
     done = subprocess.run(
         [sys.executable, "-m", "ansible", "playbook", "-i", "inventory.yml", "elsewhere/look.yml"],
         cwd=tmp_path, env=dict(os.environ, ANSIBLE_NOCOLOR="1"), capture_output=True, text=True, check=False,

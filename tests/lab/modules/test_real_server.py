@@ -28,13 +28,13 @@ def files(tmp_path_factory):
 def hosts():
     """Two hosts on one segment; every test leaves them as it found them."""
     bridge("br0")
-    made = [Host("neighbour"), Host("server")]
-    for number, host in enumerate(made, 1):
+    hosts = [Host("neighbour"), Host("server")]
+    for number, host in enumerate(hosts, 1):
         plug(host, "eth0", "br0", f"10.1.0.{number}/24")
     # IPv6's own addresses settle in the first seconds; they are part of what is compared.
-    assert wait(lambda: not any("tentative" in host.run("ip", "-6", "address") for host in made), 10) is not None
-    yield made
-    for host in made:
+    assert wait(lambda: not any("tentative" in host.run("ip", "-6", "address") for host in hosts), 10) is not None
+    yield hosts
+    for host in hosts:
         host.close()
     subprocess.run(["ip", "link", "del", "br0"], check=True)
 
@@ -184,8 +184,8 @@ NAT6 = {"lvs_method": "NAT", "address": "fd01::2", "port": 80, "gateway": "fd01:
 
 def way(server, *words):
     """The next hop of a packet, or "" when it has none."""
-    found = server.run("ip", "route", "get", *words, check=False).split()
-    return found[found.index("via") + 1] if "via" in found else ""
+    route = server.run("ip", "route", "get", *words, check=False).split()
+    return route[route.index("via") + 1] if "via" in route else ""
 
 
 def test_only_the_answers_of_nat_go_by_the_gateway(hosts):
@@ -202,10 +202,10 @@ def test_only_the_answers_of_nat_go_by_the_gateway(hosts):
     assert way(server, "198.51.100.1", *answer, "22") == "10.1.0.254"
     assert way(server, "10.1.0.7", *answer, "80") == "", "a network that it is in"
     assert way(server, "2001:db8::1", "from", "fd01::2", "ipproto", "tcp", "sport", "80") == "fd01::1"
-    made = ways(server)
+    routing = ways(server)
     server.run("ip", "rule", "del", "pref", "18480")
     server.run("sh", "/etc/lvs-cluster/way-back-web")
-    assert [sorted(lines) for lines in ways(server)] == [sorted(lines) for lines in made]
+    assert [sorted(lines) for lines in ways(server)] == [sorted(lines) for lines in routing]
 
     assert changes(server, clusters=clusters, route="default")
     assert way(server, "198.51.100.1") == "10.1.0.1"

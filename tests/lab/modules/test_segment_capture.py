@@ -56,7 +56,7 @@ def seen():
         plug(host, "eth0", "br0", f"10.0.0.{number}/24", f"fe80::{number}/64 nodad")
     instances = (
         INSTANCE.format(name=f"V{number}", vrid=number, version=version, guard=guard, address=address)
-        for number, (address, (version, guard, _told)) in enumerate(KINDS.items(), 1)
+        for number, (address, (version, guard, _text)) in enumerate(KINDS.items(), 1)
     )
     director.conf.write_text(BFD + "".join(instances))
     taken = {}
@@ -93,8 +93,8 @@ def seen():
 def timeline(taken, routers):
     """[(time, text without times)]."""
     names = capture_events.Names({"a": ["10.0.0.1", "fe80::1"]}, routers)
-    told = capture_events.capture("b", packets.read(taken.data, 0, 4e9), names)
-    return [(one.at, re.sub(r"\d\d:\d\d:\d\d\.\d", "T", one.text)) for one in told.events]
+    decoding = capture_events.capture("b", packets.read(taken.data, 0, 4e9), names)
+    return [(one.at, re.sub(r"\d\d:\d\d:\d\d\.\d", "T", one.text)) for one in decoding.events]
 
 
 def test_both_programs_give_the_same_timeline(seen) -> None:
@@ -107,14 +107,14 @@ def test_both_programs_give_the_same_timeline(seen) -> None:
 
 def test_each_kind_of_message_is_told(seen) -> None:
     taken, routers = seen
-    told = [text for _at, text in timeline(taken["probe"], routers)]
+    texts = [text for _at, text in timeline(taken["probe"], routers)]
     for number, (address, (version, _guard, how)) in enumerate(KINDS.items(), 1):
         router = address.partition("/")[0]
-        assert f"adverts of a for {router}: VRRP version {version}, VRID {number}, priority 200, {how}" in told
-        assert f"a gives {router} up: an advert with priority 0" in told
-        assert any(text.startswith(f"{router} is at a (") for text in told)
-    assert "BFD from a to 10.0.0.2 is Down" in told, told
-    assert "a sends its connections with sync id 54: 2 in 1 messages until T" in told
+        assert f"adverts of a for {router}: VRRP version {version}, VRID {number}, priority 200, {how}" in texts
+        assert f"a gives {router} up: an advert with priority 0" in texts
+        assert any(text.startswith(f"{router} is at a (") for text in texts)
+    assert "BFD from a to 10.0.0.2 is Down" in texts, texts
+    assert "a sends its connections with sync id 54: 2 in 1 messages until T" in texts
 
 
 def test_a_capture_ends_when_it_is_full(seen) -> None:

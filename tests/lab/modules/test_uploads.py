@@ -81,8 +81,8 @@ def client(tmp_path_factory):
         "; ".join(f"ip address add 10.9.0.{n}/24 dev br0; ip address add fd09::{n}/64 dev br0 nodad" for n in (21, 31))
     )
     shell("ip link set br0 address 02:00:00:00:00:21; echo 1 >/proc/sys/net/ipv4/conf/default/rp_filter")
-    made, director = Host("client"), Host("d1")
-    plug(made, "eth0", "br0", "10.9.0.10/24", "fd09::10/64 nodad")
+    client, director = Host("client"), Host("d1")
+    plug(client, "eth0", "br0", "10.9.0.10/24", "fd09::10/64 nodad")
     plug(director, "eth0", "br0", "10.9.0.1/24", "fd09::1/64 nodad")
     director.batch(*(f"address add {vip} dev eth0{' nodad preferred_lft 0' * (':' in vip)}" for vip, *_ in CASES))
     table = "".join(
@@ -90,16 +90,16 @@ def client(tmp_path_factory):
         for vip, own, words, _ in CASES
     )
     director.run("sh", "-ec", f"echo '{table.strip()}' | ipvsadm -R")
-    made.run(
+    client.run(
         "sh",
         "-ec",
         "iptables-legacy -A INPUT -p icmp -j DROP; ip6tables-legacy -A INPUT -p icmpv6 --icmpv6-type 2 -j DROP",
     )
-    for host in (made, director):  # merged segments would hide a segment that is too large
+    for host in (client, director):  # merged segments would hide a segment that is too large
         host.run("ethtool", "-K", "eth0", "tso", "off", "gso", "off")
     with socket.create_server(("::", 80), family=socket.AF_INET6, dualstack_ipv6=True) as listener:
         threading.Thread(target=count_bytes, args=(listener,), daemon=True).start()
-        yield made
+        yield client
 
 
 def test_every_encapsulation_takes_a_large_upload_and_is_removed_again(client):

@@ -51,7 +51,7 @@ def parts(stage: Stage) -> dict[str, Any]:
     if stage.director.read("ended"):
         return {"ended": True}
     stage.director.sh(DUMP)
-    found: dict[str, Any] = {}
+    dumps: dict[str, Any] = {}
     for name, kinds in (
         ("keepalived.data", (exporters.data, exporters.scripts)),
         ("keepalived.stats", (exporters.stats,)),
@@ -60,11 +60,11 @@ def parts(stage: Stage) -> dict[str, Any]:
         path = folder / name
         text = path.read_text(errors="surrogateescape") if path.exists() else None
         for kind in kinds:
-            found[f"{name}, {kind.__name__}"] = None if text is None else kind(text)
-    counted = found["keepalived.stats, stats"]
+            dumps[f"{name}, {kind.__name__}"] = None if text is None else kind(text)
+    counted = dumps["keepalived.stats, stats"]
     if counted is not None:  # how many adverts were sent depends on the moment
-        found["keepalived.stats, stats"] = {name: sorted(labels) for name, labels in counted.items()}
-    return found
+        dumps["keepalived.stats, stats"] = {name: sorted(labels) for name, labels in counted.items()}
+    return dumps
 
 
 def compared(row: Row) -> list[str]:
@@ -89,7 +89,7 @@ def compared(row: Row) -> list[str]:
 
 
 @pytest.fixture(scope="module")
-def found(request):
+def futures(request):
     """All of them at the same time: they mostly wait."""
     guest.prepare()
     with ThreadPoolExecutor(AT_ONCE) as pool:
@@ -98,9 +98,9 @@ def found(request):
 
 
 @pytest.mark.parametrize("name", [pytest.param(row.name, marks=PLACES[row.guest]) for row in FILES.values()])
-def test_exporters_read_the_same(found, name) -> None:
+def test_exporters_read_the_same(futures, name) -> None:
     if name in SERVED_OTHERWISE:
         assert ROWS[name].differs
-        assert found[name].result()
+        assert futures[name].result()
     else:
-        assert "\n".join(found[name].result()) == EXPECTED.get(name, "")
+        assert "\n".join(futures[name].result()) == EXPECTED.get(name, "")

@@ -35,10 +35,10 @@ LONG_NAME = "n" * (markup.MAX_TEXT_LENGTH + 1)
 def director() -> Iterator[PageDirector]:
     """100 services of 100 servers. Half are up; nothing listens for the others."""
     bridge("lan")
-    client, made = Host("client"), PageDirector("d1")
+    client, director = Host("client"), PageDirector("d1")
     plug(client, "eth0", "lan", "192.0.2.9/24")
-    plug(made, "eth0", "lan", f"{D1}/24")
-    made.web()
+    plug(director, "eth0", "lan", f"{D1}/24")
+    director.web()
     text = f"global_defs {{\n@lvs_agent metrics {D1}\n@lvs_agent cluster {LONG_NAME}\n@lvs_agent ipvs_optional\n}}\n"
     text += f"vrrp_instance WEB {{\ninterface eth0\nvirtual_router_id 51\nversion 3\nadvert_int {ADVERT_INT}\n"
     text += "virtual_ipaddress {\n192.0.2.80/24\n}\n}\n"
@@ -46,13 +46,13 @@ def director() -> Iterator[PageDirector]:
         text += f"virtual_server 192.0.2.80 {1000 + number} {{\nprotocol TCP\nlvs_sched rr\ndelay_loop 600\nwarmup 5\nalpha\n"
         check = "TCP_CHECK {\nretry 1\n}" if number % 2 else ""
         text += "".join(f"real_server 127.1.{number}.{n + 1} 81 {{\n{check}\n}}\n" for n in range(100)) + "}\n"
-    made.conf.write_text(text)
-    made.up()
+    director.conf.write_text(text)
+    director.up()
     with client:
         is_checked = lambda: fetch(D1, "/?q=refused").text.count("<article>") == 50  # noqa: E731
-        assert wait(is_checked, 90, 1), made.log()[-2000:]
-        yield made
-    made.close()
+        assert wait(is_checked, 90, 1), director.log()[-2000:]
+        yield director
+    director.close()
     client.close()
 
 
@@ -135,9 +135,9 @@ def test_a_browser_finds_one_server() -> None:
         browser.photograph(Path(os.environ["OUT"]) / "large.png")
         browser.evaluate("document.getElementById('filter').focus()")
         browser.call("Input.insertText", text="127.1.98.100")
-        found = wait(lambda: browser.read(".servers td.name") == "[127.1.98.100]:tcp:81", 20, 0.1)
-        assert found is not None
-        print(f"loaded in {browser.evaluate(loaded) / 1000:.2f} s, filtered in {found:.2f} s")
+        elapsed = wait(lambda: browser.read(".servers td.name") == "[127.1.98.100]:tcp:81", 20, 0.1)
+        assert elapsed is not None
+        print(f"loaded in {browser.evaluate(loaded) / 1000:.2f} s, filtered in {elapsed:.2f} s")
         assert browser.complaints == []
     finally:
         browser.close()

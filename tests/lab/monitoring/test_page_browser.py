@@ -104,8 +104,8 @@ def lab() -> Iterator[SimpleNamespace]:
 
 
 def shows(browser: Browser, selector: str, *texts: str) -> None:
-    found = wait(lambda: all(text in browser.read(selector) for text in texts), 30, 1)
-    assert found is not None, browser.read("body")
+    elapsed = wait(lambda: all(text in browser.read(selector) for text in texts), 30, 1)
+    assert elapsed is not None, browser.read("body")
 
 
 def photograph(browser: Browser, name: str) -> None:

@@ -123,17 +123,17 @@ FIRES = {
 }
 
 
-def promtool(*words: object, told: str = "") -> subprocess.CompletedProcess:
-    return subprocess.run([PROMTOOL, *map(str, words)], input=told, capture_output=True, text=True, check=False)
+def promtool(*words: object, stdin: str = "") -> subprocess.CompletedProcess:
+    return subprocess.run([PROMTOOL, *map(str, words)], input=stdin, capture_output=True, text=True, check=False)
 
 
 def test_what_is_exposed() -> None:
-    done = promtool("check", "metrics", told=metrics.render(STATUS))
+    done = promtool("check", "metrics", stdin=metrics.render(STATUS))
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
 
 
 def test_with_the_name_of_a_cluster() -> None:
-    done = promtool("check", "metrics", told=metrics.render(STATUS, "web"))
+    done = promtool("check", "metrics", stdin=metrics.render(STATUS, "web"))
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
 
 
@@ -142,7 +142,7 @@ def test_the_whole_page_with_the_exporters_names(cluster) -> None:
     document = read(CONF, "k.conf").document
     page = metrics.render(STATUS, cluster) + exporter_metrics.render(document, WATCHED, cluster)
     assert page.count("keepalived_vrrp_state{") == 3
-    done = promtool("check", "metrics", told=page)
+    done = promtool("check", "metrics", stdin=page)
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
 
 
@@ -167,7 +167,7 @@ def test_two_clusters_do_not_mix(tmp_path) -> None:
 
 
 def test_promtool_would_have_said_it() -> None:
-    done = promtool("check", "metrics", told=metrics.render(STATUS).replace("checks_total", "checks_of_all"))
+    done = promtool("check", "metrics", stdin=metrics.render(STATUS).replace("checks_total", "checks_of_all"))
     assert done.returncode != 0
     assert "counter metrics should have" in done.stderr
 

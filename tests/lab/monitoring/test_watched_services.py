@@ -20,11 +20,11 @@ SCHEDULERS = ("rr", "wrr", "wlc", "sh", "mh")
 
 @pytest.fixture(scope="module")
 def both() -> Iterator[tuple[Watched, Watched]]:
-    made = pair("ip_vs", *(f"ip_vs_{name}" for name in SCHEDULERS))
-    for each in made:
+    directors = pair("ip_vs", *(f"ip_vs_{name}" for name in SCHEDULERS))
+    for each in directors:
         each.trapd()
-    yield made
-    for each in made:
+    yield directors
+    for each in directors:
         each.close()
 
 
@@ -54,7 +54,7 @@ def test_the_same_notifications_for_the_same_events(both) -> None:
     wait(quiet, 60)
     before = [len(each.traps) for each in both]
 
-    def told(place: int) -> list[tuple[str, ...]]:
+    def new_traps(place: int) -> list[tuple[str, ...]]:
         return sorted(both[place].traps[before[place] :])
 
     for weight, servers in (("1", []), ("0", ["10.0.0.11:80"])):
@@ -62,8 +62,8 @@ def test_the_same_notifications_for_the_same_events(both) -> None:
             (each.folder / "here").write_text(f"{weight}\n")
         for each in both:
             assert wait(lambda each=each, servers=servers: each.real_servers() == servers, 60) is not None
-        wait(lambda: told(0) == told(1) != [], 20)
-        print("keepalived", *told(0), "agent", *told(1), sep="\n")
-        assert told(0) == told(1) != []
+        wait(lambda: new_traps(0) == new_traps(1) != [], 20)
+        print("keepalived", *new_traps(0), "agent", *new_traps(1), sep="\n")
+        assert new_traps(0) == new_traps(1) != []
     for each in both:
         each.down()

@@ -15,9 +15,9 @@ pytestmark = pytest.mark.netns(limit=400)
 
 @pytest.fixture(scope="module")
 def both() -> Iterator[tuple[Watched, Watched]]:
-    made = pair()
-    yield made
-    for each in made:
+    directors = pair()
+    yield directors
+    for each in directors:
         each.close()
 
 

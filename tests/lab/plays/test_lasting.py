@@ -69,11 +69,11 @@ CLOUD_FILES = {
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("lasting") / "lab", HOSTS, ttl=900)
+    cluster = Cluster.up(tmp_path_factory.mktemp("lasting") / "lab", HOSTS, ttl=900)
     for name in NUMBERS:
-        made.ssh(name, f"systemctl start web; {UDEV}")
-    yield made
-    made.down()
+        cluster.ssh(name, f"systemctl start web; {UDEV}")
+    yield cluster
+    cluster.down()
 
 
 def run(cluster, module, on="all", **options):
@@ -144,8 +144,8 @@ def test_a_new_tunnel_does_not_get_the_filter_that_udev_brings(cluster):
 def test_a_hardening_file_does_not_switch_forwarding_off(cluster):
     for name in NUMBERS:
         cluster.ssh(name, "echo 'net.ipv4.ip_forward = 0' >/etc/sysctl.d/60-netipv4_sysctl.conf")
-    said = run(cluster, "director_kernel", sysctls={"net.ipv4.ip_forward": 1})
-    assert "/etc/sysctl.d/60-netipv4_sysctl.conf sets net.ipv4.ip_forward = 0, and this cluster needs 1" in said
+    output = run(cluster, "director_kernel", sysctls={"net.ipv4.ip_forward": 1})
+    assert "/etc/sysctl.d/60-netipv4_sysctl.conf sets net.ipv4.ip_forward = 0, and this cluster needs 1" in output
     for name in NUMBERS:
         forwards = cluster.ssh(name, "systemctl restart systemd-sysctl; cat /proc/sys/net/ipv4/ip_forward").stdout
         assert forwards == "1\n"
@@ -156,6 +156,6 @@ def test_absent_takes_all_of_it_away(cluster, behind_nat):
     run(cluster, "director_kernel", state="absent")
     for name in NUMBERS:
         left = "ip rule; systemctl list-units --no-legend 'lvs*'; find /etc /var/lib -name '*lvs*'"
-        found = cluster.ssh(name, left).stdout.splitlines()
-        assert [line.split(":")[0] for line in found] == ["0", "32766", "32767"], found
+        lines = cluster.ssh(name, left).stdout.splitlines()
+        assert [line.split(":")[0] for line in lines] == ["0", "32766", "32767"], lines
         assert not answered(cluster, name)

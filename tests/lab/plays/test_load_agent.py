@@ -42,9 +42,9 @@ with socket.create_connection((sys.argv[2], int(sys.argv[3])), 10, (sys.argv[1],
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("load") / "lab", ONE, ttl=400)
-    yield made
-    made.down()
+    cluster = Cluster.up(tmp_path_factory.mktemp("load") / "lab", ONE, ttl=400)
+    yield cluster
+    cluster.down()
 
 
 @pytest.fixture(scope="module")

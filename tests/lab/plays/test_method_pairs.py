@@ -63,10 +63,10 @@ MARK_RULES = "".join(
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = plays.up(tmp_path_factory.mktemp("pairs") / "lab", 900 * SLOWER, ("d1", *PAIRS), PAIRS)
-    made.ssh("d1", f"printf %s {plays.quoted(MARK_RULES)} | tee -a /usr/local/sbin/lab-net | sh -e")
-    yield made
-    made.down()
+    cluster = plays.up(tmp_path_factory.mktemp("pairs") / "lab", 900 * SLOWER, ("d1", *PAIRS), PAIRS)
+    cluster.ssh("d1", f"printf %s {plays.quoted(MARK_RULES)} | tee -a /usr/local/sbin/lab-net | sh -e")
+    yield cluster
+    cluster.down()
 
 
 def play(cluster, folder, services):

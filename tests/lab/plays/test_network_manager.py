@@ -42,13 +42,13 @@ ACTS = {
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
     kinds = {"d1": {"release": "bookworm"}, "d2": {"release": "trixie"}, "r1": {"release": "bookworm"}}
-    made = plays.up(tmp_path_factory.mktemp("manager") / "lab", 600 * SLOWER, (*DIRECTORS, *SERVERS), SERVERS, kinds)
+    cluster = plays.up(tmp_path_factory.mktemp("manager") / "lab", 600 * SLOWER, (*DIRECTORS, *SERVERS), SERVERS, kinds)
     try:
-        for name in made.hosts:
-            made.ssh(name, MANAGE.format(n=plays.number_of(name), routes=ROUTES if name in DIRECTORS else ""))
-        yield made
+        for name in cluster.hosts:
+            cluster.ssh(name, MANAGE.format(n=plays.number_of(name), routes=ROUTES if name in DIRECTORS else ""))
+        yield cluster
     finally:
-        made.down()
+        cluster.down()
 
 
 @pytest.fixture(scope="module")

@@ -37,11 +37,11 @@ SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("backup") / "lab", HOSTS, ttl=3600)
+    cluster = Cluster.up(tmp_path_factory.mktemp("backup") / "lab", HOSTS, ttl=3600)
     for name in ("r1", "r2", "r3"):
-        made.ssh(name, "systemctl start web")
-    yield made
-    made.down()
+        cluster.ssh(name, "systemctl start web")
+    yield cluster
+    cluster.down()
 
 
 @pytest.fixture(scope="module")
@@ -52,9 +52,9 @@ def before(cluster):
 @pytest.fixture(scope="module")
 def user(cluster, before, tmp_path_factory):
     assert before
-    made = pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
-    (made.folder / "group_vars/all.yml").write_text(shown(PAGE, "lvs_cluster:"))
-    return made
+    user = pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
+    (user.folder / "group_vars/all.yml").write_text(shown(PAGE, "lvs_cluster:"))
+    return user
 
 
 def answers(cluster):
@@ -101,17 +101,17 @@ def test_the_backup_server_takes_over_and_gives_way(cluster):
 def test_a_play_can_make_a_serving_server_a_backup_server(cluster, user):
     text = shown(PAGE, "lvs_cluster:").replace("[r1, r2]", "[r1]").replace("[r3]", "[r2, r3]")
     (user.folder / "group_vars/all.yml").write_text(text)
-    said = user.type(f"{SITE} --diff")
-    assert "1 of 1 servers up; 2 of 2 backup servers ready" in said
-    assert "-r 192.0.2.11:80" not in said, "the weight of r1 stays, and the preview knows it"
+    output = user.type(f"{SITE} --diff")
+    assert "1 of 1 servers up; 2 of 2 backup servers ready" in output
+    assert "-r 192.0.2.11:80" not in output, "the weight of r1 stays, and the preview knows it"
     assert answers(cluster) == ["r1"] * 12
 
 
 def test_a_weight_is_reset(cluster, user):
     user.type(*typed("operate", "weight_reset"))
     assert weights(cluster) == [""] * 2
-    said = [cluster.ssh("d1", line).stdout for line in typed("operate", "lvs-agent weight")]
-    assert said == ["192.0.2.11  weight 5\n"] * 2 + [""]
+    outputs = [cluster.ssh("d1", line).stdout for line in typed("operate", "lvs-agent weight")]
+    assert outputs == ["192.0.2.11  weight 5\n"] * 2 + [""]
 
 
 def test_absent_puts_every_host_back(cluster, user, before):

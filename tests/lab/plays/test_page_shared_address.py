@@ -44,25 +44,25 @@ SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("shared") / "lab", HOSTS, ttl=7200)
+    cluster = Cluster.up(tmp_path_factory.mktemp("shared") / "lab", HOSTS, ttl=7200)
     for name in ("r1", "r2"):
-        made.ssh(name, "systemctl start web")
-    yield made
-    print(made.ssh("d1", "journalctl -u lvs-agent", check=False).stdout)
-    made.down()
+        cluster.ssh(name, "systemctl start web")
+    yield cluster
+    print(cluster.ssh("d1", "journalctl -u lvs-agent", check=False).stdout)
+    cluster.down()
 
 
 @pytest.fixture(scope="module")
 def user(cluster, tmp_path_factory):
-    made = pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
-    (made.folder / "group_vars/all.yml").write_text(f"{shown(PAGE, 'lvs_cluster:')}vault_peer_key: {'k' * 32}\n")
-    return made
+    user = pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
+    (user.folder / "group_vars/all.yml").write_text(f"{shown(PAGE, 'lvs_cluster:')}vault_peer_key: {'k' * 32}\n")
+    return user
 
 
 def packets(cluster):
     """How many packets ip_vs has forwarded on each director. Connections would count those of the sync daemon too."""
     lines = {name: cluster.ssh(name, "cat /proc/net/ip_vs_stats_percpu").stdout.splitlines() for name in ("d1", "d2")}
-    return {name: int(found[2].split()[2], 16) for name, found in lines.items()}
+    return {name: int(host_lines[2].split()[2], 16) for name, host_lines in lines.items()}
 
 
 def serving(cluster):

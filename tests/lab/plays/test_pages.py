@@ -56,16 +56,16 @@ SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("pages") / "lab", mixed(HOSTS, "d2", "r2"), ttl=7200)
+    cluster = Cluster.up(tmp_path_factory.mktemp("pages") / "lab", mixed(HOSTS, "d2", "r2"), ttl=7200)
     for name in ("r1", "r2"):
-        made.ssh(
+        cluster.ssh(
             name, "cd /etc/systemd/system; cp web.service nginx.service; systemctl start nginx"
         )  # a drill names it
-        made.ssh(name, f"systemd-run -q /usr/local/sbin/web {name} 0.0.0.0 8080")
+        cluster.ssh(name, f"systemd-run -q /usr/local/sbin/web {name} 0.0.0.0 8080")
     for name in ("d1", "d2"):
-        made.ssh(name, f"ip route add 198.51.100.0/24 via {NEAR}")
-    yield made
-    made.down()
+        cluster.ssh(name, f"ip route add 198.51.100.0/24 via {NEAR}")
+    yield cluster
+    cluster.down()
 
 
 @pytest.fixture(scope="module")
@@ -88,8 +88,8 @@ def serves(cluster, address, source):
 
 @pytest.mark.parametrize("page", ["secrets", "connections"])
 def test_the_address_of_a_page_without_services_is_held(cluster, user, page):
-    said = play(user, page)
-    assert [secret for secret in VAULT.split()[1::2] if secret in said] == []
+    output = play(user, page)
+    assert [secret for secret in VAULT.split()[1::2] if secret in output] == []
     becomes(
         lambda: ["192.0.2.80/" in cluster.ssh(n, "ip address").stdout for n in ("d1", "d2")], [True, False], SETTLED
     )
@@ -102,8 +102,8 @@ def test_the_cluster_of_a_page_serves(cluster, user, page):
     play(user, page)
     addresses, source = SERVED[page]
     for address in addresses:
-        found = wait(lambda a=address: serves(cluster, a, source) == {"r1", "r2"}, SETTLED, 0.5)
-        assert found is not None, address
+        elapsed = wait(lambda a=address: serves(cluster, a, source) == {"r1", "r2"}, SETTLED, 0.5)
+        assert elapsed is not None, address
 
 
 def test_a_playbook_of_your_own_imports_the_site_and_installs_scripts(cluster, user):
@@ -120,8 +120,8 @@ def test_a_playbook_of_your_own_imports_the_site_and_installs_scripts(cluster, u
         (user.folder / name).write_text(text)
     user.type("ansible-playbook -i inventory.yml site.yml -e @scripts.yml")
     for name in ("d1", "d2"):
-        said = cluster.ssh(name, "/etc/keepalived/check-uplink.sh; /usr/local/libexec/lvs/notify.sh").stdout
-        assert said == "check\nnotify\n"
+        output = cluster.ssh(name, "/etc/keepalived/check-uplink.sh; /usr/local/libexec/lvs/notify.sh").stdout
+        assert output == "check\nnotify\n"
     becomes(lambda: serves(cluster, "192.0.2.80", NEAR), {"r1", "r2"}, SETTLED)
 
 
@@ -153,8 +153,10 @@ def test_the_commands_for_piranha_convert_its_file_and_end_its_programs(cluster)
     text += " server one {\n  address = 192.0.2.11\n  active = 1\n }\n}\n"
     convert, end = typed("from-piranha")
     cluster.ssh("d1", f"mkdir -p /etc/sysconfig/ha; cat >/etc/sysconfig/ha/lvs.cf <<'X'\n{text}X")
-    said = cluster.ssh("d1", f"{convert}; rm -r /etc/sysconfig; lvs-agent check keepalived.conf && cat keepalived.conf")
-    assert "real_server 192.0.2.11 80" in said.stdout
+    result = cluster.ssh(
+        "d1", f"{convert}; rm -r /etc/sysconfig; lvs-agent check keepalived.conf && cat keepalived.conf"
+    )
+    assert "real_server 192.0.2.11 80" in result.stdout
     cluster.ssh("d1", "for p in pulse lvsd nanny; do cp /bin/sleep /tmp/$p; systemd-run -p Type=exec /tmp/$p 900; done")
     cluster.ssh("d1", end)
     becomes(lambda: cluster.ssh("d1", "ps -o comm= -C pulse,lvsd,nanny", check=False).stdout, "")
@@ -173,9 +175,9 @@ def test_what_serves_is_described_by_the_commands_for_moving(cluster, user):
     for line in typed("adopt", "ansible-playbook"):
         user.type(f"cd; {line}")
     assert "192.0.2.80" in user.type("grep -r . ~/adopted")
-    said = cluster.ssh("d1", "; ".join([*typed("from-ipvsadm", "saved"), "cat lvs_cluster.yml"])).stdout
-    assert "the kernel's table is what the result makes" in said
-    assert "192.0.2.11" in said
+    output = cluster.ssh("d1", "; ".join([*typed("from-ipvsadm", "saved"), "cat lvs_cluster.yml"])).stdout
+    assert "the kernel's table is what the result makes" in output
+    assert "192.0.2.11" in output
 
 
 def test_the_commands_for_changes_work(cluster, user):
@@ -204,9 +206,9 @@ def test_the_file_of_a_role_becomes_a_description(cluster, user):
         cluster.ssh(name, f"cat >/etc/keepalived/keepalived.conf <<'X'\n{there}X")
     convert, compare = typed("from-a-role")
     assert "priority 150 is left out" in user.type(convert, check=False)
-    said = user.type(compare)
+    output = user.type(compare)
     (user.folder / "group_vars/directors.yml").write_text(usual)
-    assert "what the file means" in said
+    assert "what the file means" in output
     assert "priority 150" in cluster.ssh("d1", "cat /etc/keepalived/keepalived.conf").stdout
 
 
@@ -223,8 +225,8 @@ def test_a_keepalived_conf_that_serves_is_taken_as_it_is(cluster, user):
     for name in ("r1", "r2"):
         cluster.ssh(name, "sysctl -q -w net.ipv4.conf.all.arp_ignore=1; ip address add 192.0.2.80/32 dev lo")
     assert wait(lambda: serves(cluster, "192.0.2.80", NEAR) == {"r1", "r2"}, SETTLED, 0.5) is not None
-    look, site, upgrade, back = typed("from-keepalived", "ansible-playbook")
-    assert "keepalived.conf" not in user.type(look), "the same text is no change"
+    preview, site, upgrade, back = typed("from-keepalived", "ansible-playbook")
+    assert "keepalived.conf" not in user.type(preview), "the same text is no change"
     for line in (site, upgrade):
         user.type(line)
         assert serves(cluster, "192.0.2.80", NEAR) == {"r1", "r2"}

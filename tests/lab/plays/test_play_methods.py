@@ -19,9 +19,9 @@ FILES = f"grep -rlI '{PATTERN}' /etc /var /usr/local /run /root /tmp /dev/shm 2>
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = plays.up(tmp_path_factory.mktemp("methods") / "lab", ttl=2400)
-    yield made
-    made.down()
+    cluster = plays.up(tmp_path_factory.mktemp("methods") / "lab", ttl=2400)
+    yield cluster
+    cluster.down()
 
 
 @pytest.fixture(scope="module")
@@ -57,9 +57,9 @@ def test_a_secret_is_nowhere_but_in_the_file(cluster, played):
     for name in ("d1", "d2"):
         assert cluster.ssh(name, "systemctl stop seen; cat /run/seen; rm /run/seen").stdout == "", "a command line"
         assert cluster.ssh(name, f"journalctl --no-pager | grep '{PATTERN}'", check=False).stdout == ""
-        found = [line.split() for line in cluster.ssh(name, FILES).stdout.splitlines()]
-        assert "/etc/keepalived/keepalived.conf" in [path for _mode, _user, path in found]
-        assert [(mode, user, path) for mode, user, path in found if user != "root" or int(mode, 8) & 0o027] == []
+        files = [line.split() for line in cluster.ssh(name, FILES).stdout.splitlines()]
+        assert "/etc/keepalived/keepalived.conf" in [path for _mode, _user, path in files]
+        assert [(mode, user, path) for mode, user, path in files if user != "root" or int(mode, 8) & 0o027] == []
     for name in ("r1", "r2"):
         assert cluster.ssh(name, FILES).stdout == ""
 

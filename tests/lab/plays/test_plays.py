@@ -19,11 +19,11 @@ CASES = [(("DR",), "agent"), (("NAT",), "agent"), (("TUN",), "agent"), (("DR", "
 def case(request, tmp_path_factory):
     """(cluster, methods, inventory, engine, the hosts' state before the first play)."""
     methods, engine = request.param
-    made = plays.up(tmp_path_factory.mktemp("plays") / "lab", ttl=3000)
-    before = {name: plays.state(made, name) for name in made.hosts}
+    cluster = plays.up(tmp_path_factory.mktemp("plays") / "lab", ttl=3000)
+    before = {name: plays.state(cluster, name) for name in cluster.hosts}
     path = plays.inventory(tmp_path_factory.mktemp("inventory"), plays.description(methods))
-    yield made, methods, path, engine, before
-    made.down()
+    yield cluster, methods, path, engine, before
+    cluster.down()
 
 
 def test_check_mode_on_bare_hosts_changes_nothing(case):

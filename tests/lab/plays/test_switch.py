@@ -27,9 +27,9 @@ def adopt(cluster, home):
     user = pages.installed(cluster, home, "")
     (user.folder / "hosts").write_text((cluster.folder / "inventory.ini").read_text())
     (line,) = typed("adopt", "ansible-playbook")
-    said = user.type(line)
+    output = user.type(line)
     user.type("cp -n group_vars/directors.yml adopted/group_vars/")
-    return user, said
+    return user, output
 
 
 def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
@@ -40,8 +40,8 @@ def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
         before = lines(cluster)
         assert before == sorted(old_tools.TABLE.splitlines())
 
-        user, told = adopt(cluster, tmp_path / "user")
-        assert "r1: /etc/rc.local:2 has 10.9.0.80, which is on lo" in told
+        user, output = adopt(cluster, tmp_path / "user")
+        assert "r1: /etc/rc.local:2 has 10.9.0.80, which is on lo" in output
         assert lines(cluster) == before
 
         with old_tools.Asked(cluster, "10.9.0.80", tmp_path / "load.json") as asked:
@@ -62,7 +62,7 @@ def test_ldirectord_alone_and_the_way_back(tmp_path):
         old_tools.ldirectord_alone(cluster)
         before = sorted(old_tools.TABLE.splitlines())
         becomes(lambda: lines(cluster), before, old_tools.READY)
-        user, _told = adopt(cluster, tmp_path / "user")
+        user, _output = adopt(cluster, tmp_path / "user")
 
         with old_tools.Asked(cluster, "10.9.0.80", tmp_path / "load.json") as asked:
             for line in typed("from-ldirectord", "systemctl"):
@@ -89,7 +89,7 @@ def test_heartbeat_ipfail_and_ldirectord_by_nat(tmp_path):
         assert wait(lambda: lines(cluster)[1:] and old_tools.served(cluster) == {"r1", "r2"}, 2 * old_tools.READY, 1)
         before = lines(cluster)
 
-        user, _told = adopt(cluster, tmp_path / "user")
+        user, _output = adopt(cluster, tmp_path / "user")
         assert lines(cluster) == before
 
         with old_tools.Asked(cluster, "10.9.0.81", tmp_path / "load.json") as asked:
@@ -103,10 +103,10 @@ def test_heartbeat_ipfail_and_ldirectord_by_nat(tmp_path):
 
         conversions = [*typed("from-heartbeat", "convert"), *typed("from-ldirectord", "convert", ">")]
         for line in conversions:  # their exit status is 1: with differences
-            said = cluster.ssh(
+            result = cluster.ssh(
                 "d1", f"cd $(mktemp -d); mkdir group_vars; {line}; grep -r --exclude=saved .", check=False
             )
-            assert "real_server" in said.stdout, f"{line}: {said.stderr}"
+            assert "real_server" in result.stdout, f"{line}: {result.stderr}"
 
         for name in ("r1", "r2"):
             cluster.ssh(name, "systemctl stop lab-web")

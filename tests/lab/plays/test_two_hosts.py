@@ -18,9 +18,9 @@ SYNC = "eth1 V4"
 @pytest.fixture(scope="module", params=["agent", "keepalived"])
 def case(request, tmp_path_factory):
     """(cluster, folder, engine)."""
-    made = plays.up(tmp_path_factory.mktemp("two") / "lab", 1500, BOTH, BOTH)
-    yield made, tmp_path_factory.mktemp("inventory"), request.param
-    made.down()
+    cluster = plays.up(tmp_path_factory.mktemp("two") / "lab", 1500, BOTH, BOTH)
+    yield cluster, tmp_path_factory.mktemp("inventory"), request.param
+    cluster.down()
 
 
 def play(case, servers=BOTH, **variables):

@@ -30,7 +30,7 @@ pytestmark = pytest.mark.uml(limit=200)
 
 # no other program is run: in a guest one costs 50 ms
 TELLER = """#!/bin/sh
-{{ printf '<%s> ' "$@"; umask; export -p; }} > {told}/$$
+{{ printf '<%s> ' "$@"; umask; export -p; }} > {folder}/$$
 """
 READER = '#!/bin/sh\nexec cat "$1" >> {lines}\n'
 HEAD = """global_defs {{
@@ -221,7 +221,7 @@ class Heard:
         self.seen: dict[str, int] = defaultdict(int)
         (self.home / "told").mkdir(exist_ok=True)
         for name, text in (
-            ("tell", TELLER.format(told=self.home / "told")),
+            ("tell", TELLER.format(folder=self.home / "told")),
             ("read-all", READER.format(lines=self.home / "all-lines")),
             ("read-lvs", READER.format(lines=self.home / "lvs-lines")),
         ):
@@ -230,13 +230,13 @@ class Heard:
 
     def all(self) -> dict[str, list[str]]:
         """What each source has told since the beginning."""
-        found = {"mail": list(self.sink.letters)}
-        found["told"] = [script(path) for path in sorted((self.home / "told").iterdir(), key=os.path.getmtime)]
+        alerts = {"mail": list(self.sink.letters)}
+        alerts["told"] = [script(path) for path in sorted((self.home / "told").iterdir(), key=os.path.getmtime)]
         for source in ("all-lines", "lvs-lines"):
             path = self.home / source
             text = path.read_text().replace("\0", "") if path.exists() else ""
-            found[source] = [f"{source}: {line}" for line in text.splitlines()]
-        return found
+            alerts[source] = [f"{source}: {line}" for line in text.splitlines()]
+        return alerts
 
     def news(self) -> dict[str, list[str]]:
         """For each source and service the lines that came; of mails the order between two services is not kept."""
@@ -259,9 +259,9 @@ class Heard:
 @pytest.fixture(scope="module")
 def heard() -> Iterator[tuple[Heard, Heard]]:
     for ours, theirs in both():
-        made = (Heard(ours), Heard(theirs))
-        yield made
-        for each in made:
+        listeners = (Heard(ours), Heard(theirs))
+        yield listeners
+        for each in listeners:
             each.sink.close()
             each.odd.stop()
             each.datagrams.stop()
@@ -330,19 +330,19 @@ def still(heard: tuple[Heard, Heard], least: float) -> None:
 
 def test_both_tell_the_same(heard: tuple[Heard, Heard]) -> None:
     ours, theirs = heard
-    told: dict[str, Told] = {}
+    alerts: dict[str, AlertPair] = {}
     for event, happen in STORY.items():
         for each in heard:
             happen(each.director)
         still(heard, 2.5)
-        said, wanted = ours.news(), theirs.news()
+        actual, wanted = ours.news(), theirs.news()
         if event == "stop":  # keepalived kills the pipes' readers and ends before a mail server has answered
             wanted = {
-                key: said[key] if set(lines) <= set(said.get(key, ())) else lines for key, lines in wanted.items()
+                key: actual[key] if set(lines) <= set(actual.get(key, ())) else lines for key, lines in wanted.items()
             }
-            said = {key: lines for key, lines in said.items() if key in wanted}
-        told[event] = (said, wanted)
-    assert differences(heard, told) == []
+            actual = {key: lines for key, lines in actual.items() if key in wanted}
+        alerts[event] = (actual, wanted)
+    assert differences(heard, alerts) == []
 
 
 def test_every_check_tells_the_same(heard: tuple[Heard, Heard]) -> None:
@@ -350,24 +350,24 @@ def test_every_check_tells_the_same(heard: tuple[Heard, Heard]) -> None:
         Path(each.director.conf).write_text(kinds(each.home))
         each.director.up()
     still(heard, 6)
-    told = {"start": (heard[0].news(), heard[1].news())}
+    alerts = {"start": (heard[0].news(), heard[1].news())}
     for each in heard:
         stop(each.director)
-    assert differences(heard, told) == []
+    assert differences(heard, alerts) == []
 
 
-Told = tuple[dict[str, list[str]], dict[str, list[str]]]
+AlertPair = tuple[dict[str, list[str]], dict[str, list[str]]]
 
 
-def differences(heard: tuple[Heard, Heard], told: dict[str, Told]) -> list[str]:
+def differences(heard: tuple[Heard, Heard], alerts: dict[str, AlertPair]) -> list[str]:
     """Where they told other things; what they told is printed."""
     wrong = []
-    for event, (said, wanted) in told.items():
-        for key in sorted({*said, *wanted}):
-            if said.get(key) != wanted.get(key):
+    for event, (actual, wanted) in alerts.items():
+        for key in sorted({*actual, *wanted}):
+            if actual.get(key) != wanted.get(key):
                 wrong.append(f"{event}: {key} {NUMBERED.get(key.split(' of ')[1], '')}")
                 print(wrong[-1])
-                print("\n".join(f"  ours:   {line}" for line in said.get(key, ())))
+                print("\n".join(f"  ours:   {line}" for line in actual.get(key, ())))
                 print("\n".join(f"  theirs: {line}" for line in wanted.get(key, ())))
     for each in heard:
         print(Path(each.director.log).read_text()[-1500:])

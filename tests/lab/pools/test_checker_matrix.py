@@ -166,20 +166,20 @@ class Followed:
         places = tuple(
             re.compile(text.format(number)) for text in (r" 192\.0\.2\.{}:", r" 198\.51\.100\.{}:", " -f {} ")
         )
-        names, told, found = (f" [192.0.2.{number}]:tcp:80", f" [G{number}]:0"), 0, []
+        names, offset, snapshots = (f" [192.0.2.{number}]:tcp:80", f" [G{number}]:0"), 0, []
         for table, heard in zip(self.tables, self.heard):
             lines = sorted(line for line in table if any(place.search(line) for place in places))
-            news = sorted(line.replace(name, "") for line in heard[told:] for name in names if f"{name} " in line)
-            found.append((lines, news))
-            told = len(heard)
-        return found
+            news = sorted(line.replace(name, "") for line in heard[offset:] for name in names if f"{name} " in line)
+            snapshots.append((lines, news))
+            offset = len(heard)
+        return snapshots
 
 
 @pytest.fixture(scope="module")
 def histories():
     """The whole history of both."""
-    made = both()
-    directors = next(made)
+    fixture = both()
+    directors = next(fixture)
     followed = [Followed(director) for director in directors]
 
     def settle(least: float = 4.0) -> None:
@@ -222,7 +222,7 @@ def histories():
     for director in directors:
         director.daemon = None
     yield followed
-    next(made, None)
+    next(fixture, None)
 
 
 @pytest.mark.parametrize("name", CASES)

@@ -162,18 +162,18 @@ class Director(Speaker):
 
 @pytest.fixture(scope="module")
 def director() -> Iterator[Director]:
-    made = Director()
-    yield made
-    made.down()
-    made.close()
+    director = Director()
+    yield director
+    director.down()
+    director.close()
 
 
 def crowd(director: Director, times: int) -> str:
     held = [director.connect() for _one in range(unix.MAX_CLIENTS * times)]
-    said = director.asks()
+    summary = director.asks()
     for sock in held:
         sock.close()
-    return said
+    return summary
 
 
 def idle(seconds: float, words: bytes, director: Director, times: int, *, metrics: bool = False) -> str:
@@ -192,9 +192,9 @@ def idle(seconds: float, words: bytes, director: Director, times: int, *, metric
 def request(director: Director, times: int) -> str:
     words = b'{"command":"ping","x":"' + b"x" * (client.MAX_REQUEST_SIZE * times - 25) + b'"}\n'
     with director.connect(words) as sock:
-        said = sock.recv(200)
-    assert (b'"ok":true' in said.replace(b" ", b"")) is (times == 1), said
-    return f"{said[:60].decode()}; {director.asks()}"
+        reply = sock.recv(200)
+    assert (b'"ok":true' in reply.replace(b" ", b"")) is (times == 1), reply
+    return f"{reply[:60].decode()}; {director.asks()}"
 
 
 def chatter(director: Director, times: int) -> str:
@@ -240,33 +240,33 @@ def unread(director: Director, times: int) -> str:
             os._exit(1)
     os.close(writer)
     assert os.read(reader, 1), "nobody is not let in"
-    said = director.asks()
+    summary = director.asks()
     most = 0.0
-    for _look in range(20):
+    for _attempt in range(20):
         time.sleep(0.25)
         most = max(most, resident(director.program.pid))
     os.kill(pid, signal.SIGKILL)
     os.waitpid(pid, 0)
-    return f"{most:.0f} MB at most; {said}"
+    return f"{most:.0f} MB at most; {summary}"
 
 
 def scrapes(director: Director, times: int) -> str:
     held = [director.connect(b"G", metrics=True) for _one in range(http_io.CLIENTS * times)]
-    said = director.asks(metrics=True)
+    summary = director.asks(metrics=True)
     for sock in held:
         sock.close()
-    return said
+    return summary
 
 
 def scrape(director: Director, times: int) -> str:
     words = b"GET /metrics HTTP/1.0\r\nX: " + b"x" * (http_io.LONGEST * times - 30) + b"\r\n\r\n"
     with director.connect(words, metrics=True) as sock:
         try:
-            said = sock.recv(12).decode()
+            reply = sock.recv(12).decode()
         except ConnectionError:
-            said = ""
-    assert (said == "HTTP/1.1 200") is (times == 1), said
-    return f"{said or 'closed'}; {director.asks(metrics=True)}"
+            reply = ""
+    assert (reply == "HTTP/1.1 200") is (times == 1), reply
+    return f"{reply or 'closed'}; {director.asks(metrics=True)}"
 
 
 def scrapes_at_once(director: Director, times: int) -> str:
@@ -305,10 +305,10 @@ PARENT = {
 @pytest.mark.parametrize("times", [1, 10])
 def test_the_parent(director: Director, row: Row, times: int) -> None:
     before, begin = resident(director.program.pid), time.monotonic()
-    said = PARENT[row](director, times)
-    cost = Cost(said, time.monotonic() - begin, resident(director.program.pid) - before)
+    summary = PARENT[row](director, times)
+    cost = Cost(summary, time.monotonic() - begin, resident(director.program.pid) - before)
     tried(row, times, cost)
-    peak = re.match(r"(\d+) MB at most", said)
+    peak = re.match(r"(\d+) MB at most", summary)
     assert max(cost.memory, float(peak[1]) - before if peak else 0.0) < 100, cost
 
 
@@ -318,12 +318,12 @@ def test_the_parent(director: Director, row: Row, times: int) -> None:
 @pytest.mark.parametrize("name", CHECKS)
 @pytest.mark.parametrize("times", [1, 10])
 def test_what_servers_answer(name: str, times: int) -> None:
-    row, check, first, answers, *said = CHECKS[name]
+    row, check, first, answers, *expected = CHECKS[name]
     server = Server(*answers(times), first=first)
     cost = apart(partial(outcome_of, check(server.end)))
     tried(row, times, Cost(f"{name}: {cost.result}", *cost[1:]))
     server.listener.close()
-    assert said[times > 1] in str(cost.result), cost
+    assert expected[times > 1] in str(cost.result), cost
     assert cost.memory < 20, cost
 
 
@@ -332,9 +332,9 @@ def test_what_servers_answer(name: str, times: int) -> None:
 
 def helped(folder: Path, jobs: Iterator[scripts.Job], until: Callable[[], bool]) -> str:
     """Have these run; the helper's memory is counted as ours."""
-    said = folder / "said"
-    said.touch()
-    logging.basicConfig(handlers=[logs.File(str(said))], format="%(message)s", force=True)
+    log_file = folder / "said"
+    log_file.touch()
+    logging.basicConfig(handlers=[logs.File(str(log_file))], format="%(message)s", force=True)
     owner = scripts.Scripts(lambda _path: None)
     before = resident(owner.pid)
     slowest = 0.0
@@ -348,8 +348,8 @@ def helped(folder: Path, jobs: Iterator[scripts.Job], until: Callable[[], bool])
     grown = resident(owner.pid, "VmHWM") - before
     owner.close()
     owner.wait()
-    told = sorted({line for line in said.read_text().splitlines() if "dropped" in line})
-    return f"owner waits {slowest * 1000:.0f} ms at most; helper {grown:+.0f} MB; {' '.join(told)}"
+    warnings = sorted({line for line in log_file.read_text().splitlines() if "dropped" in line})
+    return f"owner waits {slowest * 1000:.0f} ms at most; helper {grown:+.0f} MB; {' '.join(warnings)}"
 
 
 @pytest.mark.parametrize("times", [1, 10])
@@ -366,10 +366,10 @@ def test_notify_scripts(tmp_path: Path, times: int) -> None:
         go.touch()
 
     cost = apart(lambda: helped(tmp_path, jobs(), last.exists))
-    said = tried(Row("Notifications", "notify scripts waiting to start"), times, cost)
+    summary = tried(Row("Notifications", "notify scripts waiting to start"), times, cost)
     assert last.exists()
-    assert ("dropped" in said) is (times > 1), said
-    assert int(re.search(r"helper ([+-]\d+) MB", said)[1]) < 20, said
+    assert ("dropped" in summary) is (times > 1), summary
+    assert int(re.search(r"helper ([+-]\d+) MB", summary)[1]) < 20, summary
 
 
 class Postman:
@@ -415,14 +415,14 @@ def test_mails(tmp_path: Path, times: int) -> None:
 
     threading.Thread(target=watch, daemon=True).start()
     cost = apart(lambda: helped(tmp_path, jobs, enough))
-    said = tried(
+    summary = tried(
         Row("Notifications", "mails waiting for the mail server"),
         times,
         cost._replace(result=f"{postman.count} taken; {cost.result}"),
     )
-    assert postman.count >= mails.MAX_WAITING, said
-    assert (postman.count < mails.MAX_WAITING * times) is ("dropped" in said) is (times > 1), said
-    assert int(re.search(r"helper ([+-]\d+) MB", said)[1]) < 20, said
+    assert postman.count >= mails.MAX_WAITING, summary
+    assert (postman.count < mails.MAX_WAITING * times) is ("dropped" in summary) is (times > 1), summary
+    assert int(re.search(r"helper ([+-]\d+) MB", summary)[1]) < 20, summary
 
 
 @pytest.mark.parametrize("times", [1, 10])
@@ -434,8 +434,8 @@ def test_a_pipe_that_nobody_reads(tmp_path: Path, times: int) -> None:
         fifo.close()
         return f"{fifo.dropped} lines dropped"
 
-    said = tried(Row("Notifications", "unread lines in a notify FIFO"), times, apart(fill))
-    assert said == f"{1024 * (times - 1)} lines dropped"
+    summary = tried(Row("Notifications", "unread lines in a notify FIFO"), times, apart(fill))
+    assert summary == f"{1024 * (times - 1)} lines dropped"
 
 
 @pytest.mark.parametrize("times", [1, 10])
@@ -450,8 +450,8 @@ def test_the_journal(tmp_path: Path, times: int) -> None:
                 handler.handle(logging.LogRecord("x", logging.INFO, "", 0, "%s", ("word",), None))
             return f"{handler.dropped} dropped"
 
-        said = tried(Row("Notifications", "log entries that the journal does not accept"), times, apart(write))
-        assert int(said.split()[0]) > 900 * times
+        summary = tried(Row("Notifications", "log entries that the journal does not accept"), times, apart(write))
+        assert int(summary.split()[0]) > 900 * times
         journal.setblocking(False)
         try:
             while journal.recv(65536):

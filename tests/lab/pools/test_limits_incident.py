@@ -37,14 +37,14 @@ def entry(second, event, *arguments):
     return journal.entry(line(second, MESSAGE=event.line % arguments, **event.journal_fields(arguments)))
 
 
-def told(files=(), **parts):
+def build_report(files=(), **parts):
     """The report and the page of a director whose log has these parts."""
     log = {name: [] for name in ("entries", "kernel", "before", "starts", "left_out", "changes", "routers")}
     log.update(parts, now={"at": BEGIN + LENGTH, "mono": LENGTH, "boot": "b"})
     packed = base64.b64encode(zlib.compress(json.dumps(log).encode())).decode()
     answer = {"log": packed, "clock": {"offset": 0.0, "uncertainty": 0.0}}
-    made = report.report({"d1": answer}, {}, BEGIN, BEGIN + LENGTH, files)
-    return made, page.page(made)
+    incident = report.report({"d1": answer}, {}, BEGIN, BEGIN + LENGTH, files)
+    return incident, page.page(incident)
 
 
 def pcap(frames):
@@ -84,10 +84,10 @@ def test_log_lines(tmp_path, monkeypatch, count, size, times):
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
     bounds = journal_io.Bounds(journal_io.LINES, journal_io.MEBIBYTES * MIB)
     with trying(Row("incident", "log lines read on a director"), times):
-        found = len(journal_io.read([], journal.ENGINES, bounds))
-    assert found == count
+        entry_count = len(journal_io.read([], journal.ENGINES, bounds))
+    assert entry_count == count
     since = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(BEGIN + 60))
-    assert (f"not read: lines after {since}" in told(left_out=bounds.left_out)[1]) is (times > 1)
+    assert (f"not read: lines after {since}" in build_report(left_out=bounds.left_out)[1]) is (times > 1)
 
 
 @edge_and_beyond
@@ -96,9 +96,9 @@ def test_events(times):
     last = entry(LENGTH - 1, events.VRRP_STATE, "VI_1", "BACKUP", "MASTER", "down timer expired")
     entries = [*servers(2000 * times - 1)["entries"], last]
     with trying(Row("incident", "events on the page"), times):
-        made, text = told(entries=entries)
+        incident, text = build_report(entries=entries)
     assert text.count('<span class="said">') == 2000
-    assert made["events"][-1]["kind"] == "vrrp-state"
+    assert incident["events"][-1]["kind"] == "vrrp-state"
     assert (f"and {2000 * (times - 1)} less important ones" in text) is (times > 1)
 
 
@@ -107,10 +107,10 @@ def test_events(times):
 def test_other_tables(table, times):
     parts = table(1000 * times)
     with trying(Row("incident", "rows of each other table"), times):
-        made, text = told(**parts)
-    assert len(made[table.__name__]) == 1000
-    more = 1000 * (times - 1) + made["left_out"]["odd"]
-    assert (f"and {more} rows of the other tables" in text) is (times > 1), made["left_out"]
+        incident, text = build_report(**parts)
+    assert len(incident[table.__name__]) == 1000
+    more = 1000 * (times - 1) + incident["left_out"]["odd"]
+    assert (f"and {more} rows of the other tables" in text) is (times > 1), incident["left_out"]
 
 
 @pytest.fixture(scope="module")
@@ -157,10 +157,10 @@ def test_captures_on_a_director(tmp_path, times):
         os.truncate(path, 4 * MIB)
         os.utime(path, (BEGIN, BEGIN + LENGTH - age))
     with trying(Row("incident", "captures read on a director"), times):
-        found = capture_io.read_stored([f"{tmp_path}/*.pcap"], BEGIN, left_out)
-    sizes = {one["path"]: len(base64.b64decode(one["data"])) for one in found}
+        stored_files = capture_io.read_stored([f"{tmp_path}/*.pcap"], BEGIN, left_out)
+    sizes = {one["path"]: len(base64.b64decode(one["data"])) for one in stored_files}
     assert sizes == {str(path): 4 * MIB for path in paths[:4]}
-    text = told(left_out=left_out)[1]
+    text = build_report(left_out=left_out)[1]
     assert [path for path in paths if f"{path}: more than 16 MiB" in text] == paths[4:]
 
 
@@ -170,9 +170,9 @@ def test_a_large_capture_on_the_controller(tmp_path, times):
     path.write_bytes(pcap([MACS + b"\x88\xb5" + bytes(2018)] * (64 * MIB // 2048)).data)
     os.truncate(path, 64 * MIB * times)
     with trying(Row("incident", "captures read on the controller"), times):
-        made, text = told(captures_io.list_captures(tmp_path, 0))
+        incident, text = build_report(captures_io.list_captures(tmp_path, 0))
     path.unlink()
-    assert ("messages" in made["captures"][0]) is (times == 1)
+    assert ("messages" in incident["captures"][0]) is (times == 1)
     assert ("could not be read: it is larger than 64 MiB" in text) is (times > 1)
 
 
@@ -181,6 +181,6 @@ def test_different_frames_on_the_controller(times):
     """They have an experimental EtherType, which scapy reads fastest."""
     file = pcap(MACS + struct.pack("!HI", 0x88B5, number) for number in range(30_000 * times))
     with trying(Row("incident", "captures read on the controller"), times):
-        made, text = told([file])
-    assert made["captures"][0]["end"] == pytest.approx(BEGIN + 30_000 / 10, abs=0.15)
+        incident, text = build_report([file])
+    assert incident["captures"][0]["end"] == pytest.approx(BEGIN + 30_000 / 10, abs=0.15)
     assert ("and more that were not read" in text) is (times > 1)

@@ -18,10 +18,10 @@ pytestmark = pytest.mark.netns(limit=300)  # the processes that are left end wit
 
 @pytest.fixture
 def scripts():
-    made = Scripts(insecure)
-    yield made
-    made.close()
-    made.wait()
+    scripts = Scripts(insecure)
+    yield scripts
+    scripts.close()
+    scripts.wait()
 
 
 def run(scripts, code, count=1):

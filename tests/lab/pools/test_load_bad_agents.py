@@ -117,12 +117,12 @@ class Lab:
 
 @pytest.fixture(scope="module")
 def lab():
-    made = Lab()
-    yield made
-    made.table.stopping.set()
-    made.table.join()
-    made.director.close()
-    made.servers.close()
+    lab = Lab()
+    yield lab
+    lab.table.stopping.set()
+    lab.table.join()
+    lab.director.close()
+    lab.servers.close()
 
 
 def test_no_weight_leaves_its_limits(lab):

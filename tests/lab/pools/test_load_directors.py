@@ -21,7 +21,7 @@ from netns import Host, bridge, plug, wait
 
 pytestmark = pytest.mark.uml(limit=300)
 
-SAID = {"10.9.0.11": b"50%\n", "10.9.0.12": b"drain\n", "10.9.0.13": b"maxconn:30 5%\n", "10.9.0.14": b"up\n"}
+REPLIES = {"10.9.0.11": b"50%\n", "10.9.0.12": b"drain\n", "10.9.0.13": b"maxconn:30 5%\n", "10.9.0.14": b"up\n"}
 WEIGHTS = {"10.9.0.11": 50, "10.9.0.12": 0, "10.9.0.13": 20, "10.9.0.14": 100}
 THRESHOLD = 2
 HEAD = """global_defs {{
@@ -47,7 +47,7 @@ def virtual(port: int, *lines: str) -> str:
     text += "".join(
         f" @lvs_agent {line}\n" for line in ("agent_check 3333", "agent_damping 50", "agent_step 40", *lines)
     )
-    for address in SAID:
+    for address in REPLIES:
         text += f" real_server {address} 80 {{\n  weight 100\n  TCP_CHECK {{\n   connect_timeout 1\n  }}\n }}\n"
     return text + "}\n"
 
@@ -57,10 +57,10 @@ class Lab:
         os.system("modprobe -aq ip_vs ip_vs_wlc")
         bridge("br0")
         self.servers = Host("rs")
-        plug(self.servers, "eth0", "br0", *(f"{address}/24" for address in SAID))
-        for address in SAID:
+        plug(self.servers, "eth0", "br0", *(f"{address}/24" for address in REPLIES))
+        for address in REPLIES:
             Port(self.servers, address, 80)
-        self.agents = {address: Port(self.servers, address, 3333, line) for address, line in SAID.items()}
+        self.agents = {address: Port(self.servers, address, 3333, line) for address, line in REPLIES.items()}
         self.directors = [Director("d1", "10.9.0.1/24", "MASTER", 101), Director("d2", "10.9.0.2/24", "BACKUP", 100)]
         for director in self.directors:
             text = HEAD.format(**director.facts) + virtual(80) + virtual(81, "agent_dry_run")
@@ -70,9 +70,9 @@ class Lab:
 
 @pytest.fixture(scope="module")
 def lab():
-    made = Lab()
-    yield made
-    for host in (*made.directors, made.servers):
+    lab = Lab()
+    yield lab
+    for host in (*lab.directors, lab.servers):
         host.close()
 
 
@@ -82,9 +82,9 @@ def weights(director, port=80):
     return {server.partition(":")[0]: weight for server, weight in table.items()}
 
 
-def right(found, wanted=WEIGHTS):
+def right(table, wanted=WEIGHTS):
     """Whether each weight is the wanted one, or nearer to it than a change that is made."""
-    return found.keys() == wanted.keys() and all(abs(found[one] - wanted[one]) < THRESHOLD for one in wanted)
+    return table.keys() == wanted.keys() and all(abs(table[one] - wanted[one]) < THRESHOLD for one in wanted)
 
 
 def test_both_directors_come_to_the_same_weights(lab):
@@ -119,14 +119,14 @@ def test_a_dry_run_changes_nothing_and_says_what_it_would_do(lab):
     lab.agents["10.9.0.14"].behaviour = b"down # full\n"
     for director in lab.directors:
         assert wait(lambda director=director: "10.9.0.14" not in weights(director), 60, 0.2) is not None
-        assert weights(director, 81) == dict.fromkeys(SAID, 100)
+        assert weights(director, 81) == dict.fromkeys(REPLIES, 100)
         assert "[10.9.0.12]:tcp:80 of [10.9.0.100]:tcp:81 would have weight 0 by its agent" in director.log()
         out = "would take the server out: down: full"
         assert wait(lambda director=director, out=out: out in director.log(), 30, 0.2) is not None
         dry = director.status()["checker"]["services"][1]["servers"]
-        assert [server["weight"] for server in dry] == [100] * len(SAID)
+        assert [server["weight"] for server in dry] == [100] * len(REPLIES)
         assert dry[1]["load"]["weight"] == 0
-    lab.agents["10.9.0.14"].behaviour = SAID["10.9.0.14"]
+    lab.agents["10.9.0.14"].behaviour = REPLIES["10.9.0.14"]
     assert wait(lambda: all(right(weights(director)) for director in lab.directors), 60, 0.2) is not None
 
 
@@ -144,4 +144,4 @@ def test_a_restart_changes_no_weight(lab):
     for agent in lab.agents.values():
         agent.open()
     assert director.log().count("virtual servers,") > begun, director.log()[-3000:]
-    assert [found for found in seen if not right(found)] == []
+    assert [table for table in seen if not right(table)] == []

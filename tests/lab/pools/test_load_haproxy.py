@@ -177,14 +177,14 @@ class Both:
             sock.connect(f"{self.folder}/haproxy.sock")
             sock.sendall(b"show stat\n")
             text = sock.makefile(errors="replace").read()
-        found = {}
+        states = {}
         for row in csv.DictReader(io.StringIO(text.removeprefix("# "))):
             if row["agent_status"] and not row["agent_status"].startswith("* "):
                 state = {"UP": "up", "DRAIN": "drain", "DOWN": "out", "MAINT": "out"}[row["status"].split()[0]]
                 most = int(row["slim"]) if row["slim"] else None
                 seen = Seen(state, int(row["weight"]), most) if state == "up" else Seen(state)
-                found[int(row["svname"][1:])] = seen
-        return found
+                states[int(row["svname"][1:])] = seen
+        return states
 
     def ours(self) -> dict[int, Seen]:
         """The same of the agent."""
@@ -192,7 +192,7 @@ class Both:
             sock.connect(self.socket)
             sock.sendall(b'{"command":"status"}\n')
             status = json.loads(sock.makefile().readline())["status"]
-        found = {}
+        states = {}
         for server in status["checker"]["services"][0]["servers"]:
             if not all(check["has_run"] for check in server["checks"]):
                 continue
@@ -202,8 +202,8 @@ class Both:
                 seen = OUT
             elif load["drained"]:
                 seen = DRAIN
-            found[int(server["name"].rpartition(":")[2])] = seen
-        return found
+            states[int(server["name"].rpartition(":")[2])] = seen
+        return states
 
     def asked(self) -> None:
         """Wait until both know each server, and have asked each agent again."""
@@ -222,18 +222,18 @@ class Both:
 
 @pytest.fixture(scope="module")
 def both():
-    made = Both([*SAME, *DIFFERENT, *(first for first, _then in WHOLE)])
-    made.asked()
-    yield made
-    made.host.close()
+    both = Both([*SAME, *DIFFERENT, *(first for first, _then in WHOLE)])
+    both.asked()
+    yield both
+    both.host.close()
 
 
 def test_every_answer_means_the_same(both):
     ours, theirs = both.ours(), both.theirs()
-    found = {line: (theirs[PORT + number], ours[PORT + number]) for number, line in enumerate([*SAME, *DIFFERENT])}
+    states = {line: (theirs[PORT + number], ours[PORT + number]) for number, line in enumerate([*SAME, *DIFFERENT])}
     wanted = {line: (seen, seen) for line, seen in SAME.items()}
     wanted.update({line: (their, our) for line, (their, our, _reason) in DIFFERENT.items()})
-    assert {line: seen for line, seen in found.items() if seen != wanted[line]} == {}
+    assert {line: seen for line, seen in states.items() if seen != wanted[line]} == {}
 
 
 def test_every_answer_is_the_whole_state(both):
@@ -242,5 +242,5 @@ def test_every_answer_is_the_whole_state(both):
         agent.behaviour = then
     both.asked()
     ours, theirs = both.ours(), both.theirs()
-    found = {pair: (theirs[PORT + number], ours[PORT + number]) for number, pair in enumerate(WHOLE, begin)}
-    assert found == WHOLE
+    states = {pair: (theirs[PORT + number], ours[PORT + number]) for number, pair in enumerate(WHOLE, begin)}
+    assert states == WHOLE

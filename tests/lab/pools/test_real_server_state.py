@@ -50,10 +50,10 @@ def weights():
 
 
 def state(check=False, **words):
-    return told(check, **words)[0]
+    return run_module(check, **words)[0]
 
 
-def told(check=False, **words):
+def run_module(check=False, **words):
     """What the module answered, and what Ansible wrote, warnings among it, as one line."""
     answer, screen = play(HERE, module="real_server_state", check=check, deadline=0, **words)
     return answer, " ".join(screen.split())
@@ -169,7 +169,7 @@ def test_beside_keepalived_a_file_check_holds_it_out():
     running = keepalived(conf, {"10.1.0.1:80": 4, "10.1.0.2:80": 2})
     assert state(server="10.1.0.1", state="maintenance", check=True, **words)["changed"]
     assert (weights()["10.1.0.1:80"], file.read_text()) == (4, "1\n")
-    answer, screen = told(server="10.1.0.1", state="maintenance", **words)
+    answer, screen = run_module(server="10.1.0.1", state="maintenance", **words)
     assert answer["changed"]
     assert "/run/r1 1\n" in answer["diff"]["before"]
     assert "a reload or restart" not in screen
@@ -178,7 +178,7 @@ def test_beside_keepalived_a_file_check_holds_it_out():
     assert wait(lambda: weights() == out, 5, 0.1) is not None
     # the last one stays, and what its checks have out already may be drained
     assert "the floor is 1" in state(server="10.1.0.2", state="maintenance", **words)["msg"]
-    answer, screen = told(server="10.1.0.3", **words)
+    answer, screen = run_module(server="10.1.0.3", **words)
     assert not answer["changed"]
     assert "TCP 10.1.0.100:80 -> 10.1.0.3:80 is not in the table now" in screen
     assert "10.1.0.9 is in no service here" in state(server="10.1.0.9", **words)["msg"]
@@ -190,7 +190,7 @@ def test_beside_keepalived_a_file_check_holds_it_out():
     assert not state(server="10.1.0.1", state="serving", **words)["changed"]
     assert not Path("/var/lib/lvs-cluster").exists()
     # without such a file a restart brings it back, and the module says so
-    assert "10.1.0.2:80: a reload or restart" in told(server="10.1.0.2", state="maintenance", **words)[1]
+    assert "10.1.0.2:80: a reload or restart" in run_module(server="10.1.0.2", state="maintenance", **words)[1]
     assert weights()["10.1.0.2:80"] == 0
     stop(running)
     stop(keepalived(conf, {"10.1.0.1:80": 4, "10.1.0.2:80": 2}))

@@ -16,12 +16,12 @@ pytestmark = pytest.mark.hosts
 def case(tmp_path_factory):
     """(cluster, inventory, the hosts before anybody set them up), set up by the earlier version."""
     root = previous_release.checkout(tmp_path_factory.mktemp("earlier"), previous_release.COMMITS["format-1"])
-    made = previous_release.up(tmp_path_factory.mktemp("kept") / "lab")
-    before = {name: plays.state(made, name) for name in made.hosts}
+    cluster = previous_release.up(tmp_path_factory.mktemp("kept") / "lab")
+    before = {name: plays.state(cluster, name) for name in cluster.hosts}
     path = plays.inventory(tmp_path_factory.mktemp("inventory"), plays.description(previous_release.METHODS))
-    previous_release.set_up(made, path, root)
-    yield made, path, before
-    made.down()
+    previous_release.set_up(cluster, path, root)
+    yield cluster, path, before
+    cluster.down()
 
 
 def drained(cluster):

@@ -45,27 +45,27 @@ virtual_server 10.8.0.{vrid} 80 {{
 
 OURS = {"d1": config(80, "10.8.0.11", "10.8.0.12"), "d2": config(90, "10.8.0.21", "10.8.0.22")}
 HAND_WRITTEN = "# by hand \u00e4\r\n" + config(80, "10.8.0.11")
-LOOK = f"""stat -c '%a %U %G' {PATH}; base64 -w0 {PATH}; echo
+STATE_SCRIPT = f"""stat -c '%a %U %G' {PATH}; base64 -w0 {PATH}; echo
 systemctl is-enabled keepalived; systemctl is-active keepalived; ls /var/lib/lvs-cluster 2>/dev/null; true"""
 
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("back") / "lab", HOSTS, ttl=1500)
+    cluster = Cluster.up(tmp_path_factory.mktemp("back") / "lab", HOSTS, ttl=1500)
     text = base64.b64encode(HAND_WRITTEN.encode()).decode()
-    made.ssh(
+    cluster.ssh(
         "d1",
         f"echo {text} | base64 -d >{PATH}; chmod 604 {PATH}; chgrp daemon {PATH}; modprobe -a ip_vs ip_vs_wlc; "
         "systemctl enable --now keepalived",
     )
-    yield made
-    made.down()
+    yield cluster
+    cluster.down()
 
 
 @pytest.fixture(scope="module")
 def before(cluster):
     assert wait(lambda: " 10.8.0.80/" in cluster.ssh("d1", "ip -o address").stdout, 30, 0.5) is not None
-    return cluster.ssh("d1", STATE).stdout.splitlines(), cluster.ssh("d1", LOOK).stdout.splitlines()
+    return cluster.ssh("d1", STATE).stdout.splitlines(), cluster.ssh("d1", STATE_SCRIPT).stdout.splitlines()
 
 
 @pytest.fixture
@@ -81,7 +81,7 @@ def play(cluster, tmp_path):
 
 
 def looked(cluster):
-    return cluster.ssh("d1", LOOK).stdout.splitlines()
+    return cluster.ssh("d1", STATE_SCRIPT).stdout.splitlines()
 
 
 def test_absent_leaves_a_director_alone_that_was_never_ours(cluster, before, play):

@@ -33,7 +33,7 @@ pytestmark = pytest.mark.hosts
 CONFIG = yaml.safe_load(INVENTORY.read_text())["all"]["children"]["directors"]["vars"]["director_config"]
 SETTLED = 30  # s
 BACK = 30  # s within which the old configuration has to be there again
-MEND = 90  # s
+RECOVERY_TIMEOUT = 90  # s
 STATE = "cat /run/lvs-cluster/change.json"
 # Whatever takes an unconfirmed change back; and the guard, by its lock.
 LEFT = """ls -d /var/lib/lvs-cluster/unconfirmed 2>/dev/null
@@ -48,14 +48,14 @@ FIGURES: list[str] = []
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("safe") / "lab", DIRECTORS, ttl=3000)
+    cluster = Cluster.up(tmp_path_factory.mktemp("safe") / "lab", DIRECTORS, ttl=3000)
     for name in ("r1", "r2"):
-        serve(made, name)
-    play = Play(made, "site", persistence_timeout=0)
+        serve(cluster, name)
+    play = Play(cluster, "site", persistence_timeout=0)
     assert play.good, play.output
-    assert wait(lambda: masters(made) == ["d1"], SETTLED, 0.5) is not None
-    yield made
-    made.down()
+    assert wait(lambda: masters(cluster) == ["d1"], SETTLED, 0.5) is not None
+    yield cluster
+    cluster.down()
     print("\n".join(["", *FIGURES]))
 
 
@@ -67,8 +67,8 @@ def load(cluster, tmp_path, request):
     def stop():
         time.sleep(1)
         figures = running.stop()
-        told = {name: figures[name] for name in ("asked", "failed", "slow", "longest", "pause")}
-        FIGURES.append(f"{request.node.name}: {json.dumps(told)}")
+        summary = {name: figures[name] for name in ("asked", "failed", "slow", "longest", "pause")}
+        FIGURES.append(f"{request.node.name}: {json.dumps(summary)}")
         return figures
 
     yield stop
@@ -194,12 +194,12 @@ class TestEngine:
 
     @pytest.mark.parametrize("mistake", MISTAKES)
     def test_a_bad_change_is_taken_back(self, cluster, load, serving, mistake):
-        config, said, where = MISTAKES[mistake]
+        config, message, where = MISTAKES[mistake]
         before = [table(cluster, name) for name in ("d1", "d2")]
         files = {name: Otherwise(cluster, name) for name in ("d1", "d2")}
         play = Play(cluster, "site", director_config=config, director_engine=serving, persistence_timeout=0)
         assert not play.good, play.output
-        assert said in play.output, play.output
+        assert message in play.output, play.output
         longest = {name: file.seconds() for name, file in files.items()}
         figures = load()
         FIGURES.append(f"    another file on d1, d2: {longest}")
@@ -209,7 +209,9 @@ class TestEngine:
             assert longest["d2"][0] == 0
         assert figures["failed"] == {}, figures
         assert engine(cluster, "d2") == serving
-        assert wait(lambda: [table(cluster, name) for name in ("d1", "d2")] == before, MEND, 0.5) is not None
+        assert (
+            wait(lambda: [table(cluster, name) for name in ("d1", "d2")] == before, RECOVERY_TIMEOUT, 0.5) is not None
+        )
         assert masters(cluster) == ["d1"]
         assert left(cluster) == ""
 
@@ -278,15 +280,15 @@ class TestEngine:
         assert wait(lambda: f" {VIP}/" in cluster.ssh("d2", "ip -o -4 address").stdout, SETTLED, 0.5) is not None
         booted = time.monotonic()
         cluster.boot("d1")
-        found = wait(lambda: masters(cluster) == ["d1"], SETTLED, 0.5)
+        elapsed = wait(lambda: masters(cluster) == ["d1"], SETTLED, 0.5)
         FIGURES.append(
             f"    power cut, old engine holds the address again {time.monotonic() - booted:.1f} s after power on"
         )
         assert engine(cluster, "d1") == serving
         assert file(cluster, "d1") == before
-        assert found is not None
+        assert elapsed is not None
         assert "ended before it was confirmed" in cluster.ssh("d1", STATE).stdout
-        assert wait(lambda: table(cluster, "d1") == rows, MEND, 0.5) is not None
+        assert wait(lambda: table(cluster, "d1") == rows, RECOVERY_TIMEOUT, 0.5) is not None
         assert left(cluster) == ""
 
     def test_a_good_change_is_confirmed_and_rolled_back(self, cluster, load, serving):

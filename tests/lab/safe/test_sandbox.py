@@ -87,10 +87,10 @@ def status(cluster):
 def test_scripts_checks_and_the_packet_filter_work(played):
     cluster, _ = played
     assert wait(lambda: cluster.ssh("d1", "cat /srv/shared/done", check=False).stdout, 60, 0.5), "notify"
-    found = cluster.ssh(
+    result = cluster.ssh(
         "d1", "cat /srv/shared/user /srv/shared/sshd; ls /etc/told /home/told /tmp/told /var/tmp/checked"
     )
-    assert found.stdout.startswith("nobody\n")
+    assert result.stdout.startswith("nobody\n")
     assert "table bridge lab" in cluster.ssh("d1", "nft list ruleset").stdout
     up = wait(lambda: all(each["alive"] for each in status(cluster)["checker"]["services"][0]["servers"]), 60, 0.5)
     assert up is not None, status(cluster)["checker"]
@@ -106,9 +106,9 @@ def test_the_limits_are_there_and_a_restart_keeps_the_address(played):
     for unit in ("lvs-agent", "keepalived"):
         print(cluster.ssh("d1", f"systemd-analyze security --no-pager {unit}", check=False).stdout.splitlines()[-1])
     cluster.ssh("d1", "lvs-agent restart")
-    said = "journalctl -u lvs-agent -o cat"  # until then the program before answers for its children
-    resumed = wait(lambda: "INIT -> MASTER: resumed" in cluster.ssh("d1", said).stdout, 60, 0.5)
-    assert resumed is not None, cluster.ssh("d1", said).stdout[-3000:]
+    log_command = "journalctl -u lvs-agent -o cat"  # until then the program before answers for its children
+    resumed = wait(lambda: "INIT -> MASTER: resumed" in cluster.ssh("d1", log_command).stdout, 60, 0.5)
+    assert resumed is not None, cluster.ssh("d1", log_command).stdout[-3000:]
     assert f" {VIP}/" in cluster.ssh("d1", "ip -o address").stdout
     assert status(cluster)["vrrp"]["instances"]["V"]["state"] == "MASTER"
 

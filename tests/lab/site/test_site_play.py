@@ -61,11 +61,11 @@ class Play:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"), ttl=3600 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"), ttl=3600 * SLOWER)
     for name in ("r1", "r2"):
-        made.ssh(name, "systemctl enable --now web")
-    yield made
-    made.down()
+        cluster.ssh(name, "systemctl enable --now web")
+    yield cluster
+    cluster.down()
 
 
 @pytest.fixture(scope="module")
@@ -80,8 +80,8 @@ def state(cluster, name):
 
 def differences(cluster, before):
     """What is gone and what is new on the hosts, for each where something is."""
-    found = {name: (set(lines), set(state(cluster, name))) for name, lines in before.items()}
-    return {name: (sorted(old - new), sorted(new - old)) for name, (old, new) in found.items() if old != new}
+    states = {name: (set(lines), set(state(cluster, name))) for name, lines in before.items()}
+    return {name: (sorted(old - new), sorted(new - old)) for name, (old, new) in states.items() if old != new}
 
 
 def table(cluster, name):
@@ -133,10 +133,10 @@ def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
     assert wait(lambda: table(cluster, "d1") == table(cluster, "d2"), SETTLED, 0.5) is not None
     # the journal has the event with its fields, and from the process that it came from
     asked = "journalctl -u lvs-agent -o json --no-pager LVS_EVENT=vrrp-state LVS_TO=MASTER"
-    told = json.loads(cluster.ssh("d1", asked).stdout.splitlines()[-1])
+    answer = json.loads(cluster.ssh("d1", asked).stdout.splitlines()[-1])
     fields = ("LVS_VRRP_INSTANCE", "LVS_FROM", "PRIORITY", "SYSLOG_IDENTIFIER", "_COMM")
-    assert [told[name] for name in fields] == ["VI_1", "BACKUP", "6", "lvs-agent", "lvs-vrrp"]
-    assert len(told["MESSAGE_ID"]) == 32
+    assert [answer[name] for name in fields] == ["VI_1", "BACKUP", "6", "lvs-agent", "lvs-vrrp"]
+    assert len(answer["MESSAGE_ID"]) == 32
 
 
 def test_the_second_play_changes_nothing(cluster):
@@ -252,10 +252,10 @@ def test_absent_puts_every_host_back(cluster, before):
 def user(cluster, tmp_path_factory):
     """Somebody who has the quick start's page and nothing else; the archive is the one that Galaxy would have."""
     home = tmp_path_factory.mktemp("user")
-    made = pages.User(cluster, home)
-    made.paste(QUICK_START)
-    made.install(QUICK_START, pages.archive(home))
-    return made
+    user = pages.User(cluster, home)
+    user.paste(QUICK_START)
+    user.install(QUICK_START, pages.archive(home))
+    return user
 
 
 @pytest.mark.long

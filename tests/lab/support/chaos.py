@@ -128,13 +128,13 @@ class Site:
 
     def list_children(self, number: int) -> dict[str, int]:
         """The running children of the agent by name, such as lvs-vrrp."""
-        found, parent = {}, self.directors[number].daemon.pid
+        pids, parent = {}, self.directors[number].daemon.pid
         for pid in filter(lambda entry: entry.isdigit() and int(entry) > 1, os.listdir("/proc")):
             with suppress(OSError), open(f"/proc/{pid}/stat", "rb", buffering=0) as file:
                 name, _, rest = file.read(200).decode().partition("(")[2].rpartition(") ")
                 if rest.split()[1:2] == [str(parent)] and rest[0] != "Z" and name != "lvs-agent":
-                    found[name] = int(pid)
-        return found
+                    pids[name] = int(pid)
+        return pids
 
     def await_start(self, number: int) -> None:
         wanted = {"lvs-vrrp", "lvs-checker", *(["lvs-peers"] if self.mode != "plain" else [])}

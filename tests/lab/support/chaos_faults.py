@@ -306,7 +306,7 @@ def _edit(site: Site, number: int, pattern: str, replacement: str | Callable[[re
 
 def change_file(site: Site, victim: int, command: str) -> None:
     """An edit, and a reload or restart: the wire shows no other master."""
-    _edit(site, victim, r"(?<=garp_master_delay )\d", lambda found: "6" if found[0] == "5" else "5")
+    _edit(site, victim, r"(?<=garp_master_delay )\d", lambda match: "6" if match[0] == "5" else "5")
     since, before = time.monotonic(), site.list_children(victim)
     site.command(victim, command)
     if command == "restart":

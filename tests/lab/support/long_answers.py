@@ -90,7 +90,7 @@ TEXT = Row("health checks", "SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP")
 WIRE = Row("health checks", "LDAP, PGSQL, MYSQL")
 
 
-class Found:
+class LiteralPattern:
     pattern = "needle"
 
     @staticmethod
@@ -153,14 +153,14 @@ def serving(times: int) -> list[Callable[..., Any]]:
 CHECKS = {
     "HTTP header": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/"),)), False,
                     lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\nX: ", 65500 * n, b"\r\n\r\n")], "200", "header without an end"),
-    "HTTP body": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/", match=Match(Found())),)), False,
+    "HTTP body": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/", match=Match(LiteralPattern())),)), False,
                   lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\n\r\n", MAX_BODY_SIZE * n, b"needle")], "200", "regex did not match"),
     "SMTP": (TEXT, SmtpCheck, True, lambda n: [lines(n), lambda: [b"250 x\r\n"], lambda: [b"221 x\r\n"]], "greets", "without an end"),
     "FTP": (TEXT, lambda end: FtpCheck(end, "a", "b", "f"), True, lambda n: [lines(n), lambda: [b"530 no\r\n"]], "530", "without an end"),
     "IMAP": (TEXT, ImapCheck, True, lambda n: [lambda: [b"* OK\r\n"], lines(n, tail=b"a1 NO\r\n", filling=b"* x\r\n")], "a1 NO", "without an end"),
     "POP": (TEXT, PopCheck, True, lambda n: [lines(n, head=b"-ERR ", tail=b"\r\n", filling=b"x")], "-ERR", "without an end"),
     "NNTP": (TEXT, NntpCheck, True, lambda n: [lines(n, tail=b"400 x\r\n", filling=b"x\r\n")], "400", "without an end"),
-    "SIMPLETCP": (TEXT, lambda end: SimpletcpCheck(end, b"x", Found()), False, lambda n: [lines(n, tail=b"needle", filling=b"x")], "matches", "no match in"),
+    "SIMPLETCP": (TEXT, lambda end: SimpletcpCheck(end, b"x", LiteralPattern()), False, lambda n: [lines(n, tail=b"needle", filling=b"x")], "matches", "no match in"),
     "SIP": (TEXT, SipStreamCheck, False, lambda n: [lines(n, head=b"SIP/2.0 200 OK\r\n", tail=b"\r\n\r\n", filling=b"x")], "closed", "without an end"),
     "SIP, provisional": (TEXT, SipStreamCheck, False, lambda n: [lines(n, tail=b"", filling=b"SIP/2.0 100 Trying\r\n\r\n")], "closed", "without an end"),
     "GRPC": (Row("health checks", "GRPC"), GrpcCheck, False, serving, "SERVING", "not that of the health service"),

@@ -51,22 +51,28 @@ SCRIPTS = {
 def description(check, script=None, address=VIP):
     """The page's description with that check, without its unit. script: track that instead, with the usual times."""
     text = next(block.text for block in blocks(PAGE) if f"- name: {check}\n" in block.text)
-    made = yaml.safe_load(text.replace("{{ vault_vip_password }}", "secret").replace(VIP, address))["lvs_cluster"]
-    made["vrrp_track_checks"][0].pop("unit", None)  # namespaces have no systemd; test_page_floating_address.py has
+    description = yaml.safe_load(text.replace("{{ vault_vip_password }}", "secret").replace(VIP, address))[
+        "lvs_cluster"
+    ]
+    description["vrrp_track_checks"][0].pop(
+        "unit", None
+    )  # namespaces have no systemd; test_page_floating_address.py has
     if script:
-        weight = {"weight": -120} if "weight" in made.pop("vrrp_track_checks")[0] else {}
-        made["vrrp_scripts"] = [{"name": check, "script": script, "interval": 2, "timeout": 20, "fall": 2, **weight}]
-        instance = made["vrrp_instances"][0]
+        weight = {"weight": -120} if "weight" in description.pop("vrrp_track_checks")[0] else {}
+        description["vrrp_scripts"] = [
+            {"name": check, "script": script, "interval": 2, "timeout": 20, "fall": 2, **weight}
+        ]
+        instance = description["vrrp_instances"][0]
         instance.update(track_script=instance.pop("track_check"), advert_int=1)
-    return made
+    return description
 
 
 def render_file(cluster, name):
     """The keepalived.conf of a host for this description."""
     known = inventory.Inventory({"directors": list(ADDRESSES)}, lambda host: {"lvs_address": ADDRESSES[host]})
-    made = render.of_host(cluster, name, known, "lvs_cluster")
-    assert (made.errors, made.notes) == ([], [])
-    return made.text
+    rendering = render.of_host(cluster, name, known, "lvs_cluster")
+    assert (rendering.errors, rendering.notes) == ([], [])
+    return rendering.text
 
 
 class Site:

@@ -232,7 +232,7 @@ class Routed:
         assert duration is not None, f"{self.hops()}\n{self.logs()}"
         return duration
 
-    def found_dead(self, number: int) -> None:
+    def wait_until_down(self, number: int) -> None:
         """Wait until the checks of every director have taken this real server out of all services."""
         used = re.compile(rf"-> (0A0700{20 + number:02X}|\[\S+:00{20 + number}\]):\S+ +\w+ +[1-9]")
         running = [host for host in self.directors if host.programs]

@@ -65,9 +65,9 @@ def test_an_old_nft_sets_the_rules_of_snat_and_ports(address):
 
 def test_bird_3_accepts_the_file(tmp_path):
     assert "version 3." in run_unpacked("bird3", "bird", "--version")
-    found, _findings = announce.read({"as": 65010, "routers": ROUTERS, "password": "secret"}, "announce")
+    settings, _findings = announce.read({"as": 65010, "routers": ROUTERS, "password": "secret"}, "announce")
     file = tmp_path / "bird.conf"
-    file.write_text(bird_config.render(found, announce.TABLE, ["192.0.2.11"]))
+    file.write_text(bird_config.render(settings, announce.TABLE, ["192.0.2.11"]))
     output = run_unpacked("bird3", "bird", "-p", "-c", file)
     # BIRD 2.0 does not know the option `authentication` of BGP, which BIRD 3 misses beside a password.
     assert [line for line in output.splitlines() if not line.endswith("option, assuming MD5")] == []

@@ -66,14 +66,14 @@ class Watched(Segment):
         """What the director calls itself: all namespaces of a guest have one host name."""
         return os.uname().nodename
 
-    def look(self, host: str = "dir1") -> list:
+    def findings(self, host: str = "dir1") -> list:
         """What the command finds there now."""
         with self[host]:
             words = self.agent("segment", "--json", "--for", "1.1", str(self.conf))
             done = subprocess.run(words, capture_output=True, text=True, check=False)
-        found = json.loads(done.stdout)
-        assert (done.returncode, done.stderr) == (1 if found else 0, "")
-        return found
+        findings = json.loads(done.stdout)
+        assert (done.returncode, done.stderr) == (1 if findings else 0, "")
+        return findings
 
     def status(self) -> dict:
         return json.loads(self["dir1"].run(*self.agent("status", "--json")))["segment"] or {"looks": 0, "findings": []}
@@ -81,20 +81,20 @@ class Watched(Segment):
 
 @pytest.fixture(scope="module")
 def segment():
-    made = Watched()
+    segment = Watched()
     for server in ("rs1", "rs2"):
-        made["dir1"].run("ping", "-c", "1", made[server].run("hostname", "-I").split()[0], check=False)
-    yield made
-    made.close()
+        segment["dir1"].run("ping", "-c", "1", segment[server].run("hostname", "-I").split()[0], check=False)
+    yield segment
+    segment.close()
 
 
-def named(found: list) -> set:
-    return {(row["code"], row["host"]) for row in found}
+def named(findings: list) -> set:
+    return {(row["code"], row["host"]) for row in findings}
 
 
 def test_healthy_to_master_and_backup(segment) -> None:
-    assert segment.look("dir1") == []
-    assert segment.look("dir2") == []
+    assert segment.findings("dir1") == []
+    assert segment.findings("dir2") == []
 
 
 def test_the_agent_finds_it_and_its_end_by_itself(segment) -> None:
@@ -105,7 +105,7 @@ def test_the_agent_finds_it_and_its_end_by_itself(segment) -> None:
     assert wait(lambda: logged in Path("/run/dir1.log").read_text(), 10) is not None
     shown = segment["dir1"].run(*segment.agent("status"))
     assert "! segment: real server 10.1.0.12" in shown
-    (row,) = segment.look()
+    (row,) = segment.findings()
     segment["rs2"].run(*row["mend"].split())
     unix.ask({"command": "reload"}, segment.socket)
     assert wait(lambda: segment.status()["findings"] == [], 40, 0.5) is not None
@@ -117,9 +117,9 @@ def test_the_agent_finds_it_and_its_end_by_itself(segment) -> None:
 
 def test_a_stranger_with_the_address(segment) -> None:
     segment["router"].batch(f"addr add {VIP}/32 dev eth0")
-    found = segment.look()
+    findings = segment.findings()
     segment["router"].batch(f"addr del {VIP}/32 dev eth0")
-    assert named(found) == {("unknown-holder", "")}
+    assert named(findings) == {("unknown-holder", "")}
 
 
 def test_the_address_as_sender(segment) -> None:
@@ -138,34 +138,36 @@ def test_the_address_as_sender(segment) -> None:
             "10.1.0.77",
         )  # nobody is there: it asks and asks
         pinging = subprocess.Popen(words, stdout=subprocess.DEVNULL)
-    found = []
-    wait(lambda: found.extend(segment.look()) or found, 10)  # the kernel pauses between its rounds of questions
+    findings = []
+    wait(
+        lambda: findings.extend(segment.findings()) or findings, 10
+    )  # the kernel pauses between its rounds of questions
     pinging.terminate()
     pinging.wait()
     segment["rs1"].batch("neigh flush to 10.1.0.77 nud all")
     segment["rs1"].sysctl(**{"net/ipv4/conf/all/arp_announce": 2})
-    assert named(found) == {("vip-as-sender", "10.1.0.11")}
-    assert found[0]["mend"] == "sysctl -w net.ipv4.conf.all.arp_announce=2"
+    assert named(findings) == {("vip-as-sender", "10.1.0.11")}
+    assert findings[0]["mend"] == "sysctl -w net.ipv4.conf.all.arp_announce=2"
 
 
 def test_a_stranger_with_our_vrid(segment) -> None:
     stranger = segment.keepalived("router", 50, vip="10.1.0.200", vip6="fd00::200")
     segment["router"].run("nft", DEAF)
     assert wait(lambda: segment["router"].has("10.1.0.200") and segment["router"].has("fd00::200"), 10) is not None
-    found = segment.look()
+    findings = segment.findings()
     segment["router"].stop(stranger)
     segment["router"].run("nft", "delete table inet drill")
-    assert named([row for row in found if "10.1.0.254" in row["what"]]) == {("vrid-clash", segment.name)}
+    assert named([row for row in findings if "10.1.0.254" in row["what"]]) == {("vrid-clash", segment.name)}
 
 
 def test_adverts_that_do_not_come_through(segment) -> None:
     segment["dir2"].run("nft", DEAF)
     assert wait(lambda: segment["dir2"].has(VIP), 10) is not None
-    found = segment.look("dir1")  # it hears the other, and is not heard
-    assert named(found) >= {("split-brain", "10.1.0.2")}
-    found = segment.look("dir2")
-    assert "split-brain" in {row["code"] for row in found}
-    assert any("into the firewall" in row["mend"] for row in found)
+    findings = segment.findings("dir1")  # it hears the other, and is not heard
+    assert named(findings) >= {("split-brain", "10.1.0.2")}
+    findings = segment.findings("dir2")
+    assert "split-brain" in {row["code"] for row in findings}
+    assert any("into the firewall" in row["mend"] for row in findings)
     segment["dir2"].run("nft", "delete table inet drill")
     assert wait(lambda: not segment["dir2"].has(VIP), 10) is not None
 
@@ -176,7 +178,7 @@ def test_left_on_the_old_master(segment) -> None:
     agent.wait()
     assert wait(lambda: segment["dir2"].has(VIP), 10) is not None
     segment["dir2"].run("ping", "-c", "1", "10.1.0.1")  # it has spoken with that host before
-    found = segment.look("dir2")
-    assert named([row for row in found if row["address"] == VIP]) == {("unknown-holder", "10.1.0.1")}
-    assert {row["code"] for row in found} == {"unknown-holder"}
-    assert all("daemon is gone" in row["what"] for row in found)
+    findings = segment.findings("dir2")
+    assert named([row for row in findings if row["address"] == VIP]) == {("unknown-holder", "10.1.0.1")}
+    assert {row["code"] for row in findings} == {"unknown-holder"}
+    assert all("daemon is gone" in row["what"] for row in findings)

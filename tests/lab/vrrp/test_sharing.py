@@ -29,8 +29,8 @@ MANY = 600
 
 @pytest.fixture(scope="module")
 def hosts() -> Iterator[Segment]:
-    with contextlib.closing(Segment()) as made:
-        yield made
+    with contextlib.closing(Segment()) as network:
+        yield network
 
 
 @pytest.fixture

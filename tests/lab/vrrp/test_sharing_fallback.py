@@ -25,8 +25,8 @@ KEY = "0123456789abcdef0123456789abcdef"
 
 @pytest.fixture(scope="module")
 def hosts():
-    with contextlib.closing(Segment()) as made:
-        yield made
+    with contextlib.closing(Segment()) as network:
+        yield network
 
 
 @pytest.fixture

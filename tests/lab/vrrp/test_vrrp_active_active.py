@@ -96,7 +96,7 @@ def test_a_lost_link_moves_both_instances_of_one_director_and_back(segments: Non
             director.close()
 
 
-TOLD = """global_defs {{
+NOTIFY_CONF = """global_defs {{
  router_id d
  script_user root
  vrrp_notify_fifo {folder}/fifo
@@ -160,7 +160,7 @@ def tell(director: Director) -> dict[str, list[str]]:
         + f'\n notify "{script} {name}"'
         for name in ("VI", "G", "IN")
     }
-    parts = TOLD.format(folder=director.folder, scripts="{scripts}").split("{scripts}")
+    parts = NOTIFY_CONF.format(folder=director.folder, scripts="{scripts}").split("{scripts}")
     director.play(parts[0] + words["VI"] + parts[1] + words["G"] + parts[2] + words["IN"] + parts[3])
     wait_for(lines, 'INSTANCE "VI" MASTER', 'GROUP "G" MASTER')
     (director.folder / "good").touch()
@@ -175,9 +175,12 @@ def tell(director: Director) -> dict[str, list[str]]:
     scripts = director.folder / "scripts"
     wait(lambda: scripts.read_text().count("stop") >= 3, 5)
     ran = scripts.read_text().splitlines()
-    found = {f"pipe {name}": [line for line in lines if f'"{name}"' in line] for name in ("VI", "G", "IN")}
+    fifo_lines = {f"pipe {name}": [line for line in lines if f'"{name}"' in line] for name in ("VI", "G", "IN")}
     # scripts run side by side: their order among themselves is that of their starts, not of what they write
-    return {**found, **{f"scripts {name}": sorted(line for line in ran if line.startswith(name)) for name in words}}
+    return {
+        **fifo_lines,
+        **{f"scripts {name}": sorted(line for line in ran if line.startswith(name)) for name in words},
+    }
 
 
 def _read(descriptor: int, lines: list[str]) -> None:
@@ -193,12 +196,12 @@ def wait_for(lines: list[str], *beginnings: str, number: int = 1) -> None:
 
 
 def test_both_engines_tell_the_same(segments: None) -> None:
-    told = {}
+    notices = {}
     for number, engine in enumerate(("lvs-agent", "keepalived"), 1):
         director = Director(f"{engine[:4]}{number}", number, engine)
         try:
-            told[engine] = tell(director)
+            notices[engine] = tell(director)
         finally:
             print(f"--- {engine}\n{(director.folder / 'log').read_text()[-2500:]}")
             director.close()
-    assert told["lvs-agent"] == told["keepalived"]
+    assert notices["lvs-agent"] == notices["keepalived"]

@@ -104,11 +104,11 @@ class Pair:
 
 @pytest.fixture
 def pair():
-    made = Pair()
+    pair = Pair()
     try:
-        yield made
+        yield pair
     finally:
-        made.close()
+        pair.close()
 
 
 def test_ipvlan_and_vrf_move_both_ways(pair) -> None:

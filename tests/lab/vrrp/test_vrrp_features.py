@@ -17,11 +17,11 @@ pytestmark = pytest.mark.netns(limit=240)
 
 @pytest.fixture(scope="module")
 def pair():
-    made = Pair()
+    pair = Pair()
     try:
-        yield made
+        yield pair
     finally:
-        made.close()
+        pair.close()
 
 
 @pytest.fixture(autouse=True)
@@ -156,8 +156,8 @@ def test_promote_secondaries_keeps_the_others_and_is_put_back(pair) -> None:
 
 def test_a_deleted_instance_is_told_of_as_keepalived_does(pair) -> None:
     notify = pair.folder(pair.ours) / "notify"
-    told = pair.folder(pair.ours) / "told"
-    notify.write_text(f'#!/bin/sh\necho "$@" >> {told}\n')
+    log_file = pair.folder(pair.ours) / "told"
+    notify.write_text(f'#!/bin/sh\necho "$@" >> {log_file}\n')
     notify.chmod(0o755)
     kept = instance(100, name="VI_9", vrid=9, addresses="10.0.0.99")
     first = instance(100, f"notify {notify}")
@@ -165,8 +165,8 @@ def test_a_deleted_instance_is_told_of_as_keepalived_does(pair) -> None:
     pair.play(kept + first + second)
     assert wait(lambda: pair.ours.has(VIP) and pair.ours.has("10.0.0.102"), 4) is not None
     pair.play(kept)
-    assert wait(lambda: told.exists() and told.read_text().count("\n") >= 6, 4) is not None
-    assert {line for line in told.read_text().splitlines() if "MASTER" not in line and "BACKUP" not in line} == {
+    assert wait(lambda: log_file.exists() and log_file.read_text().count("\n") >= 6, 4) is not None
+    assert {line for line in log_file.read_text().splitlines() if "MASTER" not in line and "BACKUP" not in line} == {
         "INSTANCE VI_1 FAULT 100",
         "INSTANCE VI_2 DELETED 100",
     }

@@ -25,11 +25,11 @@ ROOT = "global_defs {\n script_user root\n}\n"
 
 @pytest.fixture(scope="module")
 def pair():
-    made = Pair()
+    pair = Pair()
     try:
-        yield made
+        yield pair
     finally:
-        made.close()
+        pair.close()
 
 
 @pytest.fixture(autouse=True)
@@ -176,9 +176,9 @@ def test_an_address_that_the_kernel_refuses_is_said_once(pair) -> None:
         pair.play(slow(110, "virtual_ipaddress_excluded {\n fd00::99/64 dev eth1\n }"))
         assert wait(lambda: pair.ours.has(VIP), 15) is not None
         time.sleep(4)  # it tries again after 0.5, 1, 2 and 4 s
-        said = pair.log().splitlines()
-        assert len([line for line in said if "the kernel refuses fd00::99" in line]) == 1
-        assert not [line for line in said if "were taken" in line or "addresses are gone" in line]
+        log_lines = pair.log().splitlines()
+        assert len([line for line in log_lines if "the kernel refuses fd00::99" in line]) == 1
+        assert not [line for line in log_lines if "were taken" in line or "addresses are gone" in line]
     finally:
         pair.ours.sysctl(**{"net/ipv6/conf/eth1/disable_ipv6": 0})
     assert wait(lambda: pair.ours.has("fd00::99"), 20) is not None, "it is still asked for"
@@ -194,9 +194,9 @@ def test_notify_scripts_that_never_end_are_one_at_a_time_and_end_with_the_agent(
     assert len([pid for pid in pids if Path(f"/proc/{pid}").exists()]) == 1
     pair.ours.stop(pair.program, signal.SIGTERM, 20)
     pair.program = None
-    told = [line.split() for line in (folder / "never").read_text().splitlines()]
-    assert [state for _pid, state in told] == ["BACKUP", "MASTER", "STOP"]
-    assert not [pid for pid, _state in told if Path(f"/proc/{pid}").exists()]
+    calls = [line.split() for line in (folder / "never").read_text().splitlines()]
+    assert [state for _pid, state in calls] == ["BACKUP", "MASTER", "STOP"]
+    assert not [pid for pid, _state in calls if Path(f"/proc/{pid}").exists()]
 
 
 SCRIPTS = {

@@ -179,11 +179,11 @@ class Segment:
 
 @pytest.fixture(scope="module")
 def segment():
-    made = Segment()
+    segment = Segment()
     try:
-        yield made
+        yield segment
     finally:
-        made.close()
+        segment.close()
 
 
 def settle(segment: Segment, master: Director, other: Director, limit: float, what: str) -> None:

@@ -120,9 +120,9 @@ def test_a_route_is_set_as_told_and_removed_again(index, netlink, route: Route, 
     family = "-4" if len(route.destination) == 4 else "-6"
     assert netlink.apply(netlink_io.batch([route], {"va": index})) == ()
     assert netlink.apply(netlink_io.batch([route], {"va": index})) == (), "setting twice is no error"
-    found = routes(family, table)
-    assert len(found) == 1
-    assert {key: found[0].get(key) for key in fields} == fields
+    entries = routes(family, table)
+    assert len(entries) == 1
+    assert {key: entries[0].get(key) for key in fields} == fields
     assert netlink.apply(netlink_io.batch([route], {"va": index}, remove=True)) == ()
     assert netlink.apply(netlink_io.batch([route], {"va": index}, remove=True)) == (), "nor is removing twice"
     assert routes(family, table) == []
@@ -161,8 +161,8 @@ RULES: list[tuple] = [
 @pytest.mark.parametrize(("rule", "fields"), RULES, ids=lambda value: "")
 def test_a_rule_is_set_as_told_and_removed_again(index, netlink, rule: Rule, fields: dict) -> None:
     def shown_rules() -> list[dict]:
-        found = json.loads(iproute2("-j", f"-{rule.family}", "rule", "show"))
-        return [each for each in found if each["priority"] == rule.priority]
+        rules = json.loads(iproute2("-j", f"-{rule.family}", "rule", "show"))
+        return [each for each in rules if each["priority"] == rule.priority]
 
     for _ in range(2):
         assert netlink.apply(netlink_io.batch([rule], {"va": index})) == ()
@@ -232,8 +232,8 @@ def test_the_monitor_tells_what_iproute2_tells(index, request) -> None:
     for message in monitor.dump():
         links = state.apply(links, message)
     interface = links[index]
-    told = json.loads(iproute2("-j", "link", "show", "va"))[0]
-    assert (interface.name, interface.mac.hex(":"), interface.mtu) == ("va", told["address"], told["mtu"])
+    details = json.loads(iproute2("-j", "link", "show", "va"))[0]
+    assert (interface.name, interface.mac.hex(":"), interface.mtu) == ("va", details["address"], details["mtu"])
     assert interface.up
 
     iproute2("addr", "add", "10.0.0.1/24", "dev", "va")

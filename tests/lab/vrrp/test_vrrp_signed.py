@@ -95,14 +95,14 @@ class Pair:
         with self.mallory, socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3)) as listening:
             listening.bind(("eth0", 0))
             listening.settimeout(5)
-            found: list[bytes] = []
-            while len(found) < count:
+            packets: list[bytes] = []
+            while len(packets) < count:
                 frame = listening.recv(2000)
                 if (frame[12:14] == b"\x08\x00" and frame[23] == 112) or (
                     frame[12:14] == b"\x86\xdd" and frame[20] == 112
                 ):
-                    found.append(frame)
-        return found
+                    packets.append(frame)
+        return packets
 
     def send(self, frames: list[bytes]) -> None:
         with self.mallory, socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0) as sending:
@@ -113,13 +113,13 @@ class Pair:
 
 @pytest.fixture(scope="module")
 def pair():
-    made = Pair()
+    pair = Pair()
     try:
-        yield made
+        yield pair
     finally:
-        for host in (made.one, made.two):
+        for host in (pair.one, pair.two):
             print(f"--- {host.name}\n{(host.folder / 'log').read_text()[-4000:]}")
-        for host in (made.one, made.two, made.mallory):
+        for host in (pair.one, pair.two, pair.mallory):
             host.close()
 
 

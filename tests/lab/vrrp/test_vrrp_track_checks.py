@@ -41,10 +41,10 @@ def config(conditions):
 
 @pytest.fixture
 def pair():
-    made = Pair()
-    yield made
-    made.end()
-    made.close()
+    pair = Pair()
+    yield pair
+    pair.end()
+    pair.close()
 
 
 def serve(pair):

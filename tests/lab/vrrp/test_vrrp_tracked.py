@@ -18,11 +18,11 @@ pytestmark = pytest.mark.netns(limit=240)
 
 @pytest.fixture(scope="module")
 def pair():
-    made = Pair()
+    pair = Pair()
     try:
-        yield made
+        yield pair
     finally:
-        made.close()
+        pair.close()
 
 
 @pytest.fixture(autouse=True)

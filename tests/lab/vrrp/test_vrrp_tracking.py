@@ -121,12 +121,12 @@ class Pair:
 
 @pytest.fixture(scope="module")
 def pair():
-    made = Pair()
+    pair = Pair()
     try:
-        yield made
+        yield pair
     finally:
-        for host in (made.ours, made.theirs):
-            print(f"--- {host.name}\n{(made.folder(host) / 'log').read_text()[-5000:]}")
+        for host in (pair.ours, pair.theirs):
+            print(f"--- {host.name}\n{(pair.folder(host) / 'log').read_text()[-5000:]}")
             host.close()
 
 
@@ -217,12 +217,12 @@ def test_a_killed_child_does_not_wait_for_its_scripts(pair) -> None:
 
 
 def test_scripts_were_told_in_keepalived_s_words_and_order(pair) -> None:
-    told = (pair.folder(pair.ours) / "told").read_text().splitlines()
-    states = [line.split()[2] for line in told if line.startswith("INSTANCE VI_1 ")]
+    notices = (pair.folder(pair.ours) / "told").read_text().splitlines()
+    states = [line.split()[2] for line in notices if line.startswith("INSTANCE VI_1 ")]
     assert states[:2] == ["BACKUP", "MASTER"], "that scripts are not known at first is nobody's business"
     assert {"MASTER", "BACKUP", "FAULT"} <= set(states)
-    assert told.count("specific") == states.count("MASTER")
-    assert "INSTANCE VI_1 MASTER 110" in told
+    assert notices.count("specific") == states.count("MASTER")
+    assert "INSTANCE VI_1 MASTER 110" in notices
 
 
 def test_the_pipe_carries_keepalived_s_lines(pair) -> None:

@@ -109,13 +109,13 @@ class Segment:
 
     def resolved(self) -> dict[str, str]:
         """What the client's caches say after asking each address anew."""
-        found = {}
+        macs = {}
         self.client.run("ip", "neigh", "flush", "all")
         for vip in MACS:
             self.client.run("ping", "-c1", "-W2", vip, check=False)
         for each in json.loads(self.client.run("ip", "-j", "neigh")):
-            found[each["dst"]] = each.get("lladdr", "")
-        return {vip: found.get(vip, "") for vip in MACS}
+            macs[each["dst"]] = each.get("lladdr", "")
+        return {vip: macs.get(vip, "") for vip in MACS}
 
     def close(self) -> None:
         self.wire.close()
@@ -128,11 +128,11 @@ class Segment:
 
 @pytest.fixture(scope="module")
 def segment():
-    made = Segment()
+    segment = Segment()
     try:
-        yield made
+        yield segment
     finally:
-        made.close()
+        segment.close()
 
 
 def settle(segment: Segment, master: Director, other: Director, limit: float, what: str) -> None:

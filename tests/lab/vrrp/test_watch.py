@@ -18,18 +18,18 @@ pytestmark = pytest.mark.netns(limit=400)
 
 @pytest.fixture
 def segment():
-    made = Segment()
-    yield made
-    made.close()
+    segment = Segment()
+    yield segment
+    segment.close()
 
 
-def only(found):
-    assert len(found) == 1, found
-    return found[0]
+def only(findings):
+    assert len(findings) == 1, findings
+    return findings[0]
 
 
-def codes(found):
-    return {(finding.code, finding.host) for finding in found}
+def codes(findings):
+    return {(finding.code, finding.host) for finding in findings}
 
 
 def test_healthy(segment):
@@ -43,9 +43,9 @@ def test_another_has_the_address(segment, held, codes):
     segment["router"].batch(f"addr add {VIP6}/64 dev eth0 nodad")
     ended = threading.Timer(held, segment["router"].batch, [f"addr del {VIP6}/64 dev eth0"])
     ended.start()
-    found = segment.alone("dir1", segment.views("dir1", seconds=1.8, ask=0.1))
+    findings = segment.alone("dir1", segment.views("dir1", seconds=1.8, ask=0.1))
     ended.cancel()
-    assert [finding.code for finding in found] == codes
+    assert [finding.code for finding in findings] == codes
 
 
 def test_arp_ignore_is_off(segment):
@@ -78,12 +78,12 @@ def test_arp_announce_is_off(segment):
 
     thread = threading.Thread(target=ask)
     thread.start()
-    found = segment.judge()
+    findings = segment.judge()
     thread.join()
-    assert codes(found) == {("vip-as-sender", "rs1")}
-    assert "arp_announce is 0" in found[0].what
-    assert found[0].mend == "sysctl -w net.ipv4.conf.all.arp_announce=2"
-    segment["rs1"].run(*found[0].mend.split())
+    assert codes(findings) == {("vip-as-sender", "rs1")}
+    assert "arp_announce is 0" in findings[0].what
+    assert findings[0].mend == "sysctl -w net.ipv4.conf.all.arp_announce=2"
+    segment["rs1"].run(*findings[0].mend.split())
     thread = threading.Thread(target=ask)
     thread.start()
     assert segment.judge() == []
@@ -102,11 +102,11 @@ def test_left_on_the_old_master(segment):
     segment["dir1"].stop(segment.daemons["dir1"], signal.SIGKILL)
     subprocess.run(["pkill", "-9", "-g", str(segment.daemons["dir1"].pid)], check=False)
     assert wait(lambda: segment["dir2"].has(VIP) and segment["dir2"].has(VIP6), 10) is not None
-    found = segment.judge()
-    assert codes(found) == {("vip-left-behind", "dir1")}
-    assert {finding.address for finding in found} == {VIP, VIP6}
-    assert "dir1 sends no adverts" in found[0].what
-    for finding in found:
+    findings = segment.judge()
+    assert codes(findings) == {("vip-left-behind", "dir1")}
+    assert {finding.address for finding in findings} == {VIP, VIP6}
+    assert "dir1 sends no adverts" in findings[0].what
+    for finding in findings:
         segment["dir1"].run(
             "sh", "-c", finding.mend.replace(f"{VIP} ", f"{VIP}/24 ").replace(f"{VIP6} ", f"{VIP6}/64 ")
         )
@@ -122,9 +122,9 @@ DEAF = (
 def test_one_way_loss_in_the_firewall(segment):
     segment["dir2"].run("nft", DEAF)
     assert wait(lambda: segment["dir2"].has(VIP) and segment["dir2"].has(VIP6), 10) is not None
-    found = segment.judge()
-    assert codes(found) == {("split-brain", "dir2"), ("adverts-lost", "dir2")}
-    split = next(finding for finding in found if finding.code == "split-brain")
+    findings = segment.judge()
+    assert codes(findings) == {("split-brain", "dir2"), ("adverts-lost", "dir2")}
+    split = next(finding for finding in findings if finding.code == "split-brain")
     assert "one way" in split.what
     assert "dir2 heard none of them" in split.what
     assert "the adverts reach eth0 of dir2" in split.mend
@@ -138,8 +138,8 @@ def test_one_way_loss_on_the_way(segment):
     subprocess.run(["bridge", "link", "set", "dev", "dir2-eth0", "mcast_flood", "off"], check=True)
     subprocess.run(["ip", "link", "set", "br0", "type", "bridge", "mcast_snooping", "0"], check=True)
     assert wait(lambda: segment["dir2"].has(VIP), 10) is not None
-    found = segment.judge()
-    split = next(finding for finding in found if finding.code == "split-brain" and finding.address == VIP)
+    findings = segment.judge()
+    split = next(finding for finding in findings if finding.code == "split-brain" and finding.address == VIP)
     assert split.host == "dir2"
     assert "do not reach eth0 of dir2" in split.mend
 
@@ -148,19 +148,19 @@ def test_partition(segment):
     for name in ("dir1", "dir2"):
         segment[name].run("nft", DEAF)
     assert wait(lambda: segment["dir2"].has(VIP) and segment["dir2"].has(VIP6), 10) is not None
-    found = [finding for finding in segment.judge() if finding.code == "split-brain"]
-    assert len(found) == 2
-    assert all("both ways" in finding.what for finding in found)
+    findings = [finding for finding in segment.judge() if finding.code == "split-brain"]
+    assert len(findings) == 2
+    assert all("both ways" in finding.what for finding in findings)
 
 
 def test_two_holders_that_hear_each_other(segment):
     segment["dir2"].stop(segment.daemons["dir2"])
     segment.keepalived("dir2", 100, vrid=52)
     assert wait(lambda: segment["dir2"].has(VIP) and segment["dir2"].has(VIP6), 10) is not None
-    found = segment.judge()
-    assert {finding.code for finding in found} == {"split-brain"}
-    assert "VRID 51" in found[0].what
-    assert "VRID 52" in found[0].what
+    findings = segment.judge()
+    assert {finding.code for finding in findings} == {"split-brain"}
+    assert "VRID 51" in findings[0].what
+    assert "VRID 52" in findings[0].what
 
 
 def test_a_stranger_speaks_our_vrid(segment):
@@ -168,12 +168,12 @@ def test_a_stranger_speaks_our_vrid(segment):
     # A lower priority keeps quiet; a group of its own, as an address list differs, does not matter to VRRP: make it loud.
     segment["router"].run("nft", DEAF)
     assert wait(lambda: segment["router"].has("10.1.0.200") and segment["router"].has("fd00::200"), 10) is not None
-    found = segment.judge()
+    findings = segment.judge()
     # discarded adverts silence keepalived's master for a while, and the other director may take over meanwhile
-    assert {finding.host for finding in found} <= {"dir1", "dir2"}
-    assert {finding.code for finding in found} == {"vrid-clash"}
-    assert any("10.1.0.254" in finding.what and "10.1.0.200" in finding.what for finding in found)
-    assert "1, 2, 3" in found[0].mend
+    assert {finding.host for finding in findings} <= {"dir1", "dir2"}
+    assert {finding.code for finding in findings} == {"vrid-clash"}
+    assert any("10.1.0.254" in finding.what and "10.1.0.200" in finding.what for finding in findings)
+    assert "1, 2, 3" in findings[0].mend
 
 
 def test_an_unknown_host_has_the_address(segment):

@@ -38,11 +38,11 @@ FILES = "find /etc/systemd /etc/lvs-cluster /var/lib/lvs-cluster 2>/dev/null | s
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("unit") / "lab", ONE)
+    cluster = Cluster.up(tmp_path_factory.mktemp("unit") / "lab", ONE)
     program = base64.b64encode(NFT.encode()).decode()
-    made.ssh("d1", f"echo {program} | base64 -d >/usr/sbin/nft; systemctl start nftables")
-    yield made
-    made.down()
+    cluster.ssh("d1", f"echo {program} | base64 -d >/usr/sbin/nft; systemctl start nftables")
+    yield cluster
+    cluster.down()
 
 
 def module(cluster, **options):

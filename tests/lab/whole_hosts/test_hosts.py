@@ -36,23 +36,23 @@ cluster = Cluster.up(Path(sys.argv[2]), Topology(hosts=(HostSpec("h3", (("lan", 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
     links = os.listdir("/sys/class/net")
-    made = Cluster.up(tmp_path_factory.mktemp("hosts") / "lab", TWO)
+    cluster = Cluster.up(tmp_path_factory.mktemp("hosts") / "lab", TWO)
     assert os.listdir("/sys/class/net") == links
-    yield made
-    made.down()
+    yield cluster
+    cluster.down()
 
 
 def guests(folder: Path) -> list[str]:
     """Kernels that run from a disk in this folder."""
-    found = []
+    pids = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
         try:
             words = path.read_bytes().decode(errors="replace").split("\0")
         except OSError:
             continue
         if any(word.startswith(f"ubd0={folder}/") for word in words):
-            found.append(path.parent.name)
-    return found
+            pids.append(path.parent.name)
+    return pids
 
 
 def test_system_is_up_with_nothing_failed(cluster):

@@ -38,9 +38,9 @@ MANAGER = (
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("units") / "lab", ONE)
-    yield made
-    made.down()
+    cluster = Cluster.up(tmp_path_factory.mktemp("units") / "lab", ONE)
+    yield cluster
+    cluster.down()
 
 
 def run_module(cluster, name, module, **options):

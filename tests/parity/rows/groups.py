@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..row import ROOT, TOLD, OnPurpose, Row, block, script, tracked, vrrp
+from ..row import RECORDER, ROOT, OnPurpose, Row, block, script, tracked, vrrp
 
 FAILS = "/usr/bin/test -e /run/good"
 GOOD, BAD = "touch /run/good", "rm /run/good"
@@ -19,7 +19,7 @@ def group(*lines: str, members: str = "V\nW") -> str:
     return block("vrrp_sync_group G", f"group {{\n{members}\n}}", *lines)
 
 
-NOTIFY = f"notify {TOLD}"
+NOTIFY = f"notify {RECORDER}"
 
 ROWS = (
     Row(

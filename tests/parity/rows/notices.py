@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from ..row import ROOT, SECURE, TOLD, OnPurpose, Row, block, script, tracked, vrrp
+from ..row import RECORDER, ROOT, SECURE, OnPurpose, Row, block, script, tracked, vrrp
 
 ALL = (
-    "\n".join(f'notify_{state} "{TOLD} {state}"' for state in ("master", "backup", "fault", "stop"))
-    + f"\nnotify {TOLD}"
+    "\n".join(f'notify_{state} "{RECORDER} {state}"' for state in ("master", "backup", "fault", "stop"))
+    + f"\nnotify {RECORDER}"
 )
 DOWN, UP = "ip link set eth0 down", "ip link set eth0 up"
 MAIL = block(
@@ -34,7 +34,7 @@ ROWS = (
     Row(
         "notify-arguments",
         "A notify script with arguments, without quotes",
-        ROOT + vrrp(f"notify_master {TOLD} one two"),
+        ROOT + vrrp(f"notify_master {RECORDER} one two"),
     ),
     Row(
         "notify-user",
@@ -95,7 +95,7 @@ ROWS = (
     Row(
         "notify-lower-priority",
         "notify_master_rx_lower_pri, and another router with a lower priority wakes up",
-        ROOT + vrrp(f'priority 150\nnotify_master_rx_lower_pri "{TOLD} lower"\nlower_prio_no_advert'),
+        ROOT + vrrp(f'priority 150\nnotify_master_rx_lower_pri "{RECORDER} lower"\nlower_prio_no_advert'),
         ("start", "lan: rival rival.conf\nsleep 1; lan: kill $(cat /run/rival)"),
         files={"rival.conf": vrrp("priority 50")},
     ),

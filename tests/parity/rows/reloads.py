@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-from ..row import ROOT, TOLD, OnPurpose, Row, block, script, tracked, vrrp
+from ..row import RECORDER, ROOT, OnPurpose, Row, block, script, tracked, vrrp
 from .groups import inside
 
-NOTIFY = f"notify {TOLD}"
+NOTIFY = f"notify {RECORDER}"
 TWO = vrrp() + vrrp(name="W", vrid=52, addresses="10.0.0.101/24")
 FAILS = "/usr/bin/test -e /run/good"
 OTHERWISE = vrrp(name="W") + vrrp(vrid=52, addresses="10.0.0.101/24")
@@ -54,8 +54,8 @@ ROWS = (
         "instance-less",
         "An instance less",
         ROOT
-        + vrrp(f"{NOTIFY}\nnotify_deleted {TOLD}")
-        + vrrp(f'{NOTIFY}\nnotify_deleted "{TOLD} deleted"', name="W", vrid=52, addresses="10.0.0.101/24"),
+        + vrrp(f"{NOTIFY}\nnotify_deleted {RECORDER}")
+        + vrrp(f'{NOTIFY}\nnotify_deleted "{RECORDER} deleted"', name="W", vrid=52, addresses="10.0.0.101/24"),
         ROOT + vrrp(NOTIFY),
     ),
     change("instance-renamed", "An instance has another name", vrrp(), vrrp(name="W")),

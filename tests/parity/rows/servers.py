@@ -6,11 +6,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..row import ROOT, TOLD, OnPurpose, Row, block, vrrp
+from ..row import RECORDER, ROOT, OnPurpose, Row, block, vrrp
 
 VIP = "10.0.0.100"
 TCP = "TCP_CHECK {\nconnect_timeout 1\n}"
-NOTIFY = f'notify_up "{TOLD} up"\nnotify_down "{TOLD} down"'
+NOTIFY = f'notify_up "{RECORDER} up"\nnotify_down "{RECORDER} down"'
 
 
 def real(last: int, *lines: str, check: str = TCP, port: str = "80") -> str:
@@ -28,7 +28,7 @@ BOTH = f"ip addr add {VIP}/32 dev lo\n{ONE}\n{TWO}\n"
 FIRST_GONE, BOTH_GONE = "lan: kill $(cat /run/web-one)", "lan: kill $(cat /run/web-one) $(cat /run/web-two)"
 ASK = f"ask http://{VIP}/ 4"
 MISC = 'MISC_CHECK {\nmisc_path "/usr/bin/test -e /run/good"\nmisc_timeout 1\n}'
-QUORUM = f'quorum_up "{TOLD} quorum up"\nquorum_down "{TOLD} quorum down"'
+QUORUM = f'quorum_up "{RECORDER} quorum up"\nquorum_down "{RECORDER} quorum down"'
 
 _ROWS: tuple[Row, ...] = (
     Row(

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..row import ROOT, TOLD, OnPurpose, Row, block, vrrp
+from ..row import RECORDER, ROOT, OnPurpose, Row, block, vrrp
 
 BLUE = (
     "ip netns add blue; ip link add name there type veth peer name eth0 netns blue; ip link set there up; "
@@ -134,7 +134,7 @@ ROWS = (
     Row(
         "startup-script",
         "startup_script and shutdown_script",
-        ROOT + block("global_defs", f'startup_script "{TOLD} up"', f'shutdown_script "{TOLD} down"') + vrrp(),
+        ROOT + block("global_defs", f'startup_script "{RECORDER} up"', f'shutdown_script "{RECORDER} down"') + vrrp(),
         ("start", "stop"),
     ),
     Row(

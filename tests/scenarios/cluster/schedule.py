@@ -69,5 +69,5 @@ def shrink(schedule: Schedule, fails: Callable[[Schedule], bool]) -> Schedule:
     smaller = [replace(schedule, faults=drawn[:index] + drawn[index + 1 :]) for index in range(len(drawn))]
     if schedule.directors > 2 and all(fault.director != f"d{schedule.directors}" for fault in drawn):
         smaller.append(replace(schedule, directors=schedule.directors - 1))
-    found = next(filter(fails, smaller), None)
-    return schedule if found is None else shrink(found, fails)
+    failing = next(filter(fails, smaller), None)
+    return schedule if failing is None else shrink(failing, fails)

@@ -102,15 +102,15 @@ AILING = replace(
     ],
 )  # fmt: skip
 def test_complaints(before: View, after: View, text: str | None, patience: float) -> None:
-    found = complaints(before, HEALTHY, after, WANTED)
-    assert [(complaint.text, complaint.patience) for complaint in found] == ([(text, patience)] if text else [])
+    actual = complaints(before, HEALTHY, after, WANTED)
+    assert [(complaint.text, complaint.patience) for complaint in actual] == ([(text, patience)] if text else [])
 
 
-@pytest.mark.parametrize(("holder", "found"), [(SELF, 0), (MAC, 1)])
-def test_a_service_that_was_nat_and_is_dr_now_does_not_answer_its_own_director(holder: str, found: int) -> None:
+@pytest.mark.parametrize(("holder", "count"), [(SELF, 0), (MAC, 1)])
+def test_a_service_that_was_nat_and_is_dr_now_does_not_answer_its_own_director(holder: str, count: int) -> None:
     before = replace(HEALTHY, holders={ETH0: names(holder)})
     direct = replace(WANTED, direct=(f"{VIP} 80",))
-    assert len(complaints(before, before, replace(before, reached={}), direct)) == found
+    assert len(complaints(before, before, replace(before, reached={}), direct)) == count
 
 
 def test_expected_survives_json() -> None:

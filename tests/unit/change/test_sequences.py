@@ -94,7 +94,7 @@ class Site:
                     self.had_power_cut = True
                 raise InterruptError
 
-    def look(self, name):
+    def state_of(self, name):
         host = self.hosts[name]
         holds = (ADDRESS,) if name == self.holder or name in self.find_deaf() else ()
         history = tuple(one.entry for one in host.history)
@@ -125,8 +125,8 @@ class Site:
         def progress():
             return Progress(known, is_rollback=wanted is None)
 
-        def look(name):
-            standing = self.look(name)
+        def inspect(name):
+            standing = self.state_of(name)
             differs = bool(wanted) and (standing.revision != wanted.id or standing.pending)
             known[name] = Director(initial=standing, needs_change=differs, target=wanted.routers if wanted else ())
 
@@ -139,28 +139,28 @@ class Site:
                 release = True
                 self.seen["finished"] += 1
             host.confirm(discard=name in self.discards) if release else host.revert()
-            known[name] = replace(known[name], **({field: self.look(name)} if field else {}))
+            known[name] = replace(known[name], **({field: self.state_of(name)} if field else {}))
 
         def stored(name, step):
             return next(one for one in self.hosts[name].history if one.id == step.restore.id)
 
         for name in self.hosts:
-            look(name)
+            inspect(name)
         for name in progress().list_pending():
             settle(name)
-            look(name)
+            inspect(name)
         turns = progress().plan_turns()
         self.prepared |= servers_of(wanted.real_servers if wanted else progress().find_real_servers(final=False))
         for name, step in turns.items():
             if not self.turn(name, wanted or stored(name, step), step, rejecter):
                 known[name] = replace(known[name], rejection="worse")
                 break
-            known[name] = replace(known[name], has_finished=True, turn=self.look(name))
+            known[name] = replace(known[name], has_finished=True, turn=self.state_of(name))
         for name in progress().list_unsettled():
             settle(name, "settled")
         for name, step in progress().plan_reverts().items():
             self.turn(name, stored(name, step), step, None)
-            known[name] = replace(known[name], reverted=self.look(name))
+            known[name] = replace(known[name], reverted=self.state_of(name))
             self.seen["reverted"] += 1
         for name in progress().list_unsettled():
             settle(name, "final")

@@ -46,7 +46,7 @@ def place(tmp_path, monkeypatch):
     return tmp_path
 
 
-def told(place):
+def systemctl_calls(place):
     """What systemctl was told since the last time."""
     lines = (place / "told").read_text().splitlines()
     (place / "told").unlink()
@@ -86,7 +86,7 @@ def test_the_script_brings_back_file_program_and_engine_and_goes(place, engine, 
     path.write_bytes(b"new\n")
     undo.arm(undo.script(str(path), old is not None, engine, was, program, str(state)), old, "/lock")
     waits = f"systemd-run --quiet --collect --unit={undo.WAITER} flock /lock systemctl start {undo.UNIT}"
-    assert told(place) == [waits]
+    assert systemctl_calls(place) == [waits]
     assert undo.is_armed()
     modes = {path.name: path.stat().st_mode & 0o777 for path in (place / "lib").rglob("*") if path.is_file()}
     assert set(modes.values()) == {0o600}, "the old file has secrets"
@@ -97,10 +97,10 @@ def test_the_script_brings_back_file_program_and_engine_and_goes(place, engine, 
     assert sorted(os.listdir(path.parent)) == (["a b.conf"] if old else [])
     if old is not None:
         assert path.stat().st_mode & 0o777 == 0o640
-    assert told(place) == orders
+    assert systemctl_calls(place) == orders
     assert os.readlink(layout.CURRENT) == current
-    said = json.loads(state.read_text())
-    assert (said["state"], said["reasons"]) == (watch.BACK, [undo.REASON])
+    record = json.loads(state.read_text())
+    assert (record["state"], record["reasons"]) == (watch.BACK, [undo.REASON])
     assert undo.list_pending_files() == []
     assert os.listdir(place / "lib") == []
 
@@ -134,7 +134,7 @@ def test_a_new_unit_stays_so_that_it_can_be_stopped(place):
     unit.write_text("new")
     subprocess.run(["sh", undo.SCRIPT], check=True)
     assert unit.exists()
-    assert f"disable --now {AGENT}" in told(place)
+    assert f"disable --now {AGENT}" in systemctl_calls(place)
 
 
 def test_what_an_earlier_change_left_does_not_keep_the_next_from_being_armed(place):
@@ -186,7 +186,7 @@ def test_the_next_run_has_it_taken_back_and_waits_for_the_engine(place):
     undo.take_back()
     assert (place / "a.conf").read_bytes() == OLD
     assert not undo.is_armed()
-    assert told(place).count("list-jobs") == 2
+    assert systemctl_calls(place).count("list-jobs") == 2
 
 
 def test_disarmed_nothing_is_left_but_what_is_not_ours(place):
@@ -194,10 +194,10 @@ def test_disarmed_nothing_is_left_but_what_is_not_ours(place):
     (place / "lib" / "lvs-cluster" / "host.json").touch()
     undo.arm("", OLD, "/lock")
     assert len(files(place)) == 5
-    told(place)
+    systemctl_calls(place)
     undo.disarm(str(place), "/none")
     assert files(place) == ["lib/lvs-cluster/host.json"]
-    assert told(place) == [f"stop {undo.WAITER}"]
+    assert systemctl_calls(place) == [f"stop {undo.WAITER}"]
     undo.disarm()
 
 

@@ -43,7 +43,7 @@ class Fake:
     time: float = 0.0
     delay: float = 0.0
     back: float = -1.0
-    said: list[tuple[str, tuple[str, ...]]] = field(default_factory=list)
+    states: list[tuple[str, tuple[str, ...]]] = field(default_factory=list)
 
     def now(self) -> float:
         return self.time
@@ -73,7 +73,7 @@ class Fake:
         self.announced = self.time
 
     def publish_state(self, state: str, reasons: tuple[str, ...]) -> None:
-        self.said.append((state, reasons))
+        self.states.append((state, reasons))
 
 
 EMPTY, FEWER = replace(GOOD_VIEW, up={}), replace(GOOD_VIEW, up={WEB: ONE})
@@ -111,8 +111,8 @@ GONE = "the change was not confirmed within 5 s after its watch: whoever made it
 def test_a_change_ends(world: Fake, state: str, back: float, reason: str) -> None:
     assert guard(world, GOOD_VIEW, WANTED, TIMES) == state
     assert world.back == world.announced == back
-    assert world.said[0] == (WATCHING, ())
-    assert world.said[-1] == (state, (reason,) if reason else ())
+    assert world.states[0] == (WATCHING, ())
+    assert world.states[-1] == (state, (reason,) if reason else ())
 
 
 PLACE = "192.0.2.80 eth0"
@@ -140,7 +140,7 @@ WITH_ADDRESS = replace(WANTED, addresses=("192.0.2.80",))
 def test_a_held_director_follows_the_holder(world: Fake, state: str, back: float, released: float, reason: str) -> None:
     assert guard_held(world, SERVED, WITH_ADDRESS, ("V",), TIMES) == state
     assert (world.back, world.released) == (back, released)
-    assert [reason in text for text in world.said[-1][1]] == ([True] if reason else [])
+    assert [reason in text for text in world.states[-1][1]] == ([True] if reason else [])
 
 
 def test_the_holder_is_announced_after_a_moment_with_two() -> None:
@@ -152,13 +152,13 @@ def test_the_holder_is_announced_after_a_moment_with_two() -> None:
 def test_good_is_said_once_and_before_the_confirmation() -> None:
     world = Fake(confirms=12)
     guard(world, GOOD_VIEW, WANTED, TIMES)
-    assert [state for state, _reasons in world.said] == [WATCHING, GOOD, CONFIRMED]
+    assert [state for state, _reasons in world.states] == [WATCHING, GOOD, CONFIRMED]
 
 
 def test_what_goes_wrong_when_taking_back_is_said_too() -> None:
     world = Fake(refuses="no such word", wrong=("no room left",))
     guard(world, GOOD_VIEW, WANTED, TIMES)
-    assert world.said[-1] == (BACK, ("no such word", "taking it back: no room left"))
+    assert world.states[-1] == (BACK, ("no such word", "taking it back: no room left"))
 
 
 def test_a_guard_that_fails_takes_back() -> None:
@@ -169,7 +169,7 @@ def test_a_guard_that_fails_takes_back() -> None:
     world = Blind()
     assert guard(world, GOOD_VIEW, WANTED, TIMES) == BACK
     assert world.back == 0
-    assert world.said[-1][1] == ("the guard failed: RuntimeError: no eyes",)
+    assert world.states[-1][1] == ("the guard failed: RuntimeError: no eyes",)
 
 
 class Hangs(Fake):
@@ -188,7 +188,7 @@ def test_a_guard_that_hangs_is_made_to_take_back_by_the_alarm():
     finally:
         director_io.alarm(0)
     assert world.back == 0
-    assert world.said[-1] == (BACK, ("the guard failed: OverdueError: it does not come to an end",))
+    assert world.states[-1] == (BACK, ("the guard failed: OverdueError: it does not come to an end",))
 
 
 @pytest.mark.parametrize(("ends", "state"), [(8.0, CONFIRMED), (NEVER, BACK)])

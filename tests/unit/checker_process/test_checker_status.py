@@ -34,11 +34,13 @@ TEXT = """virtual_server 192.0.2.1 80 {
 def checker(last, failed=False):
     planned = plan_checks.plan(conf.read(TEXT, "x").document)
     states = plan_checks.starting_states(planned)
-    told = [(key, scheduler.State(not failed, True, 1, 0, None, 107.25), last) for key in planned.checks]
+    checks = [(key, scheduler.State(not failed, True, 1, 0, None, 107.25), last) for key in planned.checks]
     silent = SimpleNamespace(status=list, refused="")
     return SimpleNamespace(
         loop=SimpleNamespace(now=lambda: 100.0, lateness=0.5),
-        runner=SimpleNamespace(results=lambda: iter(told), context=SimpleNamespace(runs=7, local_errors={"EMFILE": 2})),
+        runner=SimpleNamespace(
+            results=lambda: iter(checks), context=SimpleNamespace(runs=7, local_errors={"EMFILE": 2})
+        ),
         plan=planned,
         states=states,
         weights_time=100.0,
@@ -72,9 +74,9 @@ RUN = {"check": "TCP_CHECK", "target": "[10.0.0.1]:80", "up": True, "has_run": T
     ],
 )
 def test_the_checkers_part_is_json(last, shown) -> None:
-    told = json.loads(Checker.status(checker(last)))
+    status = json.loads(Checker.status(checker(last)))
     none = {"alive": True, "held": False, "slow_start": False, "weight": 1, "configured_weight": 1, "checks": []}
-    assert told.pop("services") == [
+    assert status.pop("services") == [
         {
             "name": "[192.0.2.1]:tcp:80",
             "quorum": 1,
@@ -91,7 +93,7 @@ def test_the_checkers_part_is_json(last, shown) -> None:
     counters = {"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}
     counters |= {"checks": 7, "not_made": {"EMFILE": 2}, "lateness": 0.5}
     empty = {"drains": [], "pipes": [], "refused": [], "sync_daemons": []}
-    assert told == {"counters": counters, **empty, "kernel": "ok"}
+    assert status == {"counters": counters, **empty, "kernel": "ok"}
 
 
 @pytest.mark.parametrize(

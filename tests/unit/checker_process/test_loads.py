@@ -50,8 +50,8 @@ def started(text, *kernel):
     _services, service = planned(text)
     fresh = pool_state.initial_state(service.pool, {})[0]
     (entry,) = plan_checks.entries_of(service, fresh)
-    found = tuple(replace(each, weight=weight) for each, weight in zip(entry.destinations, kernel))
-    have = {entry.service.key: entry._replace(destinations=found)}
+    destinations = tuple(replace(each, weight=weight) for each, weight in zip(entry.destinations, kernel))
+    have = {entry.service.key: entry._replace(destinations=destinations)}
     loads = Loads()
     return loads, service, loads.resume(service, fresh, plan_checks.known_shares(service, have), 0.0)
 

@@ -37,8 +37,8 @@ def test_each_reload_sets_what_it_says_and_the_rest_as_it_was() -> None:
         ("", (800, 100, 200), 1),
         ("", (800, 100, 200), 0),
     )
-    for line, has, made in steps:
-        assert kept.reconcile(kernel, document(line)) == made, line
+    for line, has, expected in steps:
+        assert kept.reconcile(kernel, document(line)) == expected, line
         assert kernel.has == Timeouts(*has), line
     assert kernel.sets == 3
 
@@ -56,13 +56,13 @@ def test_what_others_set_is_repaired_while_the_file_says_something_and_left_when
 
 
 def test_a_successor_puts_back_what_the_first_one_found() -> None:
-    kernel, killed, told = Kernel(), LvsTimeouts(), []
-    killed.changed = lambda: told.append(killed.handover())
+    kernel, killed, handovers = Kernel(), LvsTimeouts(), []
+    killed.changed = lambda: handovers.append(killed.handover())
     assert killed.handover() == ""
     killed.reconcile(kernel, document("lvs_timeouts tcp 30"))
     for line in ("lvs_timeouts tcp 40", ""):
         after = LvsTimeouts()
-        after.configure(told[-1])
+        after.configure(handovers[-1])
         after.reconcile(kernel, document(line))
         after.restore(kernel)
         assert kernel.has == OWN

@@ -38,9 +38,9 @@ def context(tmp_path_factory) -> ssl.SSLContext:
     path = str(tmp_path_factory.mktemp("tls") / "both.pem")
     words = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=test"
     subprocess.run([*words.split(), "-keyout", path, "-out", f"{path}.crt"], check=True, capture_output=True)
-    made = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    made.load_cert_chain(f"{path}.crt", path)
-    return made
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(f"{path}.crt", path)
+    return context
 
 
 def reset(peer: socket.socket) -> None:
@@ -98,10 +98,10 @@ def server(behave, context=None):
 
 def outcome_of(check):
     """The first outcome of a check."""
-    loop, told = Loop(), []
+    loop, outcomes = Loop(), []
 
     def tell(_key, _before, _after, outcome) -> None:
-        told.append(outcome)
+        outcomes.append(outcome)
         loop.stop()
 
     loop.wake("limit", loop.now() + 30.0, lambda _now: loop.stop())
@@ -110,7 +110,7 @@ def outcome_of(check):
     loop.run()
     runner.stop()
     loop.close()
-    return told[0]
+    return outcomes[0]
 
 
 @pytest.mark.parametrize(

@@ -34,8 +34,8 @@ def planned(text: str):
 
 
 def table(text: str) -> list:
-    made = planned(text)
-    return save.write(plan_checks.build_table(made, plan_checks.starting_states(made))).splitlines()
+    plan = planned(text)
+    return save.write(plan_checks.build_table(plan, plan_checks.starting_states(plan))).splitlines()
 
 
 @pytest.mark.parametrize(
@@ -49,8 +49,8 @@ def table(text: str) -> list:
     ],
 )  # fmt: skip
 def test_the_check_and_its_private_service(text, end, private):
-    made = planned(text)
-    ((_schedule, check),) = made.checks.values()
+    plan = planned(text)
+    ((_schedule, check),) = plan.checks.values()
     assert (check.endpoint.address, check.endpoint.port, check.endpoint.toward) == end
     assert check.endpoint.fwmark >= plan_paths.DATA_PATH_MARK_BASE
     lines = table(text)
@@ -77,7 +77,7 @@ def test_marks_stay_and_never_meet():
 
 
 @pytest.mark.parametrize(
-    ("text", "said"),
+    ("text", "message"),
     [
         (file(method="NAT"), "a server of NAT has not"),
         (file("fwmark"), "needs connect_ip"),
@@ -86,10 +86,10 @@ def test_marks_stay_and_never_meet():
         (file(more="").replace("TCP_CHECK", "PING_CHECK"), "a ping is not forwarded"),
     ],
 )
-def test_data_paths_that_lead_nowhere(text, said):
-    (found,) = [one for one in read(text, "x.conf").findings if one.code == "no-data-path"]
-    assert said in found.message
-    assert found.level == "error"
+def test_data_paths_that_lead_nowhere(text, message):
+    (finding,) = [one for one in read(text, "x.conf").findings if one.code == "no-data-path"]
+    assert message in finding.message
+    assert finding.level == "error"
 
 
 IF_INET6 = """fd000000000000000000000000000100 02 80 00 80     eth0

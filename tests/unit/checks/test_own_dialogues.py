@@ -28,15 +28,15 @@ END = Endpoint("192.0.2.1", 21)
 def played(check, *answers: bytes):
     """(all that was said, whether it ended well or is None, its text) after these answers; None closes."""
     talk = check.converse(0)
-    said, outcome = talk.opened()
+    requests, outcome = talk.opened()
     for answer in answers:
         assert outcome is None
         if answer is None:
             outcome = talk.ended()
             break
         more, outcome = talk.received(answer)
-        said += more
-    return said, None if outcome is None else outcome.ok, "" if outcome is None else outcome.text
+        requests += more
+    return requests, None if outcome is None else outcome.ok, "" if outcome is None else outcome.text
 
 
 GREETED = b"220-Welcome\r\n 220 not the end\r\n220 ready\r\n"
@@ -47,7 +47,7 @@ IMAP_SAID = b'a1 LOGIN "m\\"e" "p\\\\w"\r\na2 LOGOUT\r\n'
 
 
 @pytest.mark.parametrize(
-    ("check", "answers", "said", "ok", "text"),
+    ("check", "answers", "requests", "ok", "text"),
     [
         (FTP, (GREETED, b"331 pw?\r\n", b"230 in\r\n", b"200 I\r\n", b"213 5\r\n", b"221 bye\r\n"), FTP_SAID, True, "has the file"),
         (FTP, (GREETED, b"230 in\r\n", b"200 I\r\n", b"213 5\r\n", None), FTP_SAID.replace(b"PASS pw\r\n", b""), True, "has the file"),
@@ -67,8 +67,8 @@ IMAP_SAID = b'a1 LOGIN "m\\"e" "p\\\\w"\r\na2 LOGOUT\r\n'
         (NntpCheck(END), (b"400 down\r\n",), b"", False, "greeting: 400 down"),
     ],
 )  # fmt: skip
-def test_lines(check, answers, said, ok, text):
-    assert played(check, *answers) == (said, ok, text)
+def test_lines(check, answers, requests, ok, text):
+    assert played(check, *answers) == (requests, ok, text)
 
 
 def done(code: int, tag: int = 0x65, number: int = 2) -> bytes:
@@ -145,9 +145,9 @@ COLUMN = mysql.encode_packet(1, b"\x01") + mysql.encode_packet(2, b"\x03def") + 
     ],
 )  # fmt: skip
 def test_mysql(check, answers, ok, text):
-    said, good, seen = played(check, *answers)
+    requests, good, seen = played(check, *answers)
     assert (good, seen if text else None) == (ok, text)
-    assert len(said) < 400
+    assert len(requests) < 400
 
 
 def kind(letter: bytes, content: bytes) -> bytes:

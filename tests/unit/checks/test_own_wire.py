@@ -107,9 +107,9 @@ def test_scram_refuses_a_server_that_does_not_know_the_password(message):
 )
 def test_ber_numbers(number, data):
     assert ldap.ber_number(number).hex() == data
-    found = ldap.decode_element(bytes.fromhex(data), 10)
-    assert found is not None
-    assert found[0].number == number
+    element = ldap.decode_element(bytes.fromhex(data), 10)
+    assert element is not None
+    assert element[0].number == number
 
 
 def test_ber_lengths():
@@ -162,10 +162,10 @@ def test_postgresql_is_asked_for_tls_by_who_only_asks_whether_it_is_there():
 
 @pytest.mark.parametrize("address", ["192.0.2.1", "2001:db8::1"])
 def test_sip_names_the_server_with_brackets_where_they_belong(address):
-    said = sip.encode_options(Endpoint(address, 5060), None, "UDP", "c1").decode()
+    request = sip.encode_options(Endpoint(address, 5060), None, "UDP", "c1").decode()
     where = f"[{address}]" if ":" in address else address
-    assert said.startswith(f"OPTIONS sip:{where}:5060 SIP/2.0\r\n")
-    assert said.endswith("\r\n\r\n")
+    assert request.startswith(f"OPTIONS sip:{where}:5060 SIP/2.0\r\n")
+    assert request.endswith("\r\n\r\n")
 
 
 def test_sip_answers():

@@ -133,7 +133,7 @@ END = Endpoint("10.0.0.1", 80)
 
 
 @pytest.mark.parametrize(
-    ("check", "schedule", "made"),
+    ("check", "schedule", "expected"),
     [
         (model.TcpCheck(), Schedule(), TcpCheck(END)),
         (
@@ -170,11 +170,11 @@ END = Endpoint("10.0.0.1", 80)
         ),
     ],
 )  # fmt: skip
-def test_checks(check, schedule: Schedule, made):
+def test_checks(check, schedule: Schedule, expected):
     block = virtual(real_servers=(real(checks=(check,)),))
     document = model.Document(virtual_servers=(block,), ssl=model.Ssl(ca="/ca.pem"))
     planned = plan_checks.plan(document, model.UserGroup("nobody"))
-    assert [(key.server, *rest) for key, rest in planned.checks.items()] == [("[10.0.0.1]:tcp:80", schedule, made)]
+    assert [(key.server, *rest) for key, rest in planned.checks.items()] == [("[10.0.0.1]:tcp:80", schedule, expected)]
 
 
 def test_two_equal_checks_are_two():
@@ -186,8 +186,8 @@ def test_words_that_are_not_done_are_errors():
     block = virtual(
         real_servers=(real(checks=(model.HttpGet(urls=(model.HttpUrl(path="/", regex="a"),), http_protocol="1.1K"),)),),
     )
-    found = plan_checks.unsupported(model.Document(virtual_servers=(block,)), "file")
-    assert [(finding.level, finding.message.split(": ")[-1]) for finding in found] == [
+    findings = plan_checks.unsupported(model.Document(virtual_servers=(block,)), "file")
+    assert [(finding.level, finding.message.split(": ")[-1]) for finding in findings] == [
         ("error", "http_protocol 1.1K is not done by this version"),
     ]
 
@@ -280,8 +280,8 @@ def test_a_name_that_tls_cannot_send_is_an_error(name: str, place: str):
     url = model.SslUrl(path="/", virtualhost=name if place == "url" else None)
     check = model.SslGet(urls=(url,), enable_sni=True, sni_name=name if place == "check" else None)
     block = virtual(real_servers=(real(checks=(check,)),), virtualhost=name if place == "block" else None)
-    found = plan_checks.unsupported(model.Document(virtual_servers=(block,)), "file")
-    assert [(finding.level, " cannot be sent as a TLS server name" in finding.message) for finding in found] == [
+    findings = plan_checks.unsupported(model.Document(virtual_servers=(block,)), "file")
+    assert [(finding.level, " cannot be sent as a TLS server name" in finding.message) for finding in findings] == [
         ("error", True)
     ]
 
@@ -331,4 +331,4 @@ def test_the_hosts_of_an_smtp_check(words, places, schedule):
     document = read(HOSTS % words, "keepalived.conf").document
     checks = plan_checks.plan(document).checks
     assert [key.check.endpoint for key in checks] == places
-    assert {made for made, _check in checks.values()} == {schedule}
+    assert {actual for actual, _check in checks.values()} == {schedule}

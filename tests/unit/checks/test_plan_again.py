@@ -62,7 +62,7 @@ def document() -> model.Document:
     return reading.document
 
 
-def told(plan: plan_checks.Plan):
+def contents(plan: plan_checks.Plan):
     return list(plan.services.items()), list(plan.checks.items())
 
 
@@ -82,7 +82,7 @@ def test_whatever_changes(seed):
             changed = replace(changed, virtual_server_groups=whole.virtual_server_groups[draw.randrange(3) :])
         user = draw.choice(USERS) if draw.random() < 0.2 else None
         plan = plan_checks.plan(changed, user, plan)
-        assert told(plan) == told(plan_checks.plan(changed, user))
+        assert contents(plan) == contents(plan_checks.plan(changed, user))
 
 
 def test_what_stayed_is_not_planned_again():
@@ -90,7 +90,7 @@ def test_what_stayed_is_not_planned_again():
     before = plan_checks.plan(whole)
     first, *rest = whole.virtual_servers
     after = plan_checks.plan(replace(whole, virtual_servers=(replace(first, quorum=2), *rest)), None, before)
-    kept = {name for name, made in after.by_block.items() if made is before.by_block.get(name)}
+    kept = {name for name, block_plan in after.by_block.items() if block_plan is before.by_block.get(name)}
     assert set(after.services) - kept == {"[192.0.2.1]:tcp:80", "[192.0.2.3]:tcp:80", "[192.0.2.4]:tcp:80"}
 
 

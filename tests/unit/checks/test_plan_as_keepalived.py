@@ -86,4 +86,4 @@ def test_a_virtual_server_s_weight_is_none_of_0() -> None:
 def test_a_lower_threshold_alone_does_not_cost_the_server() -> None:
     text = virtual("192.0.2.1 80", "10.0.0.1 80").replace("80 {\n}", "80 {\nlthreshold 50\n}")
     assert saved(text) == ["-A -t 192.0.2.1:80 -s wlc", "-a -t 192.0.2.1:80 -r 10.0.0.1:80 -g -w 1"]
-    assert [(found.code, found.level) for found in read(text, "f").findings] == [("threshold-range", "warning")]
+    assert [(finding.code, finding.level) for finding in read(text, "f").findings] == [("threshold-range", "warning")]

@@ -15,7 +15,7 @@ GOOD = ["220 mail.example ESMTP Postfix\r\n", "250 mail.example\r\n", "221 2.0.0
 
 @pytest.mark.parametrize("cut", [1, 5, 1000])
 @pytest.mark.parametrize(
-    ("replies", "said", "ok", "text"),
+    ("replies", "commands", "ok", "text"),
     [
         (GOOD, ["HELO me\r\n", "QUIT\r\n"], True, "greets and takes HELO"),
         (["220\n", "250\n", "221\n"], ["HELO me\r\n", "QUIT\r\n"], True, "greets and takes HELO"),
@@ -29,7 +29,7 @@ GOOD = ["220 mail.example ESMTP Postfix\r\n", "250 mail.example\r\n", "221 2.0.0
         (GOOD[:2], ["HELO me\r\n", "QUIT\r\n"], False, "closed instead of answering QUIT"),
     ],
 )
-def test_visit(replies, said, ok: bool, text: str, cut: int):
+def test_visit(replies, commands, ok: bool, text: str, cut: int):
     talk = SmtpCheck(Endpoint("192.0.2.1", 25), "me").converse(0)
     sent, outcome = talk.opened()
     assert (sent, outcome) == (b"", None)
@@ -42,7 +42,7 @@ def test_visit(replies, said, ok: bool, text: str, cut: int):
         if outcome is not None:
             break
     outcome = outcome or talk.ended()
-    assert (heard, outcome.ok, outcome.text) == (said, ok, text)
+    assert (heard, outcome.ok, outcome.text) == (commands, ok, text)
 
 
 def test_a_reply_without_an_end_is_given_up():

@@ -27,25 +27,25 @@ from lvs_agent.loop import Loop
 
 @pytest.fixture
 def loop():
-    made = Loop()
-    made.wake("limit", made.now() + 20.0, lambda _now: made.stop())
-    yield made
-    made.close()
+    loop = Loop()
+    loop.wake("limit", loop.now() + 20.0, lambda _now: loop.stop())
+    yield loop
+    loop.close()
 
 
 def verdict(loop: Loop, check):
     """The first outcome of a check that is run for real."""
-    told = []
+    outcomes = []
 
     def tell(_key, _before, _after, outcome) -> None:
-        told.append(outcome)
+        outcomes.append(outcome)
         loop.stop()
 
     runner = Runner(loop, tell, lambda: 0.0)
     runner.load({"check": (Schedule(60.0, retry=0, warmup=0.0), check)}, lambda _key: None)
     loop.run()
     runner.stop()
-    return told[0]
+    return outcomes[0]
 
 
 @pytest.mark.parametrize(("login", "ok", "text"), [(None, True, "greets: 8"), ("me", False, "silence within 0.3 s")])
@@ -79,10 +79,10 @@ def test_what_somebody_should_see_to_is_logged_once_a_day(loop, caplog, monkeypa
 
 
 def test_nothing_is_told_of_a_first_failure_that_is_tried_again(loop, reserve_port):
-    told = []
+    verdicts = []
 
     def tell(_key, _before, after, _outcome) -> None:
-        told.append(after.up)
+        verdicts.append(after.up)
         loop.stop()
 
     port = reserve_port()
@@ -90,7 +90,7 @@ def test_nothing_is_told_of_a_first_failure_that_is_tried_again(loop, reserve_po
     schedule = Schedule(60.0, 0.01, retry=2, warmup=0.0, always_retry=True)
     runner.load({"check": (schedule, SmtpCheck(Endpoint("127.0.0.1", port)))}, lambda _key: None)
     loop.run()
-    assert (told, runner.context.runs) == ([False], 3)
+    assert (verdicts, runner.context.runs) == ([False], 3)
     runner.stop()
 
 
@@ -131,13 +131,13 @@ def test_a_failed_check_is_repeated_at_once_until_it_has_a_verdict(loop, listens
 def wait_for_the_end_of(loop: Loop, pid: int) -> bool:
     """Whether the loop reaped this child (a zombie is still in /proc)."""
 
-    def look(now: float) -> None:
+    def poll(now: float) -> None:
         if os.path.exists(f"/proc/{pid}"):
-            loop.wake("look", now + 0.05, look)
+            loop.wake("look", now + 0.05, poll)
         else:
             loop.stop()
 
-    loop.wake("look", loop.now(), look)  # `run` would not notice a `stop` before it
+    loop.wake("look", loop.now(), poll)  # `run` would not notice a `stop` before it
     loop.run()
     return not os.path.exists(f"/proc/{pid}")
 

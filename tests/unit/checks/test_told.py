@@ -23,10 +23,10 @@ BFD = "bfd_instance B {\n neighbor_ip 10.0.0.2\n}\n"
 
 @pytest.fixture
 def loop():
-    made = Loop()
-    made.wake("limit", made.now() + 20.0, lambda _now: made.stop())
-    yield made
-    made.close()
+    loop = Loop()
+    loop.wake("limit", loop.now() + 20.0, lambda _now: loop.stop())
+    yield loop
+    loop.close()
 
 
 def turn(loop: Loop, seconds: float = 0.0) -> None:
@@ -36,7 +36,7 @@ def turn(loop: Loop, seconds: float = 0.0) -> None:
 
 @pytest.mark.parametrize("alpha", [False, True])
 @pytest.mark.parametrize(
-    ("told", "news"),
+    ("updates", "news"),
     [
         ([{}], []),
         ([{"other": 0}], []),
@@ -46,13 +46,13 @@ def turn(loop: Loop, seconds: float = 0.0) -> None:
         ([{"B": 1}, {}], [True]),
     ],
 )
-def test_a_check_is_what_the_session_is(loop: Loop, alpha, told, news):
+def test_a_check_is_what_the_session_is(loop: Loop, alpha, updates, news):
     heard = []
     runner = Runner(loop, lambda _key, _before, after, _outcome: heard.append(after.up), lambda: 0.0)
     runner.load({"check": (Schedule(0.0, 0.0, 0, 0.0, alpha), BfdCheck("B"))}, lambda _key: None)
     turn(loop)
     assert runner.state("check").up is not alpha, "until somebody says something"
-    for states in told:
+    for states in updates:
         runner.set_bfd_states(states)
     turn(loop)
     assert heard == news
@@ -86,8 +86,8 @@ def test_whose_the_sessions_are(vrrp, checkers, tracked, alone):
     )
     assert plan_bfd.needs_own_process(document, vrrp=vrrp, checkers=checkers) is alone
     assert set(plan_bfd.bfd_sessions(document, plan_bfd.list_checked_sessions(document))) == {"B"}
-    (key, (schedule, made)), _tcp = plan_checks.plan(document).checks.items()
-    assert (made, key.server, schedule.retry) == (BfdCheck("B"), "[10.0.0.2]:tcp:80", 0)
+    (key, (schedule, bfd_check)), _tcp = plan_checks.plan(document).checks.items()
+    assert (bfd_check, key.server, schedule.retry) == (BfdCheck("B"), "[10.0.0.2]:tcp:80", 0)
 
 
 @pytest.mark.parametrize(

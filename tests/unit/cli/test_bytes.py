@@ -37,7 +37,7 @@ ACTS = "web\033[2J\007\u202e\u2028\n<0>forged\x9b1m"
 """Clears a screen, rings, turns the line round and begins another one."""
 
 
-def said(check: object) -> bytes:
+def requests_of(check: object) -> bytes:
     """All that a check says to a server that answers what it wants to hear."""
     conversation = check.converse(0)
     say, _outcome = conversation.opened()
@@ -67,13 +67,13 @@ def md5_of_postgresql(_check: object) -> bytes:
 @pytest.mark.parametrize(
     ("how", "check"),
     [
-        (said, ftp.FtpCheck(END, TEXT, TEXT, TEXT)),
+        (requests_of, ftp.FtpCheck(END, TEXT, TEXT, TEXT)),
         (imap, mail.ImapCheck(END, TEXT, TEXT)),
         (pop, mail.PopCheck(END, TEXT, TEXT)),
         (md5_of_postgresql, None),
         (lambda _check: ldap.bind(TEXT, TEXT) + ldap.search(TEXT), None),
         (lambda _check: sip.encode_options(END, TEXT, "TCP", "1"), None),
-        (lambda _check: said(nntp.NntpCheck(END, TEXT)), None),
+        (lambda _check: requests_of(nntp.NntpCheck(END, TEXT)), None),
         (lambda _check: radius.request(radius.RadiusCheck(END, TEXT, TEXT, TEXT), 1, bytes(16)), None),
     ],
     ids=["ftp", "imap", "pop", "postgresql", "ldap", "sip", "nntp", "radius"],
@@ -153,9 +153,9 @@ def test_findings_do_not_act_on_a_terminal(tmp_path, capsys) -> None:
     path = tmp_path / "k\033[2J.conf"
     path.write_bytes(b"vrrp_instance V {\n  interfaze\033[2J " + OLD + b"\n  priority \xe2\x80\xae\n}\n")
     cli.main(["check", str(path)])
-    said = capsys.readouterr()
-    assert "\033" not in said.out + said.err
-    assert "\\x1b[2J" in said.err
+    output = capsys.readouterr()
+    assert "\033" not in output.out + output.err
+    assert "\\x1b[2J" in output.err
 
 
 def test_files_come_out_in_their_own_bytes(tmp_path, capfdbinary) -> None:
@@ -172,15 +172,15 @@ def test_json_of_a_name_reads_back() -> None:
 
 
 def test_a_mail_server_gets_the_password_in_its_own_bytes() -> None:
-    said = []
+    calls = []
 
     class Client:
         def docmd(self, *words: str) -> tuple:
-            said.append(words)
+            calls.append(words)
             return 235, b"ok"
 
     mails.log_in(Client(), TEXT, TEXT)
-    command, words = said[0]
+    command, words = calls[0]
     assert command == "AUTH"
     assert base64.b64decode(words.split()[1]) == b"\0" + OLD + b"\0" + OLD
 

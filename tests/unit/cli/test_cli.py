@@ -43,9 +43,9 @@ def test_check(tmp_path, capsys, text: str, arguments: list, status: int, verdic
     path = tmp_path / "k.conf"
     path.write_text(text)
     assert cli.main(["check", str(path), *arguments]) == status
-    said = capsys.readouterr()
-    assert said.out == f"{path}: {verdict}\n"
-    assert (f"{path}:8:12: error[unknown-keyword]" in said.err) is (text is BAD)
+    output = capsys.readouterr()
+    assert output.out == f"{path}: {verdict}\n"
+    assert (f"{path}:8:12: error[unknown-keyword]" in output.err) is (text is BAD)
 
 
 @pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "utf-16-be"])
@@ -53,9 +53,9 @@ def test_an_encoding_is_named_once(tmp_path, capsys, encoding: str) -> None:
     path = tmp_path / "k.conf"
     path.write_text(GOOD, encoding=encoding)
     assert cli.main(["check", str(path)]) == 2
-    said = capsys.readouterr()
-    assert said.out == f"{path}: 1 error\n"
-    assert "error[wrong-encoding]: the file is in UTF-16" in said.err
+    output = capsys.readouterr()
+    assert output.out == f"{path}: 1 error\n"
+    assert "error[wrong-encoding]: the file is in UTF-16" in output.err
 
 
 def test_check_of_many_files_gives_the_worst(tmp_path, capsys) -> None:
@@ -81,9 +81,9 @@ def test_check_of_a_cluster(tmp_path, capsys, other: str, arguments: list, statu
     one.write_text(GOOD)
     two.write_text(other)
     assert cli.main(["check", "--cluster", str(one), str(two), *arguments]) == status
-    said = capsys.readouterr()
-    assert says in said.err
-    assert (f"cluster: {verdict}" in said.out) is (verdict is not None)
+    output = capsys.readouterr()
+    assert says in output.err
+    assert (f"cluster: {verdict}" in output.out) is (verdict is not None)
 
 
 def test_a_shared_file_is_read_as_each_director_reads_it(tmp_path, capsys) -> None:
@@ -99,11 +99,11 @@ def test_check_for_programs(tmp_path, capsys) -> None:
     path = tmp_path / "k.conf"
     path.write_text(BAD)
     assert cli.main(["check", str(path), "--format", "json"]) == 2
-    said = capsys.readouterr()
-    (finding,) = json.loads(said.out)
+    output = capsys.readouterr()
+    (finding,) = json.loads(output.out)
     assert (finding["line"], finding["column"], finding["level"]) == (8, 12, "error")
     assert "virtual_server" in finding["help"]
-    assert said.err == ""
+    assert output.err == ""
 
 
 @pytest.mark.parametrize(
@@ -136,8 +136,8 @@ def test_nothing_in_a_file_is_a_traceback(tmp_path, capsys, raw: bytes) -> None:
 )
 def test_main(capfd, arguments: list, status: int, says: str) -> None:
     assert cli.main(arguments) == status
-    said = capfd.readouterr()
-    assert says in said.out + said.err
+    output = capfd.readouterr()
+    assert says in output.out + output.err
 
 
 def test_help_with_a_command_is_that_of_the_command(capfd) -> None:
@@ -167,8 +167,8 @@ def test_options_that_end_it(capfd, arguments: list, status: int, says: str) -> 
     with pytest.raises(SystemExit) as end:
         cli.main(arguments)
     assert end.value.code == status
-    said = capfd.readouterr()
-    assert says in said.out + said.err
+    output = capfd.readouterr()
+    assert says in output.out + output.err
 
 
 @pytest.mark.parametrize(("name", "line"), [("one", "+ -A -t 192.0.2.1:80 -s rr"), ("two", "nothing would change")])
@@ -234,10 +234,10 @@ def test_keepalived_s_options(line: str, want: dict) -> None:
 
 def test_explain(capsys) -> None:
     assert cli.main(["explain", "unknown-keyword"]) == 0
-    said = capsys.readouterr().out
-    assert said.startswith("unknown-keyword\n")
-    assert "Wrong:" in said
-    assert "Right:" in said
+    output = capsys.readouterr().out
+    assert output.startswith("unknown-keyword\n")
+    assert "Wrong:" in output
+    assert "Right:" in output
     assert cli.main(["explain", "unknown-keywrd"]) == 2
     assert "did you mean 'unknown-keyword'?" in capsys.readouterr().err
     assert cli.main(["explain"]) == 0
@@ -308,10 +308,10 @@ def test_the_journal_gets_no_secrets(tmp_path, capfd, line: str) -> None:
     path = tmp_path / "k.conf"
     path.write_text(f"{BAD}vrrp_instance V2 {{\n  authentication {{\n    auth_type PASS\n    {line}\n  }}\n}}\n")
     assert cli.main(["run", "-n", "-l", "-f", str(path)]) == 2
-    said = capfd.readouterr().err
-    assert "is refused" in said
-    assert "SuperSec" not in said
-    assert "geheimnis" not in said
+    stderr = capfd.readouterr().err
+    assert "is refused" in stderr
+    assert "SuperSec" not in stderr
+    assert "geheimnis" not in stderr
 
 
 @pytest.mark.parametrize("command", ["dump", "fmt"])

@@ -50,25 +50,25 @@ _PIECES = [
 
 def seeds() -> list[str]:
     """The files to start from: the vectors, four times as likely as each of the shorter examples."""
-    made = [file.read_text() for file in sorted(FOLDER.rglob("*.conf"))] * 4
+    texts = [file.read_text() for file in sorted(FOLDER.rglob("*.conf"))] * 4
     for code in explain.codes():
         one = explain.explain(code)
         if one is not None and "<" not in one.bad:
-            made += [one.bad, one.good]
-    return made
+            texts += [one.bad, one.good]
+    return texts
 
 
 def words() -> list[str]:
     """Every word of the language, and the words of the vectors."""
-    found, todo = set(), [spec(model.Document)]
+    keywords, todo = set(), [spec(model.Document)]
     while todo:
         for word, entry in todo.pop().words.items():
-            if word not in found and entry.kind.block is not None:
+            if word not in keywords and entry.kind.block is not None:
                 todo.append(spec(entry.kind.block))
-            found.add(word)
+            keywords.add(word)
     for file in FOLDER.rglob("*.conf"):
-        found.update(file.read_text().split())
-    return sorted(found)
+        keywords.update(file.read_text().split())
+    return sorted(keywords)
 
 
 def mutated(chance: random.Random, texts: list[str], known: list[str]) -> Iterator[str]:
@@ -122,13 +122,13 @@ def reads(text: str, *, thorough: bool = False) -> None:
     """
     reading = read(text, "mutated.conf", opener=opener, config_id="x")
     lines = text.split("\n")
-    for found in reading.findings[:20]:
-        found.render()
-        if found.file == "mutated.conf" and not 1 <= found.line <= len(lines):
-            raise AssertionError(f"a line that is not there: {found}")
+    for finding in reading.findings[:20]:
+        finding.render()
+        if finding.file == "mutated.conf" and not 1 <= finding.line <= len(lines):
+            raise AssertionError(f"a line that is not there: {finding}")
     if thorough:
         _thorough(text)
-    if any(found.level == ERROR for found in reading.findings):
+    if any(finding.level == ERROR for finding in reading.findings):
         return
     try:
         written = write(reading.document)
@@ -197,11 +197,11 @@ def _alone(title: str, work: object) -> bool:
     good = False
     try:
         start, used = time.monotonic(), time.process_time()
-        said = work()  # type: ignore[operator]
+        summary = work()  # type: ignore[operator]
         memory = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1024
         used, wall = time.process_time() - used, time.monotonic() - start
-        good = said.startswith("0 failed") and memory <= MEGABYTES
-        print(f"{title}: {said}, {used:.2f} s of CPU, {wall:.2f} s in all, {memory} MB{'' if good else ' TOO MUCH'}")
+        good = summary.startswith("0 failed") and memory <= MEGABYTES
+        print(f"{title}: {summary}, {used:.2f} s of CPU, {wall:.2f} s in all, {memory} MB{'' if good else ' TOO MUCH'}")
     except Exception:
         traceback.print_exc()
     finally:
@@ -225,11 +225,11 @@ def monster_file(start: bytes, size: int) -> str:
         file.flush()
         used = time.process_time()
         try:
-            said = f"{len(read_file(file.name).findings)} findings"
+            summary = f"{len(read_file(file.name).findings)} findings"
         except OSError as wrong:
-            said = f"refused ({wrong.strerror})"
+            summary = f"refused ({wrong.strerror})"
         used = time.process_time() - used
-        return f"{int(used > SECONDS)} failed, {said} in {used:.2f} s"
+        return f"{int(used > SECONDS)} failed, {summary} in {used:.2f} s"
 
 
 def some(count: int, seed: int) -> str:

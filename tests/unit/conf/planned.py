@@ -83,8 +83,8 @@ class Maker:
                 suppress_health_check=list(HealthCheck),
             )
             @given(strategy())
-            def draw(made: Any) -> None:
-                pool.append(made)
+            def draw(value: Any) -> None:
+                pool.append(value)
 
             draw()
             self._pools[key] = pool
@@ -142,10 +142,10 @@ def accepted(document: model.Document) -> str:
     lines = write(document).split("\n")
     for _turn in range(_TURNS):
         lines = [line for line in lines if line]
-        found = _read("\n".join(lines))
-        wrong = [one.line for one in found.errors]
+        reading = _read("\n".join(lines))
+        wrong = [one.line for one in reading.errors]
         if not wrong:
-            undone = any(one.level == "error" for one in load.unsupported(found.served, "made.conf"))
+            undone = any(one.level == "error" for one in load.unsupported(reading.served, "made.conf"))
             wrong = [number for number, line in enumerate(lines, 1) if line in _OFTEN_UNDONE] if undone else []
             if undone and not wrong:
                 return ""

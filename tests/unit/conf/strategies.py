@@ -58,7 +58,7 @@ def seconds(kind: scalars.Seconds) -> st.SearchStrategy[float]:
 
 
 def words_of(longest: int) -> st.SearchStrategy[str]:
-    return word.filter(lambda made: not longest or len(made) <= longest)
+    return word.filter(lambda text: not longest or len(text) <= longest)
 
 
 argument = st.text(_ODD + '"\n\x01', min_size=0, max_size=10)
@@ -202,7 +202,7 @@ def route_of_family(kind: routes.RouteLines, address, *, is_ipv6: bool) -> st.Se
         "pref": maybe(st.sampled_from(["low", "medium", "high"])),
         "ttl_propagate": maybe(st.booleans()),
         "fastopen_no_cookie": maybe(st.booleans()),
-        "as_": maybe(plain.map(lambda made: f"x{made}")),
+        "as_": maybe(plain.map(lambda text: f"x{text}")),
         "placing": maybe(st.sampled_from(["add", "prepend", "append"])),
         "nexthops": st.lists(nexthop, max_size=2).map(tuple),
         "no_track": st.booleans(),
@@ -267,7 +267,7 @@ def ranges(kind: scalars.Ranges) -> st.SearchStrategy[tuple[tuple[int, int], ...
 
 def hexadecimal(kind: scalars.HexBytes) -> st.SearchStrategy[str]:
     digits = st.text(kind.digits, min_size=0 if kind.bare else 2, max_size=8)
-    return digits.map(lambda made: made if len(made) % 2 == 0 else f"{made}0").filter(lambda made: kind.bare or made)
+    return digits.map(lambda text: text if len(text) % 2 == 0 else f"{text}0").filter(lambda value: kind.bare or value)
 
 
 def granularity() -> st.SearchStrategy[str]:
@@ -384,8 +384,8 @@ def block_of(draw: Any, block: type) -> Any:
                 draw(block_of(check)) for check in draw(st.lists(st.sampled_from(model.CHECKS), max_size=2))
             )
         elif keyword.many:
-            made = draw(st.integers(int(keyword.required), 1 if block is model.Document else 2))
-            values[keyword.attribute] = tuple(draw(block_of(keyword.kind.block)) for _turn in range(made))
+            count = draw(st.integers(int(keyword.required), 1 if block is model.Document else 2))
+            values[keyword.attribute] = tuple(draw(block_of(keyword.kind.block)) for _turn in range(count))
         elif keyword.required or draw(st.booleans()):
             values[keyword.attribute] = draw(block_of(keyword.kind.block))
     return block(**values)

@@ -42,7 +42,7 @@ def checks(text: str) -> tuple[object, ...]:
     return read(text, "k.conf").document.virtual_servers[0].real_servers[0].checks
 
 
-def said(text: str) -> list[tuple[str, int]]:
+def findings_of(text: str) -> list[tuple[str, int]]:
     return [(one.code, one.line) for one in read(text, "k.conf").findings]
 
 
@@ -70,22 +70,22 @@ BAD = {
 @pytest.mark.parametrize("lines", GOOD.values(), ids=list(GOOD))
 def test_layouts_that_keepalived_skips(lines: str) -> None:
     text = file(lines)
-    assert said(text) == []
+    assert findings_of(text) == []
     assert checks(text) == CHECKS
 
 
 @pytest.mark.parametrize(("lines", "wanted"), BAD.values(), ids=list(BAD))
 def test_what_keepalived_would_see(lines: str, wanted: list[tuple[str, int]]) -> None:
     text = file(lines)
-    assert said(text) == wanted
+    assert findings_of(text) == wanted
     assert checks(text) == CHECKS
 
 
 def test_a_word_of_keepalived_may_stand_behind_the_prefix() -> None:
-    assert said(file("@lvs_agent uthreshold 5")) == []
-    assert said(file("@lvs_agent PING_CHECK {\n@lvs_agent }")) == []
-    assert said(file("@lvs_agent PING_CHECK {\n}")) == [("agent-block", 8)]
-    assert said(file("PING_CHECK {\n@lvs_agent }")) == [("agent-block", 8)]
+    assert findings_of(file("@lvs_agent uthreshold 5")) == []
+    assert findings_of(file("@lvs_agent PING_CHECK {\n@lvs_agent }")) == []
+    assert findings_of(file("@lvs_agent PING_CHECK {\n}")) == [("agent-block", 8)]
+    assert findings_of(file("PING_CHECK {\n@lvs_agent }")) == [("agent-block", 8)]
 
 
 def test_it_is_written_as_it_is_read() -> None:
@@ -180,7 +180,7 @@ def own(kind: str, *lines: str) -> str:
     ],
 )
 def test_findings_about_own_words(text: str, wanted: list[tuple[str, int]]) -> None:
-    assert said(text) == wanted
+    assert findings_of(text) == wanted
 
 
 def test_a_service_without_a_protocol_is_no_place_for_a_check_over_tcp() -> None:

@@ -109,7 +109,7 @@ COMPLAINTS = [
 
 @pytest.mark.parametrize(("code", "wrong", "right"), COMPLAINTS)
 def test_a_complaint_of_keepalived_is_a_warning(code, wrong, right):
-    found = read(wrong, "k.conf").findings
-    assert [(one.level, one.code, one.tolerated) for one in found] == [("warning", code, False)]
-    assert read(wrong, "k.conf", cache=Cache()).findings == found
+    findings = read(wrong, "k.conf").findings
+    assert [(one.level, one.code, one.tolerated) for one in findings] == [("warning", code, False)]
+    assert read(wrong, "k.conf", cache=Cache()).findings == findings
     assert not read(right, "k.conf").findings

@@ -23,20 +23,20 @@ FILES = {file.name: file.read_text() for file in sorted(FOLDER.glob("*.conf"))}
 
 def services(count: int, each: int, *, port: int = 80) -> str:
     """Virtual servers with some real servers each."""
-    made = ["global_defs {\n    router_id lb\n}\n\n"]
+    blocks = ["global_defs {\n    router_id lb\n}\n\n"]
     number = 0
     for service in range(count):
-        made.append(
+        blocks.append(
             f"virtual_server 10.0.{service // 250}.{service % 250 + 1} 80 {{\n    lvs_sched wrr\n    lvs_method DR\n    protocol TCP\n"
         )
         for _turn in range(each):
             number += 1
             where = f"172.16.{number // 250}.{number % 250 + 1}"
-            made.append(
+            blocks.append(
                 f"    real_server {where} {port} {{\n        weight {number % 7}\n        TCP_CHECK {{\n            connect_timeout 3\n        }}\n    }}\n"
             )
-        made.append("}\n")
-    return "".join(made)
+        blocks.append("}\n")
+    return "".join(blocks)
 
 
 @pytest.mark.parametrize("name", FILES)
@@ -98,7 +98,7 @@ def test_findings_of_unchanged_blocks_move_with_them() -> None:
     first = read(text, "x.conf", cache=cache)
     second = read("# one more line\n" + text, "x.conf", cache=cache)
     assert len(first.findings) == 100
-    assert [found.line + 1 for found in first.findings] == [found.line for found in second.findings]
+    assert [finding.line + 1 for finding in first.findings] == [finding.line for finding in second.findings]
 
 
 @pytest.mark.parametrize("text", ["$A=1\nglobal_defs {\n router_id $A\n}\n", "include x\n", "@a instance b\n", "a {\n"])
@@ -124,6 +124,6 @@ def test_a_finding_that_names_a_line_does_not_move_with_its_piece() -> None:
     for count in range(24):  # where a text is cut is told by its content
         text = services(count, 1) + wrong
         cache, plain = Cache(), read(text, "x.conf")
-        assert "agent-block" in {found.code for found in plain.findings}
+        assert "agent-block" in {finding.code for finding in plain.findings}
         for _turn in range(2):
             assert read(text, "x.conf", cache=cache) == plain

@@ -59,11 +59,11 @@ def test_every_code_has_a_row() -> None:
 def test_the_bad_example_is_found_where_it_is_mended_and_the_good_one_is_clean(code: str) -> None:
     shown = explain.explain(code)
     assert shown is not None
-    found = [one for one in cluster.check(directors(shown.bad), FACTS) if one.code == code]
+    findings = [one for one in cluster.check(directors(shown.bad), FACTS) if one.code == code]
     name, line, message = PLACES[code]
-    assert (found[0].file, found[0].source_line.strip()) == (f"{name}.conf", line)
-    assert message in found[0].message
-    assert found[0].help
+    assert (findings[0].file, findings[0].source_line.strip()) == (f"{name}.conf", line)
+    assert message in findings[0].message
+    assert findings[0].help
     others = {"router-alone"} if code == "shared-vrid" else set()
     assert {one.code for one in cluster.check(directors(shown.good), FACTS)} == others
 
@@ -71,16 +71,16 @@ def test_the_bad_example_is_found_where_it_is_mended_and_the_good_one_is_clean(c
 def test_no_secret_is_shown() -> None:
     shown = explain.explain("auth-differs")
     assert shown is not None
-    (found,) = cluster.check(directors(shown.bad))
-    assert "one" not in f"{found.message} {found.help} {found.source_line}".replace("mentioned", "").split()
+    (finding,) = cluster.check(directors(shown.bad))
+    assert "one" not in f"{finding.message} {finding.help} {finding.source_line}".replace("mentioned", "").split()
 
 
 def test_without_a_text_the_path_is_said() -> None:
     shown = explain.explain("priority-equal")
     assert shown is not None
     plain = [cluster.Director(one.name, one.document) for one in directors(shown.bad)]
-    (found,) = cluster.check(plain)
-    assert (found.file, found.line) == ("d2: vrrp_instances[0].priority", 0)
+    (finding,) = cluster.check(plain)
+    assert (finding.file, finding.line) == ("d2: vrrp_instances[0].priority", 0)
 
 
 def test_one_director_has_nobody_to_disagree_with() -> None:

@@ -46,6 +46,8 @@ MORE = "    real_server 10.1.0.3 80 {\n    }\n"
 def test_each_difference_once(before: str, after: str, wanted: list[tuple[int, str]]) -> None:
     texts = {"d1": SERVICE, "d2": SERVICE.replace(before, after, 1) if before else SERVICE}
     directors = [cluster.Director(name, read(text, name).document, name, text) for name, text in texts.items()]
-    found = cluster.check(directors)
-    assert [(one.file, one.code, one.line) for one in found] == [("d2", "service-differs", line) for line, _ in wanted]
-    assert all(said in one.message for one, (_line, said) in zip(found, wanted)), found
+    findings = cluster.check(directors)
+    assert [(one.file, one.code, one.line) for one in findings] == [
+        ("d2", "service-differs", line) for line, _ in wanted
+    ]
+    assert all(message in one.message for one, (_line, message) in zip(findings, wanted)), findings

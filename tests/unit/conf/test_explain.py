@@ -35,7 +35,7 @@ def test_every_code_is_explained_and_none_is_invented() -> None:
     assert set(explain.codes()) - OF_YAML == USED - OF_YAML
 
 
-class Made(Machine):
+class FakeMachine(Machine):
     """A host of which a script's name tells what it is."""
 
     def __call__(self, path):
@@ -71,8 +71,8 @@ def codes_of(text: str) -> set[str]:
             return [(f"{number}.conf", "\n") for number in range(5100)]
         return [(including, "")]
 
-    found = read(text, "x.conf", opener=opener, exists=Made()).findings
-    return {one.code for one in found}
+    findings = read(text, "x.conf", opener=opener, exists=FakeMachine()).findings
+    return {one.code for one in findings}
 
 
 @pytest.mark.parametrize("code", sorted(set(explain.codes()) - OF_YAML))

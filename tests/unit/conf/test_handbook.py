@@ -19,7 +19,7 @@ def document(name: str) -> model.Document:
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.name)
 def test_it_reads_without_errors(file: Path) -> None:
-    assert [found.render() for found in read(file.read_text(), file.name).findings if found.level == ERROR] == []
+    assert [finding.render() for finding in read(file.read_text(), file.name).findings if finding.level == ERROR] == []
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.name)
@@ -27,7 +27,7 @@ def test_what_is_written_is_clean_and_the_same(file: Path) -> None:
     first = read(file.read_text(), file.name)
     again = read(write(first.document), "written.conf")
     assert again.document == first.document
-    assert {found.code for found in again.findings}.isdisjoint({"legacy-keyword", "legacy-value", "gone-keyword"})
+    assert {finding.code for finding in again.findings}.isdisjoint({"legacy-keyword", "legacy-value", "gone-keyword"})
 
 
 def test_the_dr_example() -> None:

@@ -75,9 +75,9 @@ def test_each_word_needs_the_prefix(line):
     ],
 )
 def test_a_mistake_is_an_error_that_shows_no_secret(lines, code):
-    found = errors(file(*lines.split("|")))
-    assert code in [each.code for each in found]
-    assert SECRET not in "".join(each.render() for each in found)
+    findings = errors(file(*lines.split("|")))
+    assert code in [each.code for each in findings]
+    assert SECRET not in "".join(each.render() for each in findings)
 
 
 @pytest.mark.parametrize(

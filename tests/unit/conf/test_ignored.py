@@ -19,25 +19,25 @@ AGENT = FOLDER.parents[2] / "agent" / "lvs_agent"
 @cache
 def read_by_the_agent(*but: str) -> frozenset[str]:
     """Every attribute that the agent's code takes from something, by name or through getattr; convert only writes."""
-    found: set[str] = set()
+    names: set[str] = set()
     files = [file for file in AGENT.rglob("*.py") if file.parent.name not in ("convert", *but)]
     for file in (*files, FOLDER / "model" / "effective.py"):
         for node in ast.walk(ast.parse(file.read_text())):
             if isinstance(node, ast.Attribute):
-                found.add(node.attr)
+                names.add(node.attr)
             elif isinstance(node, ast.Constant) and isinstance(node.value, str):
-                found.add(node.value)
-    return frozenset(found)
+                names.add(node.value)
+    return frozenset(names)
 
 
 def blocks(kind: type = model.Document) -> set[type]:
-    found, todo = set(), [kind]
+    kinds, todo = set(), [kind]
     while todo:
         one = todo.pop()
-        if one not in found:
-            found.add(one)
+        if one not in kinds:
+            kinds.add(one)
             todo += [entry.kind.block for entry in spec(one).words.values() if entry.mode == BLOCK]
-    return found
+    return kinds
 
 
 def test_every_keyword_is_read_or_says_why_not() -> None:
@@ -65,8 +65,8 @@ def test_what_is_said_of_a_file() -> None:
         "global_defs {\n  vrrp_iptables\n  config_save_dir /a\n  random_seed 7\n  router_id x\n}\n"
         "virtual_server 10.0.0.1 80 {\n  hashed\n  real_server 10.1.0.1 80 {\n  }\n}\n"
     )
-    found = [one.message for one in ignored(read(text, "k.conf").document, "k.conf")]
-    assert [one.partition(" is not done by lvs-agent: ")[0] for one in found] == [
+    messages = [one.message for one in ignored(read(text, "k.conf").document, "k.conf")]
+    assert [one.partition(" is not done by lvs-agent: ")[0] for one in messages] == [
         "global_defs: vrrp_iptables",
         "global_defs: random_seed",
         "global_defs: config_save_dir",

@@ -102,13 +102,13 @@ def line_number(block: str) -> int:
     return 1 if block == "-" else len(block.split("/")) + 1
 
 
-def said(block: str, lines_: list[str]) -> list[str]:
+def error_codes(block: str, lines_: list[str]) -> list[str]:
     """Codes of the errors, those that are tolerated among them, at the keyword's own lines."""
     first = line_number(block)
-    found = read(placed(block, lines_), "k.conf").findings
+    findings = read(placed(block, lines_), "k.conf").findings
     return [
         one.code
-        for one in found
+        for one in findings
         if (one.level == ERROR or one.tolerated) and first <= one.line < first + len(lines_) and one.code not in RULES
     ]
 
@@ -131,7 +131,7 @@ def test_the_list_is_whole() -> None:
 
 @pytest.mark.parametrize(("block", "word"), WORDS)
 def test_every_word_is_accepted_and_written_back(block: str, word: str) -> None:
-    assert said(block, lines_of(block, word)) == []
+    assert error_codes(block, lines_of(block, word)) == []
     reading = read(placed(block, lines_of(block, word)), "k.conf")
     again = read(write(reading.document), "w.conf")
     assert again.document == reading.document
@@ -157,9 +157,9 @@ def test_the_edges_of_numbers(block: str, word: str) -> None:
         (kind.low - 1, ["out-of-range"]),
         (kind.high + 1, ["out-of-range"]),
     ):
-        assert said(block, [f"{word} {number}"]) == wanted, number
+        assert error_codes(block, [f"{word} {number}"]) == wanted, number
     for text in ("ten", "0x10", "1.5", "1_0"):
-        assert said(block, [f"{word} {text}"]) == ["not-a-number"], text
+        assert error_codes(block, [f"{word} {text}"]) == ["not-a-number"], text
 
 
 @pytest.mark.parametrize(("block", "word"), SECONDS)
@@ -167,25 +167,25 @@ def test_the_edges_of_durations(block: str, word: str) -> None:
     kind = entry_of(block, word).kind
     step = 0.000001 if kind.scale == 1 else 0.001
     low, high = kind.low * kind.scale, kind.high * kind.scale
-    assert said(block, [f"{word} {scalars.plain_number(low)}"]) == []
-    assert said(block, [f"{word} {scalars.plain_number(high)}"]) == []
-    assert said(block, [f"{word} {scalars.plain_number(high + max(step, 1))}"]) == ["out-of-range"]
+    assert error_codes(block, [f"{word} {scalars.plain_number(low)}"]) == []
+    assert error_codes(block, [f"{word} {scalars.plain_number(high)}"]) == []
+    assert error_codes(block, [f"{word} {scalars.plain_number(high + max(step, 1))}"]) == ["out-of-range"]
     if low - step > 0:
-        assert said(block, [f"{word} {scalars.plain_number(low - step)}"]) == ["out-of-range"]
+        assert error_codes(block, [f"{word} {scalars.plain_number(low - step)}"]) == ["out-of-range"]
     for text in ("-1", "ten", "1e3", "1.2.3"):
-        assert said(block, [f"{word} {text}"]) == ["not-a-number"], text
+        assert error_codes(block, [f"{word} {text}"]) == ["not-a-number"], text
 
 
 @pytest.mark.parametrize(("block", "word"), CHOICES)
 def test_words_that_are_no_choice(block: str, word: str) -> None:
-    assert len(said(block, [f"{word} perhaps/not"])) == 1
+    assert len(error_codes(block, [f"{word} perhaps/not"])) == 1
 
 
 @pytest.mark.parametrize(("block", "word"), WORDS)
 def test_every_word_is_known_only_as_it_is_spelled(block: str, word: str) -> None:
     lines_ = lines_of(block, word)
     lines_[0] = lines_[0].replace(word, f"{word}x", 1)
-    assert said(block, lines_) == ["unknown-keyword"]
+    assert error_codes(block, lines_) == ["unknown-keyword"]
 
 
 # What each other kind refuses: words, the code at their line.
@@ -242,15 +242,15 @@ ANYTHING = (
 def test_every_word_refuses_something(block: str, word: str) -> None:
     kind = entry_of(block, word).kind
     if isinstance(kind, ANYTHING):
-        found = read(placed(block, [f"{word} two words"]), "k.conf").findings
-        assert "extra-words" in [one.code for one in found if one.line == line_number(block)]
+        findings = read(placed(block, [f"{word} two words"]), "k.conf").findings
+        assert "extra-words" in [one.code for one in findings if one.line == line_number(block)]
         return
     for words, code in BAD[type(kind)]:
         wanted = [] if not words and word in BARE else [code]
-        assert said(block, [f"{word} {words}".strip()]) == wanted, words
+        assert error_codes(block, [f"{word} {words}".strip()]) == wanted, words
 
 
 @pytest.mark.parametrize(("block", "word"), [(b, w) for b, w in WORDS if entry_of(b, w).mode != "line"])
 def test_every_block_wants_its_brace(block: str, word: str) -> None:
     head, *rest = lines_of(block, word)
-    assert "missing-brace" in said(block, [head.rstrip(" {"), *rest])
+    assert "missing-brace" in error_codes(block, [head.rstrip(" {"), *rest])

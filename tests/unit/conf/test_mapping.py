@@ -225,7 +225,7 @@ def test_all_mistakes_at_once() -> None:
 )  # fmt: skip
 def test_two_ways_to_say_it(left: Any, right: Any) -> None:
     one, findings = mapping.from_mapping(left)
-    assert [found for found in findings if found.level != "note"] == []
+    assert [finding for finding in findings if finding.level != "note"] == []
     assert one == mapping.from_mapping(right)[0]
 
 
@@ -237,8 +237,8 @@ def test_milliseconds_are_milliseconds_as_in_the_file() -> None:
 
 
 def test_a_hint_for_a_mistyped_key() -> None:
-    (found,) = mapping.from_mapping({"virtul_servers": []})[1]
-    assert found.render() == (
+    (finding,) = mapping.from_mapping({"virtul_servers": []})[1]
+    assert finding.render() == (
         "virtul_servers: error[unknown-keyword]: there is no 'virtul_servers' here\n"
         "  help: did you mean 'virtual_servers'?"
     )
@@ -268,15 +268,15 @@ def test_secrets_are_masked() -> None:
 @pytest.mark.parametrize("secret", ['ge"heim', "geheim\n", "ge\nheim"])
 def test_a_finding_shows_no_secret(secret: str) -> None:
     wrong = router(authentication={"auth_type": "PASS", "auth_pass": secret})
-    (found,) = mapping.from_mapping(wrong)[1]
-    assert (found.path, found.code) == (f"{ROUTER}.authentication.auth_pass", "bad-value")
-    assert "heim" not in found.render()
+    (finding,) = mapping.from_mapping(wrong)[1]
+    assert (finding.path, finding.code) == (f"{ROUTER}.authentication.auth_pass", "bad-value")
+    assert "heim" not in finding.render()
 
 
 def test_what_is_no_json() -> None:
-    document, (found,) = mapping.from_json("{")
+    document, (finding,) = mapping.from_json("{")
     assert document is None
-    assert "no JSON" in found.message
+    assert "no JSON" in finding.message
 
 
 @settings(max_examples=60, deadline=None, suppress_health_check=list(HealthCheck))
@@ -298,7 +298,7 @@ def test_what_is_no_json() -> None:
 )
 def test_whatever_is_given_there_are_findings_and_what_comes_out_is_written(item: Any) -> None:
     document, findings = mapping.from_mapping(item)
-    assert document is not None or any(found.level == "error" for found in findings)
+    assert document is not None or any(finding.level == "error" for finding in findings)
     if document is not None:
         write(document)
 

@@ -26,12 +26,12 @@ SERVICE = {
 }
 
 
-def found(config: Any) -> list[str]:
-    made = mapping.described(config, "config")
-    assert made.text is not None, made.findings
+def findings_of(config: Any) -> list[str]:
+    rendering = mapping.described(config, "config")
+    assert rendering.text is not None, rendering.findings
     return [
         f"{one.path} {one.code}"
-        for one in map(made.origins.moved, read(made.text, "c").findings)
+        for one in map(rendering.origins.moved, read(rendering.text, "c").findings)
         if one.level != "note"
     ]
 
@@ -108,14 +108,14 @@ def found(config: Any) -> list[str]:
     ],
 )  # fmt: skip
 def test_a_finding_has_the_path_of_what_was_written(config: Any, wanted: list[str]) -> None:
-    assert found(config) == [f"config.{one}" for one in wanted]
+    assert findings_of(config) == [f"config.{one}" for one in wanted]
 
 
 def test_other_lines_are_told_as_paths_too() -> None:
-    made = mapping.described({"vrrp_instances": [ROUTER, {**OTHER, "name": "A"}]}, "config")
-    (one,) = read(made.text or "", "c").findings
+    rendering = mapping.described({"vrrp_instances": [ROUTER, {**OTHER, "name": "A"}]}, "config")
+    (one,) = read(rendering.text or "", "c").findings
     assert "line" in one.help
-    assert made.origins.moved(one).help == "the first is config.vrrp_instances[0]"
+    assert rendering.origins.moved(one).help == "the first is config.vrrp_instances[0]"
 
 
 def test_a_mapping_with_errors_has_no_text() -> None:
@@ -126,11 +126,11 @@ def test_a_mapping_with_errors_has_no_text() -> None:
 @given(documents)
 def test_every_line_of_every_document_leads_to_its_place(document: model.Document) -> None:
     tree = mapping.to_mapping(document)
-    made = mapping.described(tree)
-    for number, line in enumerate((made.text or "").split("\n"), 1):
+    rendering = mapping.described(tree)
+    for number, line in enumerate((rendering.text or "").split("\n"), 1):
         if line.split() in ([], ["}"], ["@lvs_agent", "}"]):
-            assert number not in made.origins.lines
+            assert number not in rendering.origins.lines
             continue
         here: Any = tree
-        for step in re.findall(r"[^.\[\]]+", made.origins.lines[number].path):
+        for step in re.findall(r"[^.\[\]]+", rendering.origins.lines[number].path):
             here = here[int(step) if step.isdigit() else step]

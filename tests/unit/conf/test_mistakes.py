@@ -551,13 +551,13 @@ def test_a_mistake_is_found_once_where_it_is(code: str, level: str, marked: str)
     before, text = marked.partition("¶")[0], marked.replace("¶", "", 1)
     assert marked.count("¶") == 1
     line, column = before.count("\n") + 1, len(before) - before.rfind("\n")
-    found = read(text, "wrong.conf").findings
-    levels = [T if one.tolerated else one.level for one in found]
-    assert [(one.code, one.line, one.column, said) for one, said in zip(found, levels)] == [
+    findings = read(text, "wrong.conf").findings
+    levels = [T if one.tolerated else one.level for one in findings]
+    assert [(one.code, one.line, one.column, actual_level) for one, actual_level in zip(findings, levels)] == [
         (code, line, column, level)
-    ], [one.render() for one in found]
-    assert found[0].file == "wrong.conf"
-    assert found[0].render().startswith(f"wrong.conf:{line}:{column}: {W if level == T else level}[{code}]: ")
+    ], [one.render() for one in findings]
+    assert findings[0].file == "wrong.conf"
+    assert findings[0].render().startswith(f"wrong.conf:{line}:{column}: {W if level == T else level}[{code}]: ")
 
 
 @pytest.mark.parametrize("written", ["2001:db8::80", "2001:db8::80/64 preferred_lft 0", "2001:db8::81/64"])
@@ -587,7 +587,7 @@ def test_the_table_is_large_and_its_mistakes_distinct() -> None:
     ],
 )
 def test_what_the_mistakes_are_put_into_is_sound(text: str) -> None:
-    assert [found.render() for found in read(text, "good.conf").findings] == []
+    assert [finding.render() for finding in read(text, "good.conf").findings] == []
 
 
 @pytest.mark.parametrize(
@@ -622,6 +622,6 @@ def test_what_the_mistakes_are_put_into_is_sound(text: str) -> None:
     ],
 )  # fmt: skip
 def test_the_help_mends_it(text: str, wanted: str) -> None:
-    assert [found.help for found in read(text, "wrong.conf").findings if found.level == E or found.tolerated] == [
-        wanted
-    ]
+    assert [
+        finding.help for finding in read(text, "wrong.conf").findings if finding.level == E or finding.tolerated
+    ] == [wanted]

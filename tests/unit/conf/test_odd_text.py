@@ -21,14 +21,14 @@ def test_an_odd_name_is_written(name) -> None:
 
 @pytest.mark.parametrize("name", ['a"b', "a\nb", "a\rb", "a\0b", "${_PWD}"])
 def test_a_name_that_the_file_cannot_hold_is_a_finding_with_its_path(name) -> None:
-    made = described(name=name)
-    assert made.text is None
-    assert [(found.level, found.path) for found in made.findings] == [("error", "vrrp_instances[0].name")]
+    rendering = described(name=name)
+    assert rendering.text is None
+    assert [(finding.level, finding.path) for finding in rendering.findings] == [("error", "vrrp_instances[0].name")]
 
 
 def test_a_password_with_a_dollar_is_the_text_itself() -> None:
-    made = described(authentication={"auth_type": "PASS", "auth_pass": "pa${X}"})
-    reading = read(made.text, "k.conf")
+    rendering = described(authentication={"auth_type": "PASS", "auth_pass": "pa${X}"})
+    reading = read(rendering.text, "k.conf")
     assert not reading.errors
     assert reading.document.vrrp_instances[0].authentication.auth_pass == "pa${X}"
 

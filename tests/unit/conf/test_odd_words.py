@@ -70,13 +70,13 @@ EVERY = dict(documents(model.Document, lambda value: value))
 def reads_back(name: str, text: str) -> bool:
     """Whether the text was taken; what was taken is the same in the file, what was refused is told with its path."""
     given_ = EVERY[name](text)
-    made = mapping.described(given_, "config")
-    if made.text is None:
-        errors = [found for found in made.findings if found.level == "error"]
+    rendering = mapping.described(given_, "config")
+    if rendering.text is None:
+        errors = [finding for finding in rendering.findings if finding.level == "error"]
         assert errors, (name, text)
-        assert all(found.path.startswith("config") and "\033" not in found.render() for found in errors)
+        assert all(finding.path.startswith("config") and "\033" not in finding.render() for finding in errors)
         return False
-    assert read(made.text, "k.conf").document == mapping.from_mapping(given_)[0], (name, text, made.text)
+    assert read(rendering.text, "k.conf").document == mapping.from_mapping(given_)[0], (name, text, rendering.text)
     return True
 
 

@@ -64,8 +64,8 @@ def test_what_is_said_of_its_file(host: OwnHost, lines: str, codes: list[str]) -
 
 
 def test_a_vrf_that_it_does_not_have(host: OwnHost) -> None:
-    found = read("vrrp_instance V {\n  virtual_router_id 1\n  vrf blue\n}\n", "k.conf", exists=host).findings
-    assert [one.line for one in found if one.code == "no-such-interface"] == [3]
+    findings = read("vrrp_instance V {\n  virtual_router_id 1\n  vrf blue\n}\n", "k.conf", exists=host).findings
+    assert [one.line for one in findings if one.code == "no-such-interface"] == [3]
 
 
 def test_settings_of_interfaces_that_it_does_not_have(host: OwnHost) -> None:
@@ -73,5 +73,5 @@ def test_settings_of_interfaces_that_it_does_not_have(host: OwnHost) -> None:
         "interface_up_down_delays {\n  eth0 3\n  eth5 3\n}\nlinkbeat_interfaces {\n  eth6\n}\n"
         "garp_group {\n  interface eth7\n}\ngarp_group {\n  interfaces {\n    eth0\n    eth8\n  }\n}\n"
     )
-    found = [one for one in read(text, "k.conf", exists=host).findings if one.code == "no-such-interface"]
-    assert [one.line for one in found] == [3, 6, 9, 14]
+    findings = [one for one in read(text, "k.conf", exists=host).findings if one.code == "no-such-interface"]
+    assert [one.line for one in findings] == [3, 6, 9, 14]

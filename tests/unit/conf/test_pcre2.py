@@ -98,14 +98,14 @@ NO = "no such expression"
     ],
 )
 def test_options(option: str, pattern: str, text: bytes, with_it: object, without: object) -> None:
-    def found(*options: str) -> object:
+    def search(*options: str) -> object:
         try:
             Expression(pattern, options).check()
         except ValueError:
             return NO
         return Expression(pattern, options).search(text)
 
-    assert (found(option), found()) == (with_it, without)
+    assert (search(option), search()) == (with_it, without)
 
 
 def test_every_option_of_keepalived_is_tried() -> None:
@@ -115,7 +115,7 @@ def test_every_option_of_keepalived_is_tried() -> None:
 
 
 @pytest.mark.parametrize(
-    ("pattern", "text", "start", "found"),
+    ("pattern", "text", "start", "position"),
     [
         ("a", b"aba", 1, 2),
         ("a", b"a", 1, None),
@@ -126,8 +126,8 @@ def test_every_option_of_keepalived_is_tried() -> None:
         ("\\Ga", b"ba", 1, 1),
     ],
 )
-def test_where_a_search_begins(pattern: str, text: bytes, start: int, found: int | None) -> None:
-    assert Expression(pattern).search(text, start) == found
+def test_where_a_search_begins(pattern: str, text: bytes, start: int, position: int | None) -> None:
+    assert Expression(pattern).search(text, start) == position
 
 
 # Searches that take for ever, or nearly so: each ends, and quickly.
@@ -188,9 +188,9 @@ def test_equal_expressions_are_one_and_are_freed() -> None:
     pcre2_io._compile_pattern.cache_clear()
     pcre2.code_free = lambda code: (freed.append(code), free(code))
     try:
-        made = [Expression("a[0-9]", ("caseless",)) for _server in range(10_000)]
-        assert {one.search(b"-A7") for one in made} == {1}
-        assert len(set(made)) == pcre2_io._compile_pattern.cache_info().currsize == 1
+        expressions = [Expression("a[0-9]", ("caseless",)) for _server in range(10_000)]
+        assert {one.search(b"-A7") for one in expressions} == {1}
+        assert len(set(expressions)) == pcre2_io._compile_pattern.cache_info().currsize == 1
         pcre2_io._compile_pattern.cache_clear()
         gc.collect()
     finally:
@@ -216,12 +216,12 @@ def test_anything_finds_something_or_not_or_is_refused(
     pattern: str, options: tuple[str, ...], text: bytes, start: int
 ) -> None:
     try:
-        found = Expression(pattern, options).search(text, start)
+        position = Expression(pattern, options).search(text, start)
     except ValueError:
         return
-    assert found is None or 0 <= found <= len(text)
+    assert position is None or 0 <= position <= len(text)
     with mock.patch.object(pcre2_io, "STEPS", 100), contextlib.suppress(ValueError):  # parted where it goes back
-        assert Expression(pattern, options).search(text, start) == found
+        assert Expression(pattern, options).search(text, start) == position
 
 
 # What Debian's keepalived 2.2.7 (`keepalived -t`) gave to pcre2_compile, seen by a library loaded before it.
@@ -243,10 +243,10 @@ def test_anything_finds_something_or_not_or_is_refused(
     ],
 )
 def test_backslashes_in_the_file(written: str, meant: str, lost: bool) -> None:
-    found = read(TEXT.replace("(ok", written), "x")
-    assert found.document.virtual_servers[0].real_servers[0].checks[0].urls[0].regex == meant
-    assert [one.line for one in found.findings if one.code == "lost-backslash"] == [7] * lost
-    assert read(write(found.document), "x").document == found.document
+    reading = read(TEXT.replace("(ok", written), "x")
+    assert reading.document.virtual_servers[0].real_servers[0].checks[0].urls[0].regex == meant
+    assert [one.line for one in reading.findings if one.code == "lost-backslash"] == [7] * lost
+    assert read(write(reading.document), "x").document == reading.document
 
 
 TEXT = """virtual_server 192.0.2.1 80 {
@@ -284,20 +284,20 @@ def test_without_the_library_a_controller_warns_and_an_agent_refuses(monkeypatch
     file = tmp_path / "keepalived.conf"
     file.write_text(TEXT)
 
-    def said(findings) -> list[tuple[str, int, str]]:
+    def regex_findings(findings) -> list[tuple[str, int, str]]:
         return [(one.level, one.line, one.message) for one in findings if one.code == "bad-regex"]
 
-    assert said(load.load(str(file)).findings) == [
+    assert regex_findings(load.load(str(file)).findings) == [
         ("error", 7, "no regular expression: missing closing parenthesis, at character 3")
     ]
     monkeypatch.setattr(pcre2_io, "_LIBRARY", "libpcre2-8.so.none")
     pcre2_io._library.cache_clear()
     pcre2_io._compile_pattern.cache_clear()
-    for found, level in ((read(TEXT, "x").findings, "warning"), (load.load(str(file)).findings, "error")):
+    for actual, level in ((read(TEXT, "x").findings, "warning"), (load.load(str(file)).findings, "error")):
         message = "nobody knows whether this is a regular expression: libpcre2-8.so.none is not on this machine"
-        assert said(found) == [(level, 7, message)]
-        assert any("install libpcre2-8" in one.help for one in found)
+        assert regex_findings(actual) == [(level, 7, message)]
+        assert any("install libpcre2-8" in one.help for one in actual)
     monkeypatch.undo()
-    assert [level for level, _line, _message in said(read(TEXT, "x").findings)] == [
+    assert [level for level, _line, _message in regex_findings(read(TEXT, "x").findings)] == [
         "error"
     ]  # asked again, not remembered

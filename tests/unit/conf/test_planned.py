@@ -17,8 +17,8 @@ def test_documents_made_at_random_are_planned() -> None:
 
 def test_a_gateway_of_another_family_is_refused_with_the_reason() -> None:
     text = "static_routes {\n  inet6 default nexthop via 192.0.2.1 dev eth0\n}\n"
-    (found,) = planned.load.unsupported(planned.read(text, "a.conf").served, "a.conf")
-    assert "a gateway is of another family than default" in found.message
+    (finding,) = planned.load.unsupported(planned.read(text, "a.conf").served, "a.conf")
+    assert "a gateway is of another family than default" in finding.message
 
 
 @pytest.mark.parametrize(
@@ -32,5 +32,5 @@ def test_a_gateway_of_another_family_is_refused_with_the_reason() -> None:
 )
 def test_a_route_with_both_families_is_skipped_as_by_keepalived(line: str) -> None:
     reading = planned.read(f"static_routes {{\n{line}\n10.2.0.0/16 dev eth0\n}}\n", "a.conf")
-    assert [(found.code, found.tolerated) for found in reading.findings] == [("family-mismatch", True)]
+    assert [(finding.code, finding.tolerated) for finding in reading.findings] == [("family-mismatch", True)]
     assert [route.to for route in reading.served.static_routes] == ["10.2.0.0/16"]

@@ -58,9 +58,9 @@ def test_includes(folder: Path, text: str) -> None:
     ],
 )
 def test_includes_that_are_not_there(folder: Path, text: str) -> None:
-    (found,) = read_file(str(main(folder, text))).findings
-    assert found.tolerated == (text == "include conf.d/z.conf\n")
-    assert (found.code, found.line) == ("include-not-read" if len(text) > 9 else "missing-value", 1)
+    (finding,) = read_file(str(main(folder, text))).findings
+    assert finding.tolerated == (text == "include conf.d/z.conf\n")
+    assert (finding.code, finding.line) == ("include-not-read" if len(text) > 9 else "missing-value", 1)
 
 
 def test_the_host_name_is_asked_for_conditions(folder: Path) -> None:
@@ -70,8 +70,8 @@ def test_the_host_name_is_asked_for_conditions(folder: Path) -> None:
 
 def test_a_script_that_is_not_there(folder: Path) -> None:
     text = "global_defs {\n  enable_script_security\n  script_user root\n  startup_script /nowhere/at/all\n  shutdown_script /bin/sh\n}\n"
-    (found,) = read_file(str(main(folder, text))).findings
-    assert (found.level, found.code, found.line) == ("warning", "missing-script", 4)
+    (finding,) = read_file(str(main(folder, text))).findings
+    assert (finding.level, finding.code, finding.line) == ("warning", "missing-script", 4)
     assert read_file(str(main(folder, text)), ask_machine=False).findings == ()
 
 
@@ -88,12 +88,12 @@ def test_bytes_that_are_no_text(folder: Path) -> None:
 
 def test_huge_files_are_refused(folder: Path) -> None:
     path = folder / "huge.conf"
-    with path.open("wb") as made:
-        made.truncate(200 << 20)
+    with path.open("wb") as file:
+        file.truncate(200 << 20)
     with pytest.raises(OSError, match="large"):
         read_file(str(path))
-    (found,) = read_file(str(main(folder, "include huge.conf\n"))).errors
-    assert found.code == "include-not-read"
+    (finding,) = read_file(str(main(folder, "include huge.conf\n"))).errors
+    assert finding.code == "include-not-read"
 
 
 def test_nested_braces() -> None:

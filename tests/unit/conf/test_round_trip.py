@@ -26,7 +26,7 @@ SLOW = settings(max_examples=15, deadline=None, suppress_health_check=list(Healt
 
 
 def problems(text: str) -> list[str]:
-    return [found.render() for found in read(text, "made.conf").findings if found.code not in RULES]
+    return [finding.render() for finding in read(text, "made.conf").findings if finding.code not in RULES]
 
 
 @SLOW

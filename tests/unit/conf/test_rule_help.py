@@ -20,7 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import
 
 from .rule_codes import FOLDER
 from .test_cluster import FACTS, directors
-from .test_explain import OF_YAML, Made
+from .test_explain import OF_YAML, FakeMachine
 
 ROUTER = "vrrp_instance V {\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {\n10.0.0.1\n}\n%s\n}\n"
 SERVER = "real_server 10.0.0.%d 80 {\nweight %d\nTCP_CHECK {\n}\n}\n"
@@ -40,38 +40,38 @@ RULES = [file for name in ("rules", "cluster") for file in (FOLDER / name).glob(
 
 def findings(descriptions: dict) -> list:
     """(director, finding) for the descriptions of one or more directors."""
-    made = {name: mapping.described(one) for name, one in descriptions.items()}
-    found = [(name, finding) for name, one in made.items() for finding in one.findings]
-    if any(one.text is None for one in made.values()):
-        return found
-    readings = {name: read(one.text, name, exists=Made()) for name, one in made.items()}
+    renderings = {name: mapping.described(one) for name, one in descriptions.items()}
+    findings = [(name, finding) for name, one in renderings.items() for finding in one.findings]
+    if any(one.text is None for one in renderings.values()):
+        return findings
+    readings = {name: read(one.text, name, exists=FakeMachine()) for name, one in renderings.items()}
     of_rules = [finding for reading in readings.values() for finding in reading.findings]
-    if len(made) > 1:
-        files = [cluster.Director(name, readings[name].document, name, one.text) for name, one in made.items()]
+    if len(renderings) > 1:
+        files = [cluster.Director(name, readings[name].document, name, one.text) for name, one in renderings.items()]
         of_rules += cluster.check(files, FACTS)
-    return found + [(finding.file, made[finding.file].origins.moved(finding)) for finding in of_rules]
+    return findings + [(finding.file, renderings[finding.file].origins.moved(finding)) for finding in of_rules]
 
 
 @cache
 def cases() -> list:
     """(descriptions, director, finding) for each help text that an example gets."""
-    found = {}
+    by_help = {}
     for text in [*(explain.explain(code).bad for code in sorted(set(explain.codes()) - OF_YAML)), *MORE]:
         documents = {one.name: one.document for one in directors(text)} or {"d1": read(text, "d1").document}
         descriptions = {name: mapping.to_mapping(document) for name, document in documents.items()}
         for name, finding in findings(descriptions):
-            found.setdefault(finding.help, (descriptions, name, finding))
-    return list(found.values())
+            by_help.setdefault(finding.help, (descriptions, name, finding))
+    return list(by_help.values())
 
 
 def alternatives(help_text: str) -> list[dict]:
     """The keys and values of each remedy that the help text has."""
     for placeholder, value in PLACEHOLDERS.items():
         help_text = help_text.replace(placeholder, value)
-    found = (_PROPOSAL.findall(part) for part in help_text.replace("in global_defs: ", "").split(", or "))
+    proposals = (_PROPOSAL.findall(part) for part in help_text.replace("in global_defs: ", "").split(", or "))
     keys = (
         {key: yaml.safe_load(value) for key, value in pairs if {key, key.replace("_", "-")} & set(homes())}
-        for pairs in found
+        for pairs in proposals
     )
     return list(filter(None, keys))
 

@@ -35,8 +35,8 @@ def folder(tmp_path, monkeypatch):
 
 
 def asked(path, owner=ROOT, *, secure=False):
-    found = Machine().runs(model.Script((str(path), "-x")), owner, secure=secure)
-    return found.reason if isinstance(found, Refusal) else found.argv
+    result = Machine().runs(model.Script((str(path), "-x")), owner, secure=secure)
+    return result.reason if isinstance(result, Refusal) else result.argv
 
 
 @pytest.mark.parametrize(
@@ -97,13 +97,13 @@ def test_check_tells_each_reason_once(folder):
     text += "vrrp_script c {\n script [[\n user root\n}\nvrrp_script d {\n script " + f"{folder}/bare\n user root\n}}\n"
     (folder / "k.conf").write_text(text)
     wanted = ("missing-script", "unusable-script")
-    found = [each for each in files_io.read_file(str(folder / "k.conf")).findings if each.code in wanted]
-    assert [(each.line, each.code) for each in found] == [
+    findings = [each for each in files_io.read_file(str(folder / "k.conf")).findings if each.code in wanted]
+    assert [(each.line, each.code) for each in findings] == [
         (5, "unusable-script"),
         (11, "missing-script"),
         (15, "unusable-script"),
     ]
-    assert found[0].message == f"{folder}/ok is not run: there is no user nosuchuser"
+    assert findings[0].message == f"{folder}/ok is not run: there is no user nosuchuser"
     assert not [each for each in read(text, "k.conf").findings if each.code in wanted], "a controller has other files"
 
 
@@ -113,14 +113,14 @@ def test_there_is_a_user_for_the_tests():
 
 def test_a_script_user_who_is_not_here_is_told_without_any_script(tmp_path):
     (tmp_path / "k.conf").write_text("global_defs {\n script_user nosuchuser\n}\n")
-    (found,) = files_io.read_file(str(tmp_path / "k.conf")).findings
-    assert (found.code, found.line) == ("unusable-script", 2)
+    (finding,) = files_io.read_file(str(tmp_path / "k.conf")).findings
+    assert (finding.code, finding.line) == ("unusable-script", 2)
 
 
 def test_a_pattern_that_fits_no_file_yet_is_told(tmp_path):
     (tmp_path / "k.conf").write_text("include conf.d/*.conf\n")
-    (found,) = files_io.read_file(str(tmp_path / "k.conf")).findings
-    assert (found.level, found.code, found.line, found.tolerated) == ("warning", "include-not-read", 1, False)
+    (finding,) = files_io.read_file(str(tmp_path / "k.conf")).findings
+    assert (finding.level, finding.code, finding.line, finding.tolerated) == ("warning", "include-not-read", 1, False)
 
 
 @pytest.mark.parametrize(

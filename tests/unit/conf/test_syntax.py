@@ -20,7 +20,7 @@ def group(*names: str) -> model.Document:
 def quiet(text: str, **given: object) -> model.Document:
     """The document of a text in which nothing is unreadable."""
     reading = read(text, "t.conf", **given)  # type: ignore[arg-type]
-    unread = [found.render() for found in reading.findings if found.code != "unknown-name"]
+    unread = [finding.render() for finding in reading.findings if finding.code != "unknown-name"]
     assert unread == []
     return reading.document
 
@@ -49,7 +49,7 @@ def quiet(text: str, **given: object) -> model.Document:
 )
 def test_one_meaning_in_many_layouts(text: str) -> None:
     reading = read(text, "t.conf", config_id="node1")
-    assert [found.render() for found in reading.findings if found.code != "duplicate-block"] == []
+    assert [finding.render() for finding in reading.findings if finding.code != "duplicate-block"] == []
     assert reading.document == SAME
 
 
@@ -75,7 +75,7 @@ def test_one_meaning_in_many_layouts(text: str) -> None:
 )
 def test_lists(text: str, names: tuple[str, ...]) -> None:
     reading = read(text, "/etc/ka/t.conf", environ={"HOME": "/root"})
-    assert [found.render() for found in reading.findings if found.code != "unknown-name"] == []
+    assert [finding.render() for finding in reading.findings if finding.code != "unknown-name"] == []
     assert reading.document == group(*names)
 
 
@@ -96,7 +96,9 @@ TRICKS = [
 @pytest.mark.parametrize(("text", "names"), TRICKS)
 def test_definitions_are_read_as_keepalived_reads_them(text: str, names: tuple[str, ...]) -> None:
     reading = read(text, "/etc/ka/t.conf", config_id="node1")
-    assert [found.render() for found in reading.findings if found.code not in ("unknown-name", "comment-in-word")] == []
+    assert [
+        finding.render() for finding in reading.findings if finding.code not in ("unknown-name", "comment-in-word")
+    ] == []
     assert reading.document == group(*names)
 
 
@@ -136,9 +138,9 @@ def opener(pattern: str, including: str, _variant: str) -> list[tuple[str, str]]
 def test_a_finding_in_an_included_file_points_into_it() -> None:
     reading = read(FILES["/etc/ka/a.conf"], "/etc/ka/a.conf", opener=opener)
     assert reading.document == SAME
-    (found,) = reading.findings
-    assert (found.code, found.file, found.line, found.column) == ("unknown-keyword", "/etc/ka/sub/b.conf", 2, 3)
-    assert found.source_line == "  bogus_word 1"
+    (finding,) = reading.findings
+    assert (finding.code, finding.file, finding.line, finding.column) == ("unknown-keyword", "/etc/ka/sub/b.conf", 2, 3)
+    assert finding.source_line == "  bogus_word 1"
 
 
 @pytest.mark.parametrize(
@@ -165,8 +167,8 @@ def test_a_finding_in_an_included_file_points_into_it() -> None:
     ],
 )
 def test_findings_point_where_the_person_wrote(text: str, line: int, column: int) -> None:
-    found = [one for one in read(text, "t.conf").findings if one.code == "out-of-range"]
-    assert [(one.line, one.column) for one in found] == ([(line, column)] if line else [])
+    findings = [one for one in read(text, "t.conf").findings if one.code == "out-of-range"]
+    assert [(one.line, one.column) for one in findings] == ([(line, column)] if line else [])
 
 
 @pytest.mark.parametrize(
@@ -199,14 +201,14 @@ def test_nothing_runs_away(text: str, code: str, monkeypatch: pytest.MonkeyPatch
     monkeypatch.setattr(expand, "_MAX_LINES", 20_000)
     tracemalloc.start()
     try:
-        found = read(text, "/etc/ka/t.conf", opener=opener).findings
+        findings = read(text, "/etc/ka/t.conf", opener=opener).findings
         peak = tracemalloc.get_traced_memory()[1]
     finally:
         tracemalloc.stop()
-    assert code in {one.code for one in found}, [one.render()[:200] for one in found[:5]]
-    assert len(found) <= 1010
+    assert code in {one.code for one in findings}, [one.render()[:200] for one in findings[:5]]
+    assert len(findings) <= 1010
     assert peak < 200 << 20
-    assert all(len(one.render()) < 3000 for one in found)
+    assert all(len(one.render()) < 3000 for one in findings)
 
 
 def test_an_include_without_an_opener_is_an_error() -> None:

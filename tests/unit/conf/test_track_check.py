@@ -62,10 +62,12 @@ def test_an_unknown_name_is_refused_and_not_left_out():
 def test_yaml_gives_the_same_file_with_the_prefix_on_every_line():
     instance = {"name": "VI", "interface": "eth0", "virtual_router_id": 5, "virtual_ipaddress": ["10.0.0.9"]}
     check = {"name": "web", "unit": "nginx", "TCP_CHECK": {"connect_port": 80}}
-    made = mapping.described({"vrrp_track_checks": [check], "vrrp_instances": [{**instance, "track_check": ["web"]}]})
-    reading = conf.read(made.text, "f")
+    rendering = mapping.described(
+        {"vrrp_track_checks": [check], "vrrp_instances": [{**instance, "track_check": ["web"]}]}
+    )
+    reading = conf.read(rendering.text, "f")
     assert (list(reading.findings), reading.document) == ([], conf.read(text(f"unit nginx\n{TCP}"), "f").document)
-    assert "web" not in "".join(line for line in made.text.splitlines() if "@lvs_agent" not in line)
+    assert "web" not in "".join(line for line in rendering.text.splitlines() if "@lvs_agent" not in line)
 
 
 @pytest.mark.parametrize(

@@ -62,12 +62,12 @@ class Served:
 
 @pytest.fixture
 def served(tmp_path, monkeypatch):
-    made = Served(tmp_path, monkeypatch)
-    yield made
-    for sock in made.held:
+    server = Served(tmp_path, monkeypatch)
+    yield server
+    for sock in server.held:
         sock.close()
-    made.server.close(unlink=True)
-    made.loop.close()
+    server.server.close(unlink=True)
+    server.loop.close()
 
 
 @pytest.mark.parametrize("crowd", [unix.MAX_CLIENTS, 10 * unix.MAX_CLIENTS])
@@ -85,9 +85,9 @@ def test_where_all_wait_for_answers_one_more_is_told_so_and_root_gets_in(served)
     for _one in range(unix.MAX_CLIENTS):
         served.connect(STATUS)
     served.turn(unix.MAX_CLIENTS)
-    told, end = served.hears(served.connect())
-    assert not told["ok"]
-    assert "try again" in told["error"]
+    replies, end = served.hears(served.connect())
+    assert not replies["ok"]
+    assert "try again" in replies["error"]
     assert end is None
     served.root, served.answers = True, lambda request, answer: answer({"ok": True})
     assert served.hears(served.connect(STATUS)) == [{"ok": True}]
@@ -133,9 +133,9 @@ def test_many_empty_lines_are_refused_and_take_no_turn_from_others(served) -> No
     flood = served.connect(b"\n" * 65536)
     other = served.connect(STATUS)
     assert served.hears(other, 3) == [{"ok": True, "said": "status"}]
-    told = served.hears(flood)
-    assert len(told) == client.MAX_INVALID_LINES + 1
-    assert told[-1] is None
+    replies = served.hears(flood)
+    assert len(replies) == client.MAX_INVALID_LINES + 1
+    assert replies[-1] is None
 
 
 def test_requests_in_one_go_are_answered_in_turn(served) -> None:
@@ -146,15 +146,15 @@ def test_requests_in_one_go_are_answered_in_turn(served) -> None:
 def test_a_request_has_its_longest(served, size, good) -> None:
     sock = served.connect()
     words = b'{"command":"x","y":"' + b"y" * (size - 22) + b'"}\n'
-    told = []
+    replies = []
     for start in range(0, len(words), 60000):
         try:
             sock.sendall(words[start : start + 60000])
         except OSError:
             break
-        told += served.hears(sock, 3)
-    assert told[0]["ok"] is good
-    assert (told[-1] is None) is not good
+        replies += served.hears(sock, 3)
+    assert replies[0]["ok"] is good
+    assert (replies[-1] is None) is not good
 
 
 def test_a_client_that_never_reads_is_asked_nothing_more(served) -> None:

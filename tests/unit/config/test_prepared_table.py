@@ -88,8 +88,8 @@ def test_the_same_start_sends_the_table(place):
     assert prepared_table_io.send(words(place.path))
     (batch,) = place.kernel.batches
     assert len(list(netlink.messages(batch))) == 2  # one service, one real server
-    told = handover_file.last_report("checker", handover_file.path_of(str(place.path / "control.sock")))
-    assert told == {"services": '[[2, 6, "192.0.2.1", 80, 0]]', "prepared": "yes"}
+    report = handover_file.last_report("checker", handover_file.path_of(str(place.path / "control.sock")))
+    assert report == {"services": '[[2, 6, "192.0.2.1", 80, 0]]', "prepared": "yes"}
 
 
 def changed_file(place, _monkeypatch) -> None:
@@ -235,8 +235,8 @@ def test_secrets_are_not_in_it(place):
 
 def test_the_file_reads_back():
     inputs = {"file /a\udcff": "1", "idle /b": ""}
-    made = prepared_table.PreparedTable("who", inputs, "/run/left", "{}", [b"one", b"", b"two"])
-    assert vars(prepared_table.unpack(prepared_table.pack(made))) == vars(made)
+    table = prepared_table.PreparedTable("who", inputs, "/run/left", "{}", [b"one", b"", b"two"])
+    assert vars(prepared_table.unpack(prepared_table.pack(table))) == vars(table)
 
 
 def test_little_is_imported_before_it_is_sent():

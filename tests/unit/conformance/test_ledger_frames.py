@@ -23,7 +23,7 @@ KEEPALIVED = vectors("keepalived-2.2.7.frames")
 VIPS4 = ("192.0.2.100", "192.0.2.101")
 PASS = {"auth_type": 1, "auth": b"1111\0\0\0\0"}
 
-SAID = [
+ADVERTS = [
     ("v2 none", Says(7, 101, "192.0.2.1", VIPS4, 3, 2)),
     ("v2 pass", Says(7, 101, "192.0.2.1", VIPS4[:1], 1, 2, **PASS)),
     ("v3 ipv4", Says(8, 200, "198.51.100.9", ("198.51.100.100", "198.51.100.101"), 25)),
@@ -31,7 +31,7 @@ SAID = [
 ]
 
 
-@pytest.mark.parametrize(("name", "says"), SAID, ids=[name for name, _ in SAID])
+@pytest.mark.parametrize(("name", "says"), ADVERTS, ids=[name for name, _ in ADVERTS])
 def test_messages_are_scapys(name: str, says: Says) -> None:
     header = 40 if ":" in says.source else 20
     assert says.message() == SCAPY[name][header:]
@@ -53,21 +53,21 @@ HEARD = [
 
 @pytest.mark.parametrize(("name", "fields"), HEARD, ids=[name for name, _ in HEARD])
 def test_keepalived_is_understood(name: str, fields: tuple) -> None:  # type: ignore[type-arg]
-    said = frames.hear(KEEPALIVED[name])
-    assert isinstance(said, Advert)
-    found = (
-        said.version,
-        said.vrid,
-        said.priority,
-        said.interval,
-        said.auth_type,
-        said.addresses,
-        said.form,
-        said.auth,
+    advert = frames.hear(KEEPALIVED[name])
+    assert isinstance(advert, Advert)
+    actual = (
+        advert.version,
+        advert.vrid,
+        advert.priority,
+        advert.interval,
+        advert.auth_type,
+        advert.addresses,
+        advert.form,
+        advert.auth,
     )
-    assert found == fields
-    assert (said.source, said.destination, said.ttl) == ("192.168.140.7", "224.0.0.18", 255)
-    assert (said.mac_from, said.mac_to) == ("02:00:00:00:00:0a", "01:00:5e:00:00:12")
+    assert actual == fields
+    assert (advert.source, advert.destination, advert.ttl) == ("192.168.140.7", "224.0.0.18", 255)
+    assert (advert.mac_from, advert.mac_to) == ("02:00:00:00:00:0a", "01:00:5e:00:00:12")
 
 
 def test_scapys_announcements_are_understood() -> None:

@@ -166,15 +166,15 @@ def test_a_log_file_has_the_mode_of_its_first_process(tmp_path):
 
 def fields(data: bytes) -> dict:
     """A datagram as systemd's documentation of the protocol reads it (JOURNAL_NATIVE_PROTOCOL)."""
-    found = {}
+    fields = {}
     while data:
         line, _end, data = data.partition(b"\n")
         name, equals, value = line.partition(b"=")
         if not equals:
             (length,) = struct.unpack_from("<Q", data)
             value, data = data[8 : 8 + length], data[8 + length + 1 :]
-        found[name.decode()] = value.decode()
-    return found
+        fields[name.decode()] = value.decode()
+    return fields
 
 
 @pytest.fixture

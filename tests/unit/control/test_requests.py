@@ -96,17 +96,17 @@ def test_null_is_no_server_and_no_deadline_and_a_query_ignores_unknown_keys() ->
 
 
 def test_relay() -> None:
-    relay, channel, told = Relay(), [], []
-    relay.forward("vrrp", channel.append, "mastership", ("end", ()), lambda answer: told.append(("one", answer)))
-    relay.forward("vrrp", channel.append, "mastership", ("x",), lambda answer: told.append(("two", answer)))
-    relay.forward("checker", None, "drain", (), lambda answer: told.append(("three", answer)))
+    relay, channel, answers = Relay(), [], []
+    relay.forward("vrrp", channel.append, "mastership", ("end", ()), lambda answer: answers.append(("one", answer)))
+    relay.forward("vrrp", channel.append, "mastership", ("x",), lambda answer: answers.append(("two", answer)))
+    relay.forward("checker", None, "drain", (), lambda answer: answers.append(("three", answer)))
     assert channel == [messages.Request(1, "mastership", ("end", ())), messages.Request(2, "mastership", ("x",))]
     relay.on_answer(2, {"ok": True})
     relay.on_answer(2, {"ok": True})  # only once
     relay.on_child_end("checker")
     relay.on_child_end("vrrp")
-    assert [(who, answer["ok"]) for who, answer in told] == [("three", False), ("two", True), ("one", False)]
-    assert "died" in told[-1][1]["error"]
+    assert [(who, answer["ok"]) for who, answer in answers] == [("three", False), ("two", True), ("one", False)]
+    assert "died" in answers[-1][1]["error"]
 
 
 def test_requests_are_kept(tmp_path) -> None:
@@ -127,12 +127,12 @@ def test_a_broken_file_of_requests_is_no_request(tmp_path, text) -> None:
 
 
 NUMBERS = strategies.integers() | strategies.floats()
-SAID = strategies.none() | strategies.booleans() | NUMBERS | strategies.text(max_size=30) | strategies.lists(NUMBERS)
+VALUES = strategies.none() | strategies.booleans() | NUMBERS | strategies.text(max_size=30) | strategies.lists(NUMBERS)
 WORDS = strategies.sampled_from(["names", "seconds", "server", "deadline", "floor"])
 
 
 @settings(deadline=None, suppress_health_check=list(HealthCheck))
-@given(strategies.sampled_from(sorted(requests.CHILDREN)), strategies.dictionaries(WORDS, SAID))
+@given(strategies.sampled_from(sorted(requests.CHILDREN)), strategies.dictionaries(WORDS, VALUES))
 def test_whatever_is_asked_is_understood_or_refused_with_words(command: str, more: dict) -> None:
     try:
         kind, words = requests.CHILDREN[command][1]({"command": command, **more})

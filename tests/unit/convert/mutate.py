@@ -63,7 +63,7 @@ def gently(text: str, chance: random.Random) -> str:
         words[chance.randrange(len(words))] = chance.choice(WORDS)
         lines[at] = "".join(words)
     else:
-        lines[at] = re.sub(r"\d", lambda found: chance.choice((found[0], str(chance.randrange(10)))), lines[at])
+        lines[at] = re.sub(r"\d", lambda match: chance.choice((match[0], str(chance.randrange(10)))), lines[at])
     return "\n".join(lines)
 
 
@@ -84,13 +84,13 @@ def main(count: int, seed: int) -> int:
         texts = [change(text, chance) for text in chance.choice(BASES)]
         begin = time.process_time()
         try:
-            found = conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], NO_RESOLVER)
-            results[found.status] += 1
-            if found.status != conversion.EXIT_REFUSED:
-                found.yaml()
+            result = conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], NO_RESOLVER)
+            results[result.status] += 1
+            if result.status != conversion.EXIT_REFUSED:
+                result.yaml()
                 # convert() has read what it made; every tenth is read again, as the file that a user gets
-                made = read(found.conf(), "made").findings if number % 10 == 0 else ()
-                errors = [finding for finding in made if finding.level == "error"]
+                findings = read(result.conf(), "made").findings if number % 10 == 0 else ()
+                errors = [finding for finding in findings if finding.level == "error"]
                 if errors:
                     raise ValueError(errors[0].render())
         except Exception as error:

@@ -80,12 +80,12 @@ def convert(*texts: str, names: Names = NAMES) -> conversion.Conversion:
     ],
 )
 def test_a_file_keeps_its_meaning_and_passes_check(texts: list, status: int, result: str, finding: str) -> None:
-    found = convert(*texts)
-    reported = "\n".join(one.render() for one in found.findings)
-    assert found.status == status, reported
-    assert result in " ".join(found.conf().split())
+    outcome = convert(*texts)
+    reported = "\n".join(one.render() for one in outcome.findings)
+    assert outcome.status == status, reported
+    assert result in " ".join(outcome.conf().split())
     assert finding in reported
-    remaining = [one for one in strictly(read(found.conf(), "made.conf").findings) if one.level != "note"]
+    remaining = [one for one in strictly(read(outcome.conf(), "made.conf").findings) if one.level != "note"]
     assert [one.render() for one in remaining if one.level == "error" or "check" in one.code] == []
 
 
@@ -102,9 +102,9 @@ def test_a_file_keeps_its_meaning_and_passes_check(texts: list, status: int, res
     ],
 )
 def test_ping_nodes_are_tracked_where_ipfail_worked_and_else_named(lines: str, tracked: bool, finding: str) -> None:
-    found = convert(lines + NODES, GROUP)
-    assert ("track_script" in found.conf()) == tracked
-    reported = [one.message for one in found.findings if (one.file, one.line) == ("file0", 1)]
+    result = convert(lines + NODES, GROUP)
+    assert ("track_script" in result.conf()) == tracked
+    reported = [one.message for one in result.findings if (one.file, one.line) == ("file0", 1)]
     assert [finding in one for one in reported] == [True] * bool(finding)
 
 
@@ -128,11 +128,11 @@ def test_check_says_what_reads_a_file_of_another_format(tmp_path, capfd, text: s
 
 
 def test_the_interface_comes_from_the_route_where_it_is_known() -> None:
-    found = convert(
+    result = convert(
         "bcast eth1\nnode a b\n", "a 192.0.2.80\n", names=NAMES._replace(link=lambda _address: ("ens3", 26))
     )
-    assert "192.0.2.80/26 dev ens3" in found.conf()
-    assert "interface ens3" in found.conf()
+    assert "192.0.2.80/26 dev ens3" in result.conf()
+    assert "interface ens3" in result.conf()
 
 
 @pytest.mark.parametrize(
@@ -156,8 +156,8 @@ def test_the_interface_comes_from_the_route_where_it_is_known() -> None:
     ],
 )
 def test_a_script_gives_the_table_that_its_start_leaves(script: str) -> None:
-    found = convert(script)
-    assert found.description == convert(ADD).description, [one.render() for one in found.findings]
+    result = convert(script)
+    assert result.description == convert(ADD).description, [one.render() for one in result.findings]
 
 
 @pytest.mark.parametrize(
@@ -172,9 +172,9 @@ def test_a_script_gives_the_table_that_its_start_leaves(script: str) -> None:
     ],
 )
 def test_what_only_a_run_can_tell_is_named_and_nothing_is_run(tmp_path, before: str, unknown: str) -> None:
-    found = convert(before.format(mark=tmp_path / "mark") + "\nipvsadm -A -t $V:80 -s rr\n")
-    (error,) = found.findings
-    assert (found.status, error.line, error.code) == (2, 2, "needs-an-answer")
+    result = convert(before.format(mark=tmp_path / "mark") + "\nipvsadm -A -t $V:80 -s rr\n")
+    (error,) = result.findings
+    assert (result.status, error.line, error.code) == (2, 2, "needs-an-answer")
     assert unknown in error.message
     assert not list(tmp_path.iterdir())
 
@@ -214,9 +214,9 @@ def test_what_only_a_run_can_tell_is_named_and_nothing_is_run(tmp_path, before: 
     ],
 )
 def test_a_script_has_the_scopes_and_loops_of_the_shell(script: str, hosts: list[int]) -> None:
-    found = convert(f"ipvsadm -A -t 192.0.2.80:80\nadd() {{ ipvsadm -a -t 192.0.2.80:80 -r 192.0.2.$1; }}\n{script}\n")
-    assert found.description, [one.render() for one in found.findings]
-    servers = found.description["virtual_servers"][0]["real_servers"]
+    result = convert(f"ipvsadm -A -t 192.0.2.80:80\nadd() {{ ipvsadm -a -t 192.0.2.80:80 -r 192.0.2.$1; }}\n{script}\n")
+    assert result.description, [one.render() for one in result.findings]
+    servers = result.description["virtual_servers"][0]["real_servers"]
     assert [one["address"] for one in servers] == [f"192.0.2.{host}" for host in hosts]
 
 
@@ -228,9 +228,9 @@ def test_a_script_has_the_scopes_and_loops_of_the_shell(script: str, hosts: list
     ],
 )
 def test_a_variable_that_a_command_sets_is_unknown(change: str) -> None:
-    found = convert(f"V=192.0.2.80\n{change}\n" + ADD.replace("192.0.2.80", "$V"))
-    assert found.status == 2
-    assert "only a run of the script can tell $V" in found.findings[0].message
+    result = convert(f"V=192.0.2.80\n{change}\n" + ADD.replace("192.0.2.80", "$V"))
+    assert result.status == 2
+    assert "only a run of the script can tell $V" in result.findings[0].message
 
 
 @pytest.mark.parametrize(
@@ -282,8 +282,8 @@ def test_an_error_in_a_loop_is_reported_once() -> None:
 
 
 def test_a_value_that_the_result_cannot_have_is_refused_at_its_line() -> None:
-    found = convert('virtual=192.0.2.80:80\n\treal=192.0.2.11:80 gate\n\trequest="x"\n\treceive="(OK"\n')
-    assert [one.line for one in found.findings if one.level == "error"] == [4]
+    result = convert('virtual=192.0.2.80:80\n\treal=192.0.2.11:80 gate\n\trequest="x"\n\treceive="(OK"\n')
+    assert [one.line for one in result.findings if one.level == "error"] == [4]
 
 
 def test_a_result_that_cannot_be_written_is_no_success(tmp_path, monkeypatch, capfd) -> None:

@@ -55,17 +55,17 @@ virtual web {
 """
 
 
-def made(*texts: str, node: str = ""):
-    found = conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], NO_RESOLVER)
-    assert found.description is not None, [finding.render() for finding in found.findings]
-    reading = read(found.conf(node), "made.conf")
-    assert not reading.errors, found.conf(node)
-    return found, reading.document
+def convert(*texts: str, node: str = ""):
+    result = conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], NO_RESOLVER)
+    assert result.description is not None, [finding.render() for finding in result.findings]
+    reading = read(result.conf(node), "made.conf")
+    assert not reading.errors, result.conf(node)
+    return result, reading.document
 
 
 def test_a_pair_of_heartbeat() -> None:
-    found, first = made(HA_CF, HARESOURCES)
-    assert found.nodes() == ("lb1", "lb2")
+    result, first = convert(HA_CF, HARESOURCES)
+    assert result.nodes() == ("lb1", "lb2")
     (router,) = first.vrrp_instances
     assert (router.interface, router.priority, router.advert_int, router.nopreempt) == ("eth1", 110, 2.0, None)
     assert [(each.address, each.prefixlen, each.dev, each.label) for each in router.virtual_ipaddress] == [
@@ -73,7 +73,7 @@ def test_a_pair_of_heartbeat() -> None:
     ]  # fmt: skip
     assert router.notify_master.argv == ("/bin/sh", "-c", "/etc/init.d/nginx site start")
     assert [script.name for script in first.vrrp_scripts] == [track.name for track in router.track_script]
-    _found, second = made(HA_CF, HARESOURCES, node="lb2")
+    _result, second = convert(HA_CF, HARESOURCES, node="lb2")
     assert second.vrrp_instances[0].priority == 100
     assert first.vrrp_scripts[0].weight.weight < second.vrrp_instances[0].priority - router.priority
 
@@ -109,14 +109,14 @@ def test_what_heartbeat_makes_of_nice_failback(text: str, failback: bool) -> Non
     ],
 )
 def test_what_is_refused(files: list, says: str) -> None:
-    found = conversion.convert([("x", text) for text in files], NO_RESOLVER)
-    assert found.status == conversion.EXIT_REFUSED
-    assert says in found.findings[-1].message
+    result = conversion.convert([("x", text) for text in files], NO_RESOLVER)
+    assert result.status == conversion.EXIT_REFUSED
+    assert says in result.findings[-1].message
 
 
 @pytest.mark.parametrize("before", ["", "ipvsadm "])
 def test_a_saved_table(before: str) -> None:
-    _found, document = made("".join(before + line + "\n" for line in SAVED.splitlines()))
+    _result, document = convert("".join(before + line + "\n" for line in SAVED.splitlines()))
     web, marked = document.virtual_servers
     assert (web.lvs_sched, web.persistence_timeout, web.persistence_granularity) == ("wrr", 3600, "255.255.255.0")
     assert [(real.address, real.weight, len(real.checks)) for real in web.real_servers] == [
@@ -127,30 +127,30 @@ def test_a_saved_table(before: str) -> None:
 
 
 def test_words_that_old_ipvsadm_wrote_without_dashes() -> None:
-    _found, document = made(
+    _result, document = convert(
         "-A -u 10.0.0.1:5060 -s rr -p 60 pe sip ops\n-a -u 10.0.0.1:5060 -r 10.0.0.2:5060 -m -w 1\n"
     )
     assert (document.virtual_servers[0].persistence_engine, document.virtual_servers[0].ops) == ("sip", True)
 
 
 def test_piranha() -> None:
-    found, document = made(LVS_CF)
+    result, document = convert(LVS_CF)
     (router,), (service,) = document.vrrp_instances, document.virtual_servers
     assert [(each.address, each.prefixlen) for each in router.virtual_ipaddress] == [
         ("10.0.0.80", 24),
         ("192.168.1.1", 24),
     ]
-    assert (router.advert_int, found.nodes()) == (1.0, ("10.0.0.11", "10.0.0.12"))
+    assert (router.advert_int, result.nodes()) == (1.0, ("10.0.0.11", "10.0.0.12"))
     (server,) = service.real_servers
     assert (server.address, server.port, server.weight) == ("192.168.1.2", 80, 3)
     assert server.checks[0].urls[0].status_code == ((100, 599),)
-    assert any("server two is off" in finding.message for finding in found.findings)
+    assert any("server two is off" in finding.message for finding in result.findings)
 
 
 @pytest.mark.parametrize("texts", [(HA_CF, HARESOURCES, SAVED), (LVS_CF,)])
 def test_the_yaml_says_the_same(texts: tuple) -> None:
-    found, _document = made(*texts)
-    assert yaml.safe_load(found.yaml()) == {"lvs_cluster": found.description}
+    result, _document = convert(*texts)
+    assert yaml.safe_load(result.yaml()) == {"lvs_cluster": result.description}
 
 
 @pytest.mark.parametrize(

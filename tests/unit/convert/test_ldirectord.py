@@ -22,11 +22,11 @@ def understood(text: str):
 
 
 def converted(text: str, **options):
-    found = conversion.convert([("ldirectord.cf", text)], NAMES, **options)
-    assert found.description is not None, [finding.render() for finding in found.findings]
-    document = read(found.conf(), "made.conf")
-    assert not document.errors, found.conf()
-    return found, document.document.virtual_servers
+    result = conversion.convert([("ldirectord.cf", text)], NAMES, **options)
+    assert result.description is not None, [finding.render() for finding in result.findings]
+    document = read(result.conf(), "made.conf")
+    assert not document.errors, result.conf()
+    return result, document.document.virtual_servers
 
 
 @pytest.mark.parametrize(
@@ -71,23 +71,23 @@ def test_what_ldirectord_refuses(text: str, line: int, says: str) -> None:
     ],
 )
 def test_a_server(real: str, want: tuple, warned: str) -> None:
-    made, findings = understood(f"virtual=10.0.0.1:80\n\treal={real}\n")
-    server = made.sections[0].servers[0]
+    config, findings = understood(f"virtual=10.0.0.1:80\n\treal={real}\n")
+    server = config.sections[0].servers[0]
     assert (server.address, server.port, server.forward, server.weight, server.lower, server.upper) == want
-    said = [finding.message for finding in findings if finding.level == "warning"]
-    assert warned in "".join(said) if warned else not said
+    warnings = [finding.message for finding in findings if finding.level == "warning"]
+    assert warned in "".join(warnings) if warned else not warnings
 
 
 def test_a_range_is_a_server_each() -> None:
-    made, _findings = understood("virtual=10.0.0.1:80\n\treal=10.0.0.254->10.0.1.1:8080 masq 2\n")
-    assert [(each.address, each.port, each.weight) for each in made.sections[0].servers] == [
+    config, _findings = understood("virtual=10.0.0.1:80\n\treal=10.0.0.254->10.0.1.1:8080 masq 2\n")
+    assert [(each.address, each.port, each.weight) for each in config.sections[0].servers] == [
         ("10.0.0.254", 8080, 2), ("10.0.0.255", 8080, 2), ("10.0.1.0", 8080, 2), ("10.0.1.1", 8080, 2),
     ]  # fmt: skip
 
 
 def test_an_address_without_a_port_is_a_firewall_mark() -> None:
-    made, findings = understood("virtual=10.0.0.1\n\treal=10.0.0.2 gate\n")
-    assert (made.sections[0].mark, made.sections[0].protocol, made.sections[0].service) == (10, "fwm", "none")
+    config, findings = understood("virtual=10.0.0.1\n\treal=10.0.0.2 gate\n")
+    assert (config.sections[0].mark, config.sections[0].protocol, config.sections[0].service) == (10, "fwm", "none")
     assert "firewall mark 10" in findings[0].message
 
 
@@ -103,8 +103,8 @@ def test_an_address_without_a_port_is_a_firewall_mark() -> None:
     ],
 )
 def test_each_timeout_is_the_others_default(for_all: str, own: str, want: tuple) -> None:
-    made, _findings = understood(for_all + WEB + own)
-    assert made.timeouts(made.sections[0]) == want
+    config, _findings = understood(for_all + WEB + own)
+    assert config.timeouts(config.sections[0]) == want
 
 
 CHECKS = [
@@ -124,7 +124,7 @@ CHECKS = [
 
 @pytest.mark.parametrize(("section", "kind", "words"), CHECKS)
 def test_a_check(section: str, kind: str, words: dict) -> None:
-    _found, servers = converted(WEB + section)
+    _result, servers = converted(WEB + section)
     (check,) = servers[0].real_servers[0].checks
     assert type(check).__name__ == kind
     assert {name: getattr(check, name) for name in words} == words
@@ -132,35 +132,35 @@ def test_a_check(section: str, kind: str, words: dict) -> None:
 
 @pytest.mark.parametrize("service", ["ftp", "pop", "imap", "ldap", "nntp", "mysql", "pgsql", "sip", "simpletcp"])
 def test_keepalived_is_given_only_its_own_words(service: str) -> None:
-    found, servers = converted(WEB + f"\tservice={service}\n", keepalived=True)
-    assert "@lvs_agent" not in found.conf()
+    result, servers = converted(WEB + f"\tservice={service}\n", keepalived=True)
+    assert "@lvs_agent" not in result.conf()
     assert [type(check).__name__ for check in servers[0].real_servers[0].checks] == ["TcpCheck"]
-    assert found.status == conversion.EXIT_DIFFERENT
-    assert any("only a connection is tried" in finding.message for finding in found.findings)
+    assert result.status == conversion.EXIT_DIFFERENT
+    assert any("only a connection is tried" in finding.message for finding in result.findings)
 
 
 def test_a_script_gets_what_ldirectord_gave_it() -> None:
-    _found, servers = converted(WEB + "\tchecktype=external\n\tcheckcommand=/usr/local/bin/look\n")
+    _result, servers = converted(WEB + "\tchecktype=external\n\tcheckcommand=/usr/local/bin/look\n")
     assert servers[0].real_servers[0].checks[0].misc_path.argv == (
         "/usr/local/bin/look", "10.0.0.1", "80", "10.0.0.2", "80",
     )  # fmt: skip
 
 
 def test_connects_between_whole_checks() -> None:
-    _found, servers = converted("checkinterval=2\n" + WEB + "\tchecktype=3\n")
+    _result, servers = converted("checkinterval=2\n" + WEB + "\tchecktype=3\n")
     often, seldom = servers[0].real_servers[0].checks
     assert (type(often).__name__, type(seldom).__name__, seldom.delay_loop) == ("TcpCheck", "HttpGet", 8.0)
 
 
 @pytest.mark.parametrize("text", [WEB + "\tchecktype=on\n", "virtual=7\n\treal=10.0.0.2 gate\n"])
 def test_no_check_and_no_waiting_for_one(text: str) -> None:
-    _found, servers = converted(text)
+    _result, servers = converted(text)
     assert not servers[0].alpha
     assert not servers[0].real_servers[0].checks
 
 
 def test_a_whole_service() -> None:
-    found, (server,) = converted(
+    result, (server,) = converted(
         "quiescent=yes\nfallback=127.0.0.1:80 masq\nemailalert=a@example.net\n"
         "virtual=10.0.0.1:www\n\treal=10.0.0.2:80 ipip 5\n\treal=10.0.0.3:80 ipip\n\treal=10.0.0.4:80 gate\n"
         "\tscheduler=wlc\n\tpersistent=600\n\tnetmask=255.255.255.0\n\tfallbackcommand=/bin/sorry\n"
@@ -175,15 +175,15 @@ def test_a_whole_service() -> None:
     assert (server.sorry_server.address, server.sorry_server_lvs_method.method) == ("127.0.0.1", "NAT")
     assert server.quorum_down.argv == ("/bin/sorry", "start", "10.0.0.1:80", "tcp")
     assert [real.lvs_method and real.lvs_method.method for real in server.real_servers] == [None, None, "DR"]
-    assert "a@example.net" in found.conf()
+    assert "a@example.net" in result.conf()
 
 
 def test_passwords_are_in_the_file_alone() -> None:
     text = WEB + '\tservice=radius\n\tlogin="u"\n\tpasswd="geheim"\n\tsecret="noch-geheimer"\n\tload="x"\n'
-    found, _servers = converted(text)
-    assert "geheim" in found.conf()
-    assert "geheim" not in found.yaml()
-    assert "{{ lvs_check_secret_1 }}" in found.yaml()
+    result, _servers = converted(text)
+    assert "geheim" in result.conf()
+    assert "geheim" not in result.yaml()
+    assert "{{ lvs_check_secret_1 }}" in result.yaml()
     findings: list = []
     source = Source("x", text, findings)
     source.warn("old-meaning", 5, "a message")
@@ -192,7 +192,7 @@ def test_passwords_are_in_the_file_alone() -> None:
 
 def test_what_is_secret_is_said_by_the_language() -> None:
     router = {"auth_pass": "GEHEIM", "auth_hmac": {"keys": {1: "GEHEIM"}}, "interface": "eth0"}
-    made = conversion.Conversion({"global_defs": {"smtp_auth_pass": "GEHEIM"}, "vrrp_instances": [router]}, ()).yaml()
-    assert "GEHEIM" not in made
-    assert made.count("{{ lvs_check_secret_") == 3
-    assert "eth0" in made
+    text = conversion.Conversion({"global_defs": {"smtp_auth_pass": "GEHEIM"}, "vrrp_instances": [router]}, ()).yaml()
+    assert "GEHEIM" not in text
+    assert text.count("{{ lvs_check_secret_") == 3
+    assert "eth0" in text

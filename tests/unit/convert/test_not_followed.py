@@ -22,8 +22,8 @@ def convert(script: str) -> conversion.Conversion:
     return conversion.convert([("lvs.sh", f"{HEAD}{script}\n")], NO_RESOLVER)
 
 
-def levels(found: conversion.Conversion) -> list[str]:
-    return [one.level for one in found.findings if one.line == 3]
+def levels(result: conversion.Conversion) -> list[str]:
+    return [one.level for one in result.findings if one.line == 3]
 
 
 @pytest.mark.parametrize(
@@ -45,8 +45,8 @@ def levels(found: conversion.Conversion) -> list[str]:
     ],
 )
 def test_what_is_not_followed_and_may_reach_the_table_is_named_at_its_line(script: str) -> None:
-    found = convert(script)
-    assert (found.status, levels(found)) == (1, ["warning"]), [one.render() for one in found.findings]
+    result = convert(script)
+    assert (result.status, levels(result)) == (1, ["warning"]), [one.render() for one in result.findings]
 
 
 @pytest.mark.parametrize(
@@ -76,10 +76,10 @@ def test_what_is_not_followed_and_may_reach_the_table_is_named_at_its_line(scrip
     ],
 )
 def test_what_is_followed_or_harmless_gets_no_finding(script: str, hosts: list[int]) -> None:
-    found = convert(script)
-    assert found.description, [one.render() for one in found.findings]
-    servers = found.description["virtual_servers"][0]["real_servers"]
-    assert ([one["address"] for one in servers], levels(found)) == ([f"192.0.2.{host}" for host in (9, *hosts)], [])
+    result = convert(script)
+    assert result.description, [one.render() for one in result.findings]
+    servers = result.description["virtual_servers"][0]["real_servers"]
+    assert ([one["address"] for one in servers], levels(result)) == ([f"192.0.2.{host}" for host in (9, *hosts)], [])
 
 
 @pytest.mark.parametrize(
@@ -92,8 +92,8 @@ def test_what_is_followed_or_harmless_gets_no_finding(script: str, hosts: list[i
     ],
 )
 def test_a_variable_that_may_have_changed_is_unknown(script: str) -> None:
-    found = convert(script)
-    assert (found.status, found.findings[0].message) == (2, "only a run of the script can tell $n")
+    result = convert(script)
+    assert (result.status, result.findings[0].message) == (2, "only a run of the script can tell $n")
 
 
 @pytest.mark.parametrize("pattern", ["$(cat /x)", "[[:digit:]]", "[^a]", '[0"-"2]'])
@@ -103,8 +103,8 @@ def test_a_pattern_that_is_not_read_is_a_condition(pattern: str) -> None:
 
 def test_guards_are_one_note() -> None:
     guards = "[ $UID = 0 ] || exit 1\n[ -x /sbin/ipvsadm ] || exit 0\n"
-    found = conversion.convert([("lvs.sh", f"{guards}{HEAD}ping x || exit 3\nadd 1\n")], NO_RESOLVER)
-    (note,) = [one for one in fold(found.findings) if "assumed not" in one.message]
+    result = conversion.convert([("lvs.sh", f"{guards}{HEAD}ping x || exit 3\nadd 1\n")], NO_RESOLVER)
+    (note,) = [one for one in fold(result.findings) if "assumed not" in one.message]
     assert (note.level, note.line, note.also) == ("note", 1, (2, 5))
 
 

@@ -73,10 +73,10 @@ def ports():
 )
 def test_pages(ports, page: str, verdicts: str, differ: bool) -> None:
     text = f'checktimeout=3\nvirtual=10.0.0.1:80\n\treal=127.0.0.1:{ports[0]} masq\n\tservice=http\n\trequest="{page}"\n\treceive="Test Page"\n'
-    found = compare([("ldirectord.cf", text)], keepalived=False)
-    (line,) = found.lines
+    comparison = compare([("ldirectord.cf", text)], keepalived=False)
+    (line,) = comparison.lines
     assert verdicts in line
-    assert found.differ is differ
+    assert comparison.differ is differ
 
 
 @pytest.mark.parametrize(

@@ -54,9 +54,9 @@ def director_file(draw, host: int) -> str:
     return f"{some(TOP)}\n{script}{routers}{SERVICE.format(chr(10).join(servers))}".replace("HOST", str(host))
 
 
-def written(found: conversion.Conversion, host: str, hosts: list) -> render.Rendering:
+def written(result: conversion.Conversion, host: str, hosts: list) -> render.Rendering:
     """What the roles write for this host from the YAML text."""
-    description = yaml.safe_load(re.sub(r"\{\{ lvs_check_secret_\d+ \}\}", "0123", found.yaml()))["lvs_cluster"]
+    description = yaml.safe_load(re.sub(r"\{\{ lvs_check_secret_\d+ \}\}", "0123", result.yaml()))["lvs_cluster"]
     inventory = Inventory({"all": hosts, "directors": hosts}, lambda name: {"lvs_address": f"10.9.0.{name[-1]}"})
     return render.of_host(description, host, inventory, "lvs_cluster")
 
@@ -68,20 +68,20 @@ def test_each_director_keeps_its_meaning_or_the_difference_is_reported(texts: tu
     readings = {host: read(text, host) for host, text in files.items()}
     assume(not any(one.level == "error" for each in readings.values() for one in strictly(each.findings)))
     named = [(f"{host}.conf", text) for host, text in files.items()]
-    found = conversion.convert(named, NO_RESOLVER, describe=True, node="d1")
-    reported = " ".join(one.message for one in found.findings)
+    result = conversion.convert(named, NO_RESOLVER, describe=True, node="d1")
+    reported = " ".join(one.message for one in result.findings)
     for host, reading in readings.items():
-        made = written(found, host, list(files))
-        assert made.text is not None, made.errors
-        for difference in compare.differences(reading.document, read(made.text, host).document):
+        rendering = written(result, host, list(files))
+        assert rendering.text is not None, rendering.errors
+        for difference in compare.differences(reading.document, read(rendering.text, host).document):
             keyword = [step for step in difference.steps if step in compare.DERIVED]
             if keyword != ["router_id"] or difference.before is not None:  # its default is the host's name
                 assert len(files) == 1, difference.render()
                 assert keyword, difference.render()
                 assert keyword[0] in reported or difference.before is None, difference.render()
-                assert found.status == 1 or keyword == ["router_id"]
+                assert result.status == 1 or keyword == ["router_id"]
     between = cluster.check([cluster.Director(host, reading.served) for host, reading in readings.items()])
-    assert len(files) == 1 or found.status == any(one.level == "error" for one in between), reported
+    assert len(files) == 1 or result.status == any(one.level == "error" for one in between), reported
 
 
 @pytest.mark.parametrize(
@@ -95,20 +95,20 @@ def test_each_director_keeps_its_meaning_or_the_difference_is_reported(texts: tu
 )
 def test_one_file_does_not_make_up_the_values_of_another_director(text: str, named: str) -> None:
     text = text.replace("HOST", "1")
-    found = conversion.convert([("keepalived.conf", text)], NO_RESOLVER, describe=True, node="d1")
-    assert found.status == 1
-    assert any(named in one.message for one in found.findings)
-    own = read(written(found, "d1", ["d1", "d2"]).text, "d1").document
+    result = conversion.convert([("keepalived.conf", text)], NO_RESOLVER, describe=True, node="d1")
+    assert result.status == 1
+    assert any(named in one.message for one in result.findings)
+    own = read(written(result, "d1", ["d1", "d2"]).text, "d1").document
     assert not compare.differences(read(text, "d1").document, own, ignore=["router_id"])
-    assert "there is no value for d2" in written(found, "d2", ["d1", "d2"]).errors[0]
+    assert "there is no value for d2" in written(result, "d2", ["d1", "d2"]).errors[0]
 
 
 @pytest.mark.parametrize("lines", ["@lb1 weight 2\n@lb2 weight 5", "@lb1 weight 2\n@^lb1 weight 5"])
 def test_id_lines_become_values_of_directors(lines: str) -> None:
-    found = conversion.convert([("x", SERVICE.format(SERVER.format(lines)))], NO_RESOLVER, describe=True)
-    assert "@lb1" in found.findings[0].message
+    result = conversion.convert([("x", SERVICE.format(SERVER.format(lines)))], NO_RESOLVER, describe=True)
+    assert "@lb1" in result.findings[0].message
     for host, weight in (("lb1", 2), ("lb2", 5)):
-        assert f"weight {weight}" in written(found, host, ["lb1", "lb2"]).text
+        assert f"weight {weight}" in written(result, host, ["lb1", "lb2"]).text
 
 
 def test_includes_are_followed_and_a_missing_one_is_named(tmp_path, capfd) -> None:
@@ -125,9 +125,9 @@ def test_includes_are_followed_and_a_missing_one_is_named(tmp_path, capfd) -> No
 
 
 def test_files_with_nothing_in_common_are_parts_of_one() -> None:
-    found = conversion.convert([("vrrp.conf", router(1, "")), ("lvs.conf", PLAIN)], NO_RESOLVER, describe=True)
-    assert "by_director" not in found.yaml()
-    assert set(found.description) == {"vrrp_instances", "virtual_servers"}
+    result = conversion.convert([("vrrp.conf", router(1, "")), ("lvs.conf", PLAIN)], NO_RESOLVER, describe=True)
+    assert "by_director" not in result.yaml()
+    assert set(result.description) == {"vrrp_instances", "virtual_servers"}
 
 
 @pytest.mark.parametrize(
@@ -177,9 +177,9 @@ def test_a_missing_include_says_where_to_put_the_file(tmp_path, capfd) -> None:
 )
 def test_an_error_between_the_directors_is_named(old: str, new: str, code: str) -> None:
     first, second = (router(1, f"priority {priority}\n{IN_ROUTER[-1]}") for priority in (100, 90))
-    found = conversion.convert([("d1.conf", first), ("d2.conf", second.replace(old, new))], NO_RESOLVER, describe=True)
-    shown = "\n".join(one.render() for one in found.findings if one.level == "warning")
-    assert found.status == 1
+    result = conversion.convert([("d1.conf", first), ("d2.conf", second.replace(old, new))], NO_RESOLVER, describe=True)
+    shown = "\n".join(one.render() for one in result.findings if one.level == "warning")
+    assert result.status == 1
     assert f"the roles will refuse this ({code})" in shown
     assert not re.search("0123|4567", shown)
 
@@ -193,12 +193,12 @@ def test_the_other_directors_of_id_lines_are_not_compared_with_the_named_ones() 
 
 def test_a_global_setting_that_two_old_files_give_differently_is_named() -> None:
     script = "ipvsadm -A -t 192.0.2.80:80\nipvsadm -a -t 192.0.2.80:80 -r 192.0.2.11\nipvsadm --set {} 0 0\n"
-    found = conversion.convert([("a", script.format(900)), ("b", script.format(60))], NO_RESOLVER)
-    assert [one.file for one in found.findings if "lvs_timeouts differs" in one.message] == ["b"]
+    result = conversion.convert([("a", script.format(900)), ("b", script.format(60))], NO_RESOLVER)
+    assert [one.file for one in result.findings if "lvs_timeouts differs" in one.message] == ["b"]
 
 
 def test_routers_with_the_same_address_belong_to_different_directors() -> None:
     files = [("d1.conf", router(1, "")), ("d2.conf", router(2, "").replace(".82", ".81"))]
-    found = conversion.convert(files, NO_RESOLVER, describe=True)
-    assert found.directors == ("d1", "d2")
-    assert "router-alone" in {one.code for one in found.findings}
+    result = conversion.convert(files, NO_RESOLVER, describe=True)
+    assert result.directors == ("d1", "d2")
+    assert "router-alone" in {one.code for one in result.findings}

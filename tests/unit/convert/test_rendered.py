@@ -139,10 +139,10 @@ DIRECTORS = {
 
 
 def described(text: str):
-    found = conversion.convert([("keepalived.conf", text)], NO_RESOLVER, describe=True)
-    assert found.description is not None, [finding.render() for finding in found.findings]
-    assert found.status == conversion.EXIT_DIFFERENT
-    return yaml.safe_load(found.yaml())["lvs_cluster"]
+    result = conversion.convert([("keepalived.conf", text)], NO_RESOLVER, describe=True)
+    assert result.description is not None, [finding.render() for finding in result.findings]
+    assert result.status == conversion.EXIT_DIFFERENT
+    return yaml.safe_load(result.yaml())["lvs_cluster"]
 
 
 @pytest.mark.parametrize(
@@ -162,12 +162,12 @@ def test_each_director_gets_its_own_file_again() -> None:
     addresses = {host: {"lvs_address": f"10.0.0.{words['own']}"} for host, words in DIRECTORS.items()}
     known = Inventory({"all": list(DIRECTORS), "directors": list(DIRECTORS)}, lambda host: addresses[host])
     for host, words in DIRECTORS.items():
-        made = derive(described(EVRARDJP.format(**words)), host, known, "")
-        assert not made.findings
-        (router,) = made.config["vrrp_instances"]
+        derivation = derive(described(EVRARDJP.format(**words)), host, known, "")
+        assert not derivation.findings
+        (router,) = derivation.config["vrrp_instances"]
         assert (router["state"], router["unicast_src_ip"]) == (words["state"], f"10.0.0.{words['own']}")
         assert router["unicast_peer"] == [f"10.0.0.{words['peer']}"]
-        assert made.config["global_defs"] == {"router_id": host}
+        assert derivation.config["global_defs"] == {"router_id": host}
 
 
 def test_the_command(tmp_path, capfd) -> None:
@@ -190,22 +190,22 @@ def describe(text: str) -> conversion.Conversion:
 @pytest.mark.parametrize(("source", "own"), [("192.0.2.80", False), ("2001:db8:0::80", False), ("192.0.2.1", True)])
 def test_a_virtual_address_as_the_source_of_a_route_is_the_same_on_all_directors(source: str, own: bool) -> None:
     network = "2001:db8:1::/64" if ":" in source else "198.51.100.0/24"
-    found = describe(
+    result = describe(
         "vrrp_instance V {\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {\n192.0.2.80/24\n}\n"
         f"virtual_ipaddress_excluded {{\n2001:db8::80\n}}\nvirtual_routes {{\n{network} dev eth0 src {source}\n}}\n}}\n"
     )
-    assert ("by_director" in found.yaml(), found.status) == (own, int(own))
+    assert ("by_director" in result.yaml(), result.status) == (own, int(own))
 
 
 @pytest.mark.parametrize("line", ["lvs_id one", "vrrp_garp_interval 0", "smtp_connect_timeout 30 s"])
 def test_what_keepalived_ignores_is_left_out_with_a_note(line: str) -> None:
-    found = describe(f"global_defs {{\n{line}\n}}\n")
-    assert [(one.level, one.code, one.line) for one in found.findings] == [("note", "old-unused", 2)]
+    result = describe(f"global_defs {{\n{line}\n}}\n")
+    assert [(one.level, one.code, one.line) for one in result.findings] == [("note", "old-unused", 2)]
 
 
 def test_a_password_that_version_3_drops_is_left_out_with_a_note() -> None:
-    found = describe(
+    result = describe(
         "vrrp_instance V {\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {\n2001:db8::80\n}\n"
         "authentication {\nauth_type PASS\nauth_pass hidden\n}\n}\n"
     )
-    assert [(one.level, one.code, one.line) for one in found.findings] == [("note", "old-unused", 8)]
+    assert [(one.level, one.code, one.line) for one in result.findings] == [("note", "old-unused", 8)]

@@ -50,9 +50,9 @@ def test_paths_have_interface_router_and_family() -> None:
 
 
 def test_an_instance_and_a_namespace_stand_in_the_path() -> None:
-    found = objects.objects(read("net_namespace blue\ninstance one-two\n" + FILE, "k.conf").document)
-    assert found.daemon == "/org/keepalived/Vrrp1/blue/one_two/Vrrp"
-    assert all(path.startswith("/org/keepalived/Vrrp1/blue/one_two/Instance/") for path in found.routers)
+    tree = objects.objects(read("net_namespace blue\ninstance one-two\n" + FILE, "k.conf").document)
+    assert tree.daemon == "/org/keepalived/Vrrp1/blue/one_two/Vrrp"
+    assert all(path.startswith("/org/keepalived/Vrrp1/blue/one_two/Instance/") for path in tree.routers)
 
 
 @pytest.mark.parametrize(("path", "state", "name"), [(A, (2, "Master"), "A"), (B, (3, "Fault"), "B")])
@@ -90,11 +90,11 @@ def test_methods(path: str, interface: str, member: str, wanted: Request) -> Non
     ],
 )
 def test_what_there_is_not_is_an_error(path: str, interface: str, member: str, words: tuple) -> None:
-    found = call(path, interface, member, *words)
-    assert found.header.message_type is MessageType.error
-    assert found.header.fields[HeaderFields.reply_serial] == 7
-    assert found.header.fields[HeaderFields.error_name].startswith("org.freedesktop.DBus.Error.")
-    found.serialise(serial=1)
+    reply = call(path, interface, member, *words)
+    assert reply.header.message_type is MessageType.error
+    assert reply.header.fields[HeaderFields.reply_serial] == 7
+    assert reply.header.fields[HeaderFields.error_name].startswith("org.freedesktop.DBus.Error.")
+    reply.serialise(serial=1)
 
 
 def test_every_path_leads_to_the_objects() -> None:

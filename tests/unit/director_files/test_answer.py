@@ -9,8 +9,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output 
 
 
 def test_a_finding_as_data_shows_no_secret():
-    found = Finding("warning", "password-cut", "'geheimnis' is cut to 'geheimni'", "at most 8", "k.conf", 4, 9, "x")
-    assert finding_data(found, "auth_pass geheimnis\n") == {
+    finding = Finding("warning", "password-cut", "'geheimnis' is cut to 'geheimni'", "at most 8", "k.conf", 4, 9, "x")
+    assert finding_data(finding, "auth_pass geheimnis\n") == {
         "level": "warning",
         "code": "password-cut",
         "message": "'********' is cut to '********'",

@@ -21,8 +21,8 @@ def folder(tmp_path, monkeypatch):
 
 
 def script(path, data=GOOD, mode="0755"):
-    said = {"dest": str(path), "owner": str(os.getuid()), "group": str(os.getgid()), "mode": mode}
-    return scripts.Script.of(said, data)
+    options = {"dest": str(path), "owner": str(os.getuid()), "group": str(os.getgid()), "mode": mode}
+    return scripts.Script.of(options, data)
 
 
 def test_brought_once_and_put_back(folder):

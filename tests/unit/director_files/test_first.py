@@ -18,7 +18,7 @@ def etc(tmp_path, monkeypatch):
     return tmp_path / "etc"
 
 
-def made(etc, kind):
+def create_file(etc, kind):
     """A file of each kind that may be there before us."""
     path = etc / "keepalived.conf"
     if kind != "nothing at all":
@@ -49,7 +49,7 @@ def seen(folder):
 
 @pytest.mark.parametrize("kind", ["nothing at all", "a folder", "a file", "a link", "a link to nothing"])
 def test_it_is_put_back(etc, kind):
-    path = made(etc, kind)
+    path = create_file(etc, kind)
     before = seen(etc.parent)
     was = original_state.read_file_state(str(path))
     assert original_state.remember(str(path), was)
@@ -67,7 +67,7 @@ def test_it_is_put_back(etc, kind):
 
 
 def test_a_folder_with_somebody_else_s_files_stays(etc):
-    path = made(etc, "nothing at all")
+    path = create_file(etc, "nothing at all")
     original_state.remember(str(path), original_state.read_file_state(str(path)))
     etc.mkdir()
     (etc / "other").write_text("")

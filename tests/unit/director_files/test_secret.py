@@ -65,7 +65,7 @@ def test_a_message_about_a_file_has_none_of_its_secrets(message, shown):
 
 
 @pytest.mark.parametrize(
-    ("config", "found"),
+    ("config", "expected"),
     [
         ("", ()),
         ("a 1\n auth_pass abcdefghij # no\nb", ("abcdefghij # no", "abcdefghij", "abcdefgh", "no")),
@@ -73,8 +73,8 @@ def test_a_message_about_a_file_has_none_of_its_secrets(message, shown):
         ("monkey 1 abcd\nkeyword abcd\nauth_pass", ()),
     ],
 )
-def test_secrets_are_found_line_by_line(config, found):
-    assert secrets(config) == found
+def test_secrets_are_found_line_by_line(config, expected):
+    assert secrets(config) == expected
 
 
 @pytest.mark.parametrize(
@@ -99,10 +99,10 @@ def test_secrets_are_found_line_by_line(config, found):
 )
 def test_no_finding_shows_a_secret_and_its_reason_stays(line):
     text = f"$PW=GEHEIM\nvrrp_instance V {{\n  virtual_router_id 1\n  authentication {{\n    {line}\n  }}\n}}\n"
-    found = [finding for finding in read(text, "a.conf").findings if finding.line == 5]
-    assert found
-    assert all("GEHEIM" not in f"{one!r}{one.render()}" for one in found)
-    assert all("********" not in one.message or len(one.message) > 20 for one in found)
+    findings = [finding for finding in read(text, "a.conf").findings if finding.line == 5]
+    assert findings
+    assert all("GEHEIM" not in f"{one!r}{one.render()}" for one in findings)
+    assert all("********" not in one.message or len(one.message) > 20 for one in findings)
 
 
 def test_a_short_secret_does_not_eat_the_message():
@@ -140,8 +140,8 @@ def test_a_masked_file_reads_as_the_file_does():
     shown = masked(text, READS)
     assert key not in shown
     assert "geheimni" not in shown
-    told = [[(one.code, one.line) for one in read(each, "a.conf").findings] for each in (text, shown)]
-    assert told[0] == told[1]
+    positions = [[(one.code, one.line) for one in read(each, "a.conf").findings] for each in (text, shown)]
+    assert positions[0] == positions[1]
 
 
 LINK = "global_defs {\n    @lvs_agent peer 192.0.2.2\n    @lvs_agent peer_key %s\n}\n"

@@ -18,24 +18,24 @@ BLOCK = re.compile(
     r"^ *```(?:yaml|\{code-block\} yaml)\n(?: *:caption:[^\n]*\n)?(.*?)^ *```$", re.MULTILINE | re.DOTALL
 )
 EXAMPLES = [
-    pytest.param(found[1], id=f"{path.relative_to(SITE)}:{number}")
+    pytest.param(match[1], id=f"{path.relative_to(SITE)}:{number}")
     for path in sorted(SITE.rglob("*.md"))
-    for number, found in enumerate(BLOCK.finditer(path.read_text()))
-    if re.search(r"^lvs_cluster:", textwrap.dedent(found[1]), re.MULTILINE)  # not an inventory, or a play
+    for number, match in enumerate(BLOCK.finditer(path.read_text()))
+    if re.search(r"^lvs_cluster:", textwrap.dedent(match[1]), re.MULTILINE)  # not an inventory, or a play
 ]
 
 
 @pytest.mark.parametrize("text", EXAMPLES)
 def test_an_example_passes(text):
-    said = yaml.safe_load(re.sub(r"\{\{ vault_\w+ \}\}", "geheim" * 6, text))
-    description = said["lvs_cluster"]
+    variables = yaml.safe_load(re.sub(r"\{\{ vault_\w+ \}\}", "geheim" * 6, text))
+    description = variables["lvs_cluster"]
     known = inventory_of_pages(description)
     mades, documents = {}, {}
     for host in ("d1", "d2"):
-        made = render.of_host(description, host, known, "lvs_cluster")
-        assert made.errors == []
-        mades[host] = made
-        checked = director_needs.check(made.text, "keepalived.conf", host, "agent")
+        rendering = render.of_host(description, host, known, "lvs_cluster")
+        assert rendering.errors == []
+        mades[host] = rendering
+        checked = director_needs.check(rendering.text, "keepalived.conf", host, "agent")
         assert checked.errors == []
         assert [each for each in checked.warnings if "[password-cut]" not in each] == []  # the stand-in is long
         documents[host] = checked.document

@@ -31,8 +31,8 @@ def trials():
 def test_no_row_of_the_page_is_left_out():
     page, tried = set(rows()), set()
     for section, what in trials():
-        found = {row for row in page if section in row[0] and what == row[1]}
-        assert len(found) == 1, f"docs/limits.md has {len(found)} rows {what!r} under {section!r}"
-        tried |= found
+        matches = {row for row in page if section in row[0] and what == row[1]}
+        assert len(matches) == 1, f"docs/limits.md has {len(matches)} rows {what!r} under {section!r}"
+        tried |= matches
     assert page
     assert sorted(page - tried) == []

@@ -34,10 +34,10 @@ TYPED = sorted({line for path in PAGES for line in pages.commands(path)})
 
 @pytest.mark.parametrize("text", DESCRIBED)
 def test_a_cluster_that_is_shown_has_no_mistake(text):
-    said = yaml.safe_load(text.replace("{{ vault_auth_pass }}", "secret").replace("{{ vault_peer_key }}", "k" * 32))[
-        "lvs_cluster"
-    ]
-    assert check.check_all(inventory_of_pages(said)).errors == []
+    variables = yaml.safe_load(
+        text.replace("{{ vault_auth_pass }}", "secret").replace("{{ vault_peer_key }}", "k" * 32)
+    )["lvs_cluster"]
+    assert check.check_all(inventory_of_pages(variables)).errors == []
 
 
 def test_the_recipe_for_ipv6_gets_no_warning():

@@ -13,5 +13,5 @@ ROOT = pathlib.Path(__file__).parents[3]
 
 def test_the_committed_files_are_what_would_be_generated() -> None:
     command = [sys.executable, str(ROOT / "tools" / "write-reference"), "--check"]
-    found = subprocess.run(command, capture_output=True, text=True, check=False, timeout=60)
-    assert (found.returncode, found.stdout) == (0, ""), found.stderr
+    result = subprocess.run(command, capture_output=True, text=True, check=False, timeout=60)
+    assert (result.returncode, result.stdout) == (0, ""), result.stderr

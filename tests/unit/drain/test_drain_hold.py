@@ -33,8 +33,10 @@ def follows(name, weight=""):
 
 def test_where_the_servers_of_a_file_stand():
     group = "virtual_server_group G {\n 192.0.2.1 80\n}\n"
-    found = document(("192.0.2.80 80", {1: "weight 3", 2: ""}), ("group G", {1: ""}), ("fwmark 5", {1: ""}), more=group)
-    assert [(entry.place, entry.weight) for entry in hold.pool_entries(found)] == [
+    config = document(
+        ("192.0.2.80 80", {1: "weight 3", 2: ""}), ("group G", {1: ""}), ("fwmark 5", {1: ""}), more=group
+    )
+    assert [(entry.place, entry.weight) for entry in hold.pool_entries(config)] == [
         ((WEB, "10.0.0.1:80"), 3),
         ((WEB, "10.0.0.2:80"), 1),
         ((None, "10.0.0.1:0"), 1),
@@ -79,9 +81,9 @@ VRRP = """vrrp_instance V {
     ],
 )
 def test_the_number_that_holds_a_server_out(services, more, numbers):
-    found = document(*services, more=more)
-    pool_entries = list(hold.pool_entries(found))
-    assert hold.numbers(pool_entries, hold.list_vrrp_files(found), Target(("10.0.0.1",))) == numbers
+    config = document(*services, more=more)
+    pool_entries = list(hold.pool_entries(config))
+    assert hold.numbers(pool_entries, hold.list_vrrp_files(config), Target(("10.0.0.1",))) == numbers
     for entry in pool_entries:
         for watch in entry.watches:  # as the agent's own check, proved beside keepalived, takes it
             if watch.path in numbers:
@@ -93,7 +95,7 @@ ROW = Row(WEB, "10.0.0.1:80", 0, 0, 0)
 
 
 @pytest.mark.parametrize(
-    ("files", "rows", "lasting", "said"),
+    ("files", "rows", "lasting", "expected"),
     [
         (["/run/A"], [ROW], True, [TLS]),
         ([], [ROW], True, [WEB, TLS]),
@@ -101,9 +103,9 @@ ROW = Row(WEB, "10.0.0.1:80", 0, 0, 0)
         ([], [ROW, ROW._replace(service=TLS)], False, []),
     ],
 )
-def test_where_keepalived_may_bring_it_back_is_said(files, rows, lasting, said):
-    found = document(("192.0.2.80 80", {1: follows("A"), 2: ""}), ("192.0.2.80 443", {1: ""}))
+def test_where_keepalived_may_bring_it_back_is_said(files, rows, lasting, expected):
+    config = document(("192.0.2.80 80", {1: follows("A"), 2: ""}), ("192.0.2.80 443", {1: ""}))
     lines = list(
-        hold.list_warnings(list(hold.pool_entries(found)), set(files), rows, Target(("10.0.0.1",)), persistent=lasting)
+        hold.list_warnings(list(hold.pool_entries(config)), set(files), rows, Target(("10.0.0.1",)), persistent=lasting)
     )
-    assert [line.partition(" -> ")[0] for line in lines] == said
+    assert [line.partition(" -> ")[0] for line in lines] == expected

@@ -15,11 +15,11 @@ ROWS = [R1, R2, R1_DNS]
 
 
 @pytest.mark.parametrize(
-    ("port", "service", "found"),
+    ("port", "service", "expected"),
     [(None, None, [R1, R1_DNS]), (80, None, [R1]), (None, DNS, [R1_DNS]), (80, DNS, [])],
 )
-def test_which_destinations_are_the_server(port, service, found):
-    assert plan.matching_rows(ROWS, plan.Target(("10.0.0.1", "2001:db8::1"), port, service)) == found
+def test_which_destinations_are_the_server(port, service, expected):
+    assert plan.matching_rows(ROWS, plan.Target(("10.0.0.1", "2001:db8::1"), port, service)) == expected
 
 
 PLACES = [(WEB, "10.0.0.1:80"), (None, "10.0.0.2:80"), (DNS, "[2001:db8::1]:53")]

@@ -18,12 +18,12 @@ def file(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("said", "since", "end"),
+    ("content", "since", "end"),
     [("5\n", None, "5\n"), (None, None, None), ("5\n", "7\n", "7\n"), (None, "7\n", "7\n")],
 )
-def test_what_the_file_said(file, said, since, end):
-    if said is not None:
-        file.write_text(said)
+def test_what_the_file_said(file, content, since, end):
+    if content is not None:
+        file.write_text(content)
         file.chmod(0o604)
     for number in ("-2\n", "-4\n"):  # the second time it says what we said: that is not what it said before
         records_io.hold({str(file): number}, ["10.0.0.1:80"])
@@ -31,10 +31,10 @@ def test_what_the_file_said(file, said, since, end):
     if since is not None:
         file.write_text(since)
     records_io.release_drain(TWO)
-    assert records_io.read_hold_records()[str(file)] == records_io.HoldRecord(["10.0.0.1:80"], "-4\n", said)
+    assert records_io.read_hold_records()[str(file)] == records_io.HoldRecord(["10.0.0.1:80"], "-4\n", content)
     records_io.release_drain(ONE)
     assert (file.read_text() if file.exists() else None) == end
-    assert said is None or file.stat().st_mode & 0o777 == 0o604
+    assert content is None or file.stat().st_mode & 0o777 == 0o604
     assert records_io.read_hold_records() == {}
     assert [path.name for path in file.parent.iterdir()] == ([file.name] if end else [])
 

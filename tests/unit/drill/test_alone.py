@@ -44,7 +44,7 @@ BOTH = [(VIP, THEIRS, "reply"), (OTHER, THEIRS, "reply")]
     [
         view(MASTER, adverts=[SENT]),
         view((), BOTH, [advert()], [HEARD]),
-        # a handing over in the middle of the look: both sent adverts, neither had the addresses all the time
+        # a handing over in the middle of the observation: both sent adverts, neither had the addresses all the time
         view((), BOTH, [SENT, advert(count=2)], [HEARD]),
         view(MASTER, adverts=[SENT, advert(count=1)], heard=[HEARD]),
         view(MASTER, adverts=[SENT, advert(priority=0)]),

@@ -26,6 +26,6 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.bounds import Vr
     ],
 )
 def test_bound(kind, vrrp, check, seconds):
-    found = bound(kind, vrrp, check)
-    assert found.seconds == (seconds if seconds is None else pytest.approx(seconds))
-    assert found.formula
+    result = bound(kind, vrrp, check)
+    assert result.seconds == (seconds if seconds is None else pytest.approx(seconds))
+    assert result.formula

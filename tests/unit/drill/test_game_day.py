@@ -23,11 +23,11 @@ def drill(scenario="kill", limit=None, **how):
 
 def day(*results, started="2026-12-21T08:00:00Z", drills=DRILLS):
     """A game day; each result is a drill's report, a failure, or None for a drill that has begun."""
-    made = game_day.begin("Release", started, drills)
+    record = game_day.begin("Release", started, drills)
     for number, result in enumerate(results):
         failure = result if isinstance(result, str) else ""
-        game_day.enter(made, number, None if failure else result, "../kill-1/report.html", failure)
-    return made
+        game_day.enter(record, number, None if failure else result, "../kill-1/report.html", failure)
+    return record
 
 
 @pytest.mark.parametrize(
@@ -43,15 +43,15 @@ def day(*results, started="2026-12-21T08:00:00Z", drills=DRILLS):
     ],
 )
 def test_verdicts(results, rows, verdict):
-    made = day(*results)
-    assert [row["verdict"] for row in made["drills"]] == rows
-    assert made["verdict"] == verdict
+    record = day(*results)
+    assert [row["verdict"] for row in record["drills"]] == rows
+    assert record["verdict"] == verdict
 
 
 def test_a_drill_that_was_broken_off_has_failed_without_a_limit():
-    made = day(None)
-    game_day.enter(made, 0, drill(), "", "broken off")
-    assert (made["drills"][0]["verdict"], made["drills"][0]["reasons"]) == ("failed", ["broken off"])
+    record = day(None)
+    game_day.enter(record, 0, drill(), "", "broken off")
+    assert (record["drills"][0]["verdict"], record["drills"][0]["reasons"]) == ("failed", ["broken off"])
 
 
 def test_differences():

@@ -60,8 +60,11 @@ def test_the_theory_follows_the_files(text, seconds):
 )
 def test_the_segment_is_that_of_the_routers(host, address, near):
     service = {"address": VIP, "port": 80, "protocol": "TCP", "lvs_method": "DR", "real_servers": "real_servers"}
-    said = {"announce": {"as": 65010, "routers": [{"address": "10.2.0.1", "as": 65000}]}, "virtual_servers": [service]}
-    hosts = {"d1": {"lvs_address": "10.2.0.2", "lvs_cluster": said}, "r1": {"lvs_address": "10.2.0.3"}}
+    description = {
+        "announce": {"as": 65010, "routers": [{"address": "10.2.0.1", "as": 65000}]},
+        "virtual_servers": [service],
+    }
+    hosts = {"d1": {"lvs_address": "10.2.0.2", "lvs_cluster": description}, "r1": {"lvs_address": "10.2.0.3"}}
     known = Inventory({"all": list(hosts), "directors": ["d1"], "real_servers": ["r1"]}, hosts.__getitem__)
     assert routers.near(host, [address], known) == near
     if near:

@@ -50,9 +50,9 @@ GOOD = Settings(log="/run/x", limit=10, address="192.0.2.80")
     ],
 )
 def test_settings(change, words):
-    found = "; ".join(problems(dataclasses.replace(GOOD, **change)))
-    assert words in found
-    assert bool(found) == bool(words)
+    message = "; ".join(problems(dataclasses.replace(GOOD, **change)))
+    assert words in message
+    assert bool(message) == bool(words)
 
 
 def test_the_log_never_has_the_word():

@@ -20,11 +20,11 @@ def host(ways, links=LINKS):
         if words[2] == "route":
             return 0, json.dumps([ways[words[-1]]] if words[-1] in ways else []), ""
         rows = [(name, [one.split("/") for one in each]) for name, each in links.items()]
-        told = [
+        interfaces = [
             {"ifname": name, "addr_info": [{"local": one, "prefixlen": int(n)} for one, n in each]}
             for name, each in rows
         ]
-        return 0, json.dumps(told), ""
+        return 0, json.dumps(interfaces), ""
 
     return run
 

@@ -30,8 +30,8 @@ def reply(mac, address=VIP, how="reply"):
     ],
 )
 def test_who_answers_on_the_segment(way, seen, words):
-    said = proof.refusal(VIP, way, seen, [DIRECTOR])
-    assert words in said if words else said == ""
+    refusal = proof.refusal(VIP, way, seen, [DIRECTOR])
+    assert words in refusal if words else refusal == ""
 
 
 def view(*addresses, adverts=()):
@@ -60,5 +60,5 @@ def test_where_a_director_answers():
     ],
 )
 def test_a_ceiling_for_all_requests_together(values, wrong):
-    found = problems(Settings(log="/run/x", limit=10, address=VIP, **values))
-    assert [line.split(":")[0] for line in found] == (["rate"] if wrong else [])
+    messages = problems(Settings(log="/run/x", limit=10, address=VIP, **values))
+    assert [line.split(":")[0] for line in messages] == (["rate"] if wrong else [])

@@ -22,13 +22,13 @@ NAMES = {OLD: "dir1", NEW: "dir2", "192.0.2.1": "dir1", "192.0.2.2": "dir2"}
 NONE = report.Limits()
 
 
-def made(limits=NONE, **how):
+def build_report(limits=NONE, **how):
     return report.report(timeline(log(**how)), CRASH, BOUND, limits, NAMES)
 
 
 def test_a_failover():
-    found = made()
-    measured = found["measured"]
+    summary = build_report()
+    measured = summary["measured"]
     # The last answer before came at 2.992 s, the first after at 6.502 s.
     assert measured["blackout"] == pytest.approx(3.51, abs=1e-6)
     assert measured["first_answer"] == pytest.approx(3.502, abs=1e-6)
@@ -37,13 +37,13 @@ def test_a_failover():
     assert measured["requests"] == 1000
     assert measured["lost"] == 350
     assert (measured["held"], measured["kept"], measured["broken"], measured["silent"]) == (1, 0, 1, 0)
-    assert found["theory"]["seconds"] == pytest.approx(3.609375)
-    assert found["servers"] == {"rs1": 325, "rs2": 325}
-    assert found["errors"] == {"timeout": 350}
-    assert [(h["host"], h["address"]) for h in found["holders"]] == [("dir1", VIP), ("dir2", VIP)]
-    assert [(s["host"], s["vrid"]) for s in found["speakers"]] == [("dir1", 51), ("dir2", 51)]
-    assert found["verdict"] == "passed"
-    assert found["reasons"] == []
+    assert summary["theory"]["seconds"] == pytest.approx(3.609375)
+    assert summary["servers"] == {"rs1": 325, "rs2": 325}
+    assert summary["errors"] == {"timeout": 350}
+    assert [(h["host"], h["address"]) for h in summary["holders"]] == [("dir1", VIP), ("dir2", VIP)]
+    assert [(s["host"], s["vrid"]) for s in summary["speakers"]] == [("dir1", 51), ("dir2", 51)]
+    assert summary["verdict"] == "passed"
+    assert summary["reasons"] == []
 
 
 @pytest.mark.parametrize(
@@ -62,42 +62,42 @@ def test_a_failover():
     ],
 )
 def test_verdict(how, limits, verdict, words):
-    found = made(limits, **how)
-    assert found["verdict"] == verdict, found["reasons"]
-    assert words in "; ".join(found["reasons"])
+    summary = build_report(limits, **how)
+    assert summary["verdict"] == verdict, summary["reasons"]
+    assert words in "; ".join(summary["reasons"])
 
 
 def test_the_way_back_is_told_apart():
-    measured = made(fault=1001.5, undo=1002.5)["measured"]
+    measured = build_report(fault=1001.5, undo=1002.5)["measured"]
     assert measured["blackout"] == pytest.approx(0.01, abs=1e-6)
     assert measured["return_blackout"] == pytest.approx(3.51, abs=1e-6)
 
 
 @pytest.mark.parametrize(("fate", "counts"), [("kept", (1, 0, 0)), ("lost", (0, 1, 0)), ("silent", (0, 0, 1))])
 def test_held_connections(fate, counts):
-    measured = made(held=fate)["measured"]
+    measured = build_report(held=fate)["measured"]
     assert (measured["kept"], measured["broken"], measured["silent"]) == counts
     assert measured["held_pause"] == (pytest.approx(3.55, abs=0.01) if fate == "kept" else None)
 
 
 def test_both_hold_the_address():
     stays = tuple(records.line("arp", 1003 + n / 10, mac=OLD, ip=VIP, how="reply") for n in range(60))
-    assert made()["both_held"] == []
-    (both,) = made(extra=stays)["both_held"]
+    assert build_report()["both_held"] == []
+    (both,) = build_report(extra=stays)["both_held"]
     assert both["hosts"] == ["dir1", "dir2"]
     assert both["begin"] == pytest.approx(3.495)
 
 
 def test_a_goodbye_is_no_detection():
     goodbye = records.line("adv", 1003.1, mac=NEW, src="192.0.2.2", v=2, vrid=51, prio=0, int=1.0, ips=[VIP])
-    assert made(extra=(goodbye,))["measured"]["detection"] == pytest.approx(3.494, abs=1e-6)
+    assert build_report(extra=(goodbye,))["measured"]["detection"] == pytest.approx(3.494, abs=1e-6)
 
 
 def test_the_probe_stood_still():
     seen = [r for r in log() if not (r["e"] == "new" and 1004 <= r["t"] < 1006.2)]
-    found = report.report(timeline(seen), CRASH, BOUND, report.Limits())
-    assert found["verdict"] == "unmeasured"
-    assert "stood still for 2.2" in found["reasons"][0]
+    summary = report.report(timeline(seen), CRASH, BOUND, report.Limits())
+    assert summary["verdict"] == "unmeasured"
+    assert "stood still for 2.2" in summary["reasons"][0]
 
 
 def test_a_killed_probe_leaves_half_a_line():
@@ -126,27 +126,27 @@ def test_gaps(answers, begin, end, expected):
 
 def test_spans_of_two_side_by_side():
     seen = [(t / 10, "a") for t in range(20)] + [(1.0625, "b"), (1.125, "b")] + [(4.0, "a")]
-    found = [(span.name, span.begin, span.end, span.count) for span in spans(seen, 0.35)]
-    assert found == [("a", 0, 1.9, 20), ("b", 1.0625, 1.125, 2), ("a", 4.0, 4.0, 1)]
+    actual = [(span.name, span.begin, span.end, span.count) for span in spans(seen, 0.35)]
+    assert actual == [("a", 0, 1.9, 20), ("b", 1.0625, 1.125, 2), ("a", 4.0, 4.0, 1)]
 
 
 @pytest.mark.parametrize(
     ("limits", "failed"), [(report.Limits(3.5, 400), ["max_blackout"]), (report.Limits(9, 9), ["max_lost"])]
 )
 def test_junit(limits, failed):
-    suite = ET.fromstring(junit.junit(made(limits)))
+    suite = ET.fromstring(junit.junit(build_report(limits)))
     cases = {case.get("name"): case.find("failure") for case in suite.findall("testcase")}
     assert [name for name, trouble in cases.items() if trouble is not None] == failed
     assert (suite.get("tests"), suite.get("failures")) == ("3", "1")
 
 
 def test_compare():
-    slow, fast = made(), made(dark=(1003.0, 1003.4))
-    found = {row["name"]: row for row in compare.compare(slow, fast)["rows"]}
-    assert found["blackout"]["judgement"] == "better"
-    assert found["blackout"]["difference"] == pytest.approx(-3.1)
-    assert found["lost"] == {"name": "lost", "old": 350, "new": 40, "difference": -310, "judgement": "better"}
-    assert found["requests"]["judgement"] == "same"
+    slow, fast = build_report(), build_report(dark=(1003.0, 1003.4))
+    rows = {row["name"]: row for row in compare.compare(slow, fast)["rows"]}
+    assert rows["blackout"]["judgement"] == "better"
+    assert rows["blackout"]["difference"] == pytest.approx(-3.1)
+    assert rows["lost"] == {"name": "lost", "old": 350, "new": 40, "difference": -310, "judgement": "better"}
+    assert rows["requests"]["judgement"] == "same"
     assert {row["judgement"] for row in compare.compare(slow, slow)["rows"]} == {"same"}
     back = {row["name"]: row["judgement"] for row in compare.compare(fast, slow)["rows"]}
     assert back["blackout"] == "worse"
@@ -157,15 +157,15 @@ def test_compare():
 
 
 def test_different_drills_are_not_comparable():
-    other = dict(made(), scenario=dict(vars(report.Scenario("stop", "x", "graceful", "dir1", "agent"))))
-    assert "not comparable: scenario name: kill and stop" in compare.text(compare.compare(made(), other))
+    other = dict(build_report(), scenario=dict(vars(report.Scenario("stop", "x", "graceful", "dir1", "agent"))))
+    assert "not comparable: scenario name: kill and stop" in compare.text(compare.compare(build_report(), other))
 
 
 def test_the_page_has_no_empty_tile_and_no_microseconds():
-    found = made()
-    assert page.page(timeline(log()), found, NAMES).count("<dt>") == 4
-    found["measured"].update(detection=None, vip_move=None, held=0, kept=0, broken=0, blackout=1.381341)
-    text = page.page(timeline(log()), found, NAMES).partition("<details>")[0]
+    summary = build_report()
+    assert page.page(timeline(log()), summary, NAMES).count("<dt>") == 4
+    summary["measured"].update(detection=None, vip_move=None, held=0, kept=0, broken=0, blackout=1.381341)
+    text = page.page(timeline(log()), summary, NAMES).partition("<details>")[0]
     assert re.findall("<dt>(.*?)</dt>", text) == ["requests lost"]
     assert "1.381<" in text
     assert "1.381341" not in text

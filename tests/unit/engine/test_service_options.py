@@ -53,6 +53,6 @@ def test_a_service_that_reads_another_file_is_told() -> None:
     texts = {"/etc/default/keepalived": DEBIAN.format("-D -f /etc/lb.conf")}
     assert other_file(texts, "/etc/lb.conf") is None
     assert other_file({}, "/etc/keepalived/keepalived.conf") is None
-    said = other_file(texts, "/etc/keepalived/keepalived.conf")
-    assert said is not None
-    assert said.startswith("/etc/default/keepalived has the option -f /etc/lb.conf")
+    message = other_file(texts, "/etc/keepalived/keepalived.conf")
+    assert message is not None
+    assert message.startswith("/etc/default/keepalived has the option -f /etc/lb.conf")

@@ -30,7 +30,7 @@ def router(interface="eth0", family=4, peers=(), ah=False):
 
 
 @pytest.mark.parametrize(
-    ("routers", "sync", "found", "unknown"),
+    ("routers", "sync", "expected", "unknown"),
     [
         ([router()], None, [("vrrp", "eth0", 4, ("192.0.2.2", "192.0.2.3"), 0)], []),
         ([router(ah=True)], None, [("ah", "eth0", 4, ("192.0.2.2", "192.0.2.3"), 0),
@@ -43,23 +43,23 @@ def router(interface="eth0", family=4, peers=(), ah=False):
         ([], None, [], []),
     ],
 )  # fmt: skip
-def test_who_may_send_what_where(routers, sync, found, unknown):
-    assert passages({"peers": PEERS, "routers": routers, "sync": sync}, NETWORKS) == (found, unknown)
+def test_who_may_send_what_where(routers, sync, expected, unknown):
+    assert passages({"peers": PEERS, "routers": routers, "sync": sync}, NETWORKS) == (expected, unknown)
 
 
 def test_the_link_between_agents():
     """And with it this host's own word to the kernel's sync daemon."""
     link = {"port": 9651, "peers": ["192.0.2.2"]}
-    found, unknown = passages({"peers": PEERS[:1], "sync": {"interface": "eth0"}, "link": link}, NETWORKS)
-    assert found == [
+    actual, unknown = passages({"peers": PEERS[:1], "sync": {"interface": "eth0"}, "link": link}, NETWORKS)
+    assert actual == [
         ("link", "eth0", 4, ("192.0.2.2",), 9651),
         ("sync", "eth0", 4, ("192.0.2.1", "192.0.2.2"), 8848),
     ]
     assert unknown == []
-    text = nftables(found)[Setting(Kind.FILE, RULES)]
+    text = nftables(actual)[Setting(Kind.FILE, RULES)]
     assert 'iifname "eth0" meta nfproto ipv4 tcp dport 9651 ip saddr != { 192.0.2.2 } counter drop' in text
-    assert any('port port="9651" protocol="tcp" accept' in setting.name for setting in firewalld(found, {}))
-    assert any("to any port 9651 proto tcp" in setting.name for setting in ufw(found))
+    assert any('port port="9651" protocol="tcp" accept' in setting.name for setting in firewalld(actual, {}))
+    assert any("to any port 9651 proto tcp" in setting.name for setting in ufw(actual))
 
 
 def test_nftables_drops_what_others_send():

@@ -27,8 +27,8 @@ def host(*pairs):
     answers = {"ip -json": json.dumps(LINKS), **dict(pairs)}
 
     def run(words, _text):
-        found = [out for start, out in answers.items() if " ".join(words).startswith(start)]
-        return (0, found[0], "") if found else (127, "", "")
+        outputs = [out for start, out in answers.items() if " ".join(words).startswith(start)]
+        return (0, outputs[0], "") if outputs else (127, "", "")
 
     return run
 

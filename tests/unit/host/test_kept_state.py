@@ -47,9 +47,9 @@ def record(kept, host):
 def test_every_setting_goes_back_to_what_it_was(kept, host):
     """Each value that the file names, in the order opposite to that in which they were set."""
     rows = json.loads((kept / host / "var/lib/lvs-cluster/host.json").read_text())
-    found = record(kept, host)
-    now = {setting: value for want in found.owners.values() for setting, value in want.items()}
-    planned = plan(found, with_owners(found, dict.fromkeys(found.owners)), now)
+    state = record(kept, host)
+    now = {setting: value for want in state.owners.values() for setting, value in want.items()}
+    planned = plan(state, with_owners(state, dict.fromkeys(state.owners)), now)
     assert [(one.setting.kind.name, one.setting.name, one.value) for one in planned.steps] == [
         (kind, name, value)
         for kind, name, value in sorted(rows["before"], key=lambda row: (Kind[row[0]], row[1]), reverse=True)
@@ -96,8 +96,8 @@ def test_what_was_confirmed_is_gone_back_to(kept, monkeypatch):
 
 
 def test_drains_go_on(kept):
-    (found,) = drain.load(drain_file.read(str(kept / "d2/var/lib/lvs-agent/drains.json")))
-    assert (found.text, found.deadline, found.since) == ("10.9.0.12", None, 1797561271.7038436)
+    (entry,) = drain.load(drain_file.read(str(kept / "d2/var/lib/lvs-agent/drains.json")))
+    assert (entry.text, entry.deadline, entry.since) == ("10.9.0.12", None, 1797561271.7038436)
 
 
 def test_requests_for_the_mastership_go_on(kept, monkeypatch):
@@ -109,6 +109,6 @@ def test_requests_for_the_mastership_go_on(kept, monkeypatch):
 def test_who_serves_is_found_by_the_next_agent(kept, monkeypatch):
     monkeypatch.setattr(handover_file, "start_time", {871: 35812, 872: 35852}.get)
     path = str(kept / "d2/run/lvs-agent/succession.json")
-    found = handover_file.read(path, json.loads(Path(path).read_text())["sha256"])
-    assert {name: each.pid for name, each in found.items()} == {"vrrp": 871, "checker": 872}
-    assert found["vrrp"].states == {"V4": "MASTER", "V6": "MASTER"}
+    orphans = handover_file.read(path, json.loads(Path(path).read_text())["sha256"])
+    assert {name: each.pid for name, each in orphans.items()} == {"vrrp": 871, "checker": 872}
+    assert orphans["vrrp"].states == {"V4": "MASTER", "V6": "MASTER"}

@@ -30,9 +30,9 @@ WANT = {Setting(Kind.SYSCTL, "net.ipv4.ip_forward"): "1", Setting(Kind.SYSCTL, "
     ],
 )
 def test_a_file_that_sets_it_otherwise_is_named(path, text, says):
-    found = sysctl_order.warnings(WANT, {path: text})
-    assert len(found) == bool(says)
-    assert says in "".join(found)
+    warnings = sysctl_order.warnings(WANT, {path: text})
+    assert len(warnings) == bool(says)
+    assert says in "".join(warnings)
 
 
 def test_ours_is_read_behind_those_of_hardening_guides():

@@ -56,7 +56,7 @@ def test_the_python_that_runs_the_agent(system, says, agent_runs_on, tmp_path, m
 
 
 @pytest.mark.parametrize(
-    ("release", "has_modules", "mend"),
+    ("release", "has_modules", "remedy"),
     [
         ("5.15.0-1029-kvm", True, "install linux-image-generic"),
         ("6.8.0-45-generic", True, "linux-modules-extra-6.8.0-45-generic"),
@@ -64,8 +64,8 @@ def test_the_python_that_runs_the_agent(system, says, agent_runs_on, tmp_path, m
         ("6.12.0-55.el10.x86_64", False, "reboot"),
     ],
 )
-def test_a_kernel_without_ip_vs_is_told_with_what_mends_it(release, has_modules, mend):
-    assert mend in linux_io.missing_module(release, has_modules)
+def test_a_kernel_without_ip_vs_is_told_with_what_mends_it(release, has_modules, remedy):
+    assert remedy in linux_io.missing_module(release, has_modules)
 
 
 @pytest.mark.parametrize("package", ["bird2", "bird3"])

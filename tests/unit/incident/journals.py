@@ -35,14 +35,14 @@ class Host:
 
     def _put(self, at, fields):
         ahead = self.ahead(at) if callable(self.ahead) else self.ahead
-        found = {
+        record = {
             "__REALTIME_TIMESTAMP": str(round((BEGIN + at + ahead) * 1e6)),
             "__MONOTONIC_TIMESTAMP": str(round((at - self.boots[self.boot]) * 1e6)),
             "_BOOT_ID": self.boot,
             "PRIORITY": "6",
             **fields,
         }
-        return journal.entry(json.dumps(found))
+        return journal.entry(json.dumps(record))
 
     def log(self, at, event, *arguments):
         """An event of the agent."""

@@ -26,8 +26,8 @@ GROUP = "224.0.0.81"
 def recorded(name):
     """The frames of a file by their description."""
     lines = [line for line in (VECTORS / name).read_text().splitlines() if line and not line.startswith("#")]
-    found = (re.fullmatch(r"(.+?):?\s+([0-9a-f]+)", line) for line in lines)
-    return {one[1]: bytes.fromhex(one[2]) for one in found if one}
+    matches = (re.fullmatch(r"(.+?):?\s+([0-9a-f]+)", line) for line in lines)
+    return {one[1]: bytes.fromhex(one[2]) for one in matches if one}
 
 
 KEEPALIVED = recorded("vrrp/keepalived-2.2.7.frames")
@@ -75,8 +75,8 @@ def test_adverts_of_keepalived(frame, version, priority, interval, guard):
 
 
 def test_who_has_an_address():
-    found = read(*((0, LINUX[name]) for name in ("arp reply", "arp request", "gratuitous arp", "solicitation")))
-    assert [(one.address, one.mac[-2:], one.announced) for one in found] == [
+    messages = read(*((0, LINUX[name]) for name in ("arp reply", "arp request", "gratuitous arp", "solicitation")))
+    assert [(one.address, one.mac[-2:], one.announced) for one in messages] == [
         ("10.1.0.1", "01", False),
         ("10.1.0.1", "01", False),
         ("10.1.0.100", "01", True),
@@ -147,14 +147,14 @@ def test_a_capture_proves_where_adverts_were_lost():
 def test_the_changes_are_told_and_not_each_message():
     frames = [(at, advert()) for at in range(90, 100)] + [(100, advert(priority=0))]
     frames += [(at, advert(source=2, priority=100)) for at in range(101, 105)] + [(120, LINUX["arp reply"])]
-    made = lost(d2=pcap(*frames))
-    assert [row["what"] for row in made["events"] if row["kind"] == "captured"] == [
+    incident = lost(d2=pcap(*frames))
+    assert [row["what"] for row in incident["events"] if row["kind"] == "captured"] == [
         f"adverts of d1 for {VIP}: VRRP version 2, VRID 51, priority 101, every 1 s",
         f"d1 gives {VIP} up: an advert with priority 0",
         f"adverts of d2 for {VIP}: VRRP version 2, VRID 51, priority 100, every 1 s",
         f"no more adverts of d2 for {VIP}: the last one was sent at {clock(BEGIN + 104)}",
     ]
-    assert [(one["sender"], one["priority"], one["adverts"]) for one in made["adverts"]] == [
+    assert [(one["sender"], one["priority"], one["adverts"]) for one in incident["adverts"]] == [
         ("d1", 101, 10),
         ("d1", 0, 1),
         ("d2", 100, 4),

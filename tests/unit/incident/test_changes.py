@@ -19,7 +19,7 @@ from lvs_agent.plan import vrrp as plan_vrrp
 from lvs_agent.vrrp_process.address_log import log_addresses
 
 from .journals import BEGIN, SERVICE, VIP, Host
-from .test_story import SERVER, UP, at, state, told
+from .test_story import SERVER, UP, at, build_report, state
 
 JOURNALS = Path(__file__).parents[2] / "vectors" / "log" / "agent-changes.txt"
 OTHER = "192.0.2.90"
@@ -45,13 +45,15 @@ def real():
     return report.report({name: host.answer(2700) for name, host in hosts.items()}, {}, BEGIN, BEGIN + 2700)
 
 
-def masters(made):
-    times = [[None if one[key] is None else one[key] - BEGIN for key in ("begin", "end")] for one in made["masters"]]
-    return [(one["label"], *pair) for one, pair in zip(made["masters"], times)]
+def masters(incident):
+    times = [
+        [None if one[key] is None else one[key] - BEGIN for key in ("begin", "end")] for one in incident["masters"]
+    ]
+    return [(one["label"], *pair) for one, pair in zip(incident["masters"], times)]
 
 
-def outages(made):
-    return [(one["end"] and one["end"] - BEGIN, one["ended"], one["perhaps_removed"]) for one in made["outages"]]
+def outages(incident):
+    return [(one["end"] and one["end"] - BEGIN, one["ended"], one["perhaps_removed"]) for one in incident["outages"]]
 
 
 def test_addresses_that_are_not_logged_are_marked(real):
@@ -90,7 +92,7 @@ def test_the_summary_counts_what_it_leaves_out():
     for number in range(30):
         d1.log(10.0 + number, events.SERVER_REMOVED, f"192.0.2.{number}:80", SERVICE)
     d1.say(100.0, "reverting the change: two holders", "lvs-guard", 4)
-    assert told(d1=d1)["summary"][5:] == [
+    assert build_report(d1=d1)["summary"][5:] == [
         f"the configuration of d1 was reverted at {at(100)}: two holders",
         f"removals: 25 more in the table, the last on d1 at {at(39)}",
     ]
@@ -101,14 +103,14 @@ def test_many_takeovers_are_in_the_summary():
     for turn in range(1, 26):
         state(state(d1, 10.0 * turn, "BACKUP", "MASTER", UP), 10.0 * turn + 5, "MASTER", "BACKUP", "standby")
     expected = f"d1 became master of VI_1 ({VIP}) 25 times, first at {at(10)}"
-    assert any(line.startswith(expected) for line in told(d1=d1)["summary"])
+    assert any(line.startswith(expected) for line in build_report(d1=d1)["summary"])
 
 
 def test_repeated_starts_are_no_lost_quorum():
     d1 = Host()
     for turn in range(1, 7):
         d1.log(10.0 * turn, events.QUORUM_UP, SERVICE, 1, 1)
-    assert [one["what"] for one in told(d1=d1)["events"]] == [f"{SERVICE} has its quorum: 1 of 1"]
+    assert [one["what"] for one in build_report(d1=d1)["events"]] == [f"{SERVICE} has its quorum: 1 of 1"]
 
 
 @pytest.mark.parametrize("is_start_logged", [True, False])
@@ -118,23 +120,25 @@ def test_the_addresses_of_the_time(is_start_logged):
     d1.log(100.0, events.VRRP_ADDRESSES_CHANGED, "VI_1", OTHER, VIP).log(100.0, events.RELOADED, "f")
     state(state(d1, 150.0, "MASTER", "FAULT", "script web"), 160.0, "BACKUP", "MASTER", UP)
     d1.log(200.0, events.VRRP_ADDRESSES_CHANGED, "VI_1", VIP, OTHER).log(200.0, events.RELOADED, "f")
-    made = told(d1=d1)
-    assert masters(made) == [(VIP, 10, 100), (OTHER, 100, 150), (OTHER, 160, 200), (VIP, 200, None)]
-    assert f"nobody was master of {OTHER} for 10.0 s, from {at(150)} to {at(160)}" in made["summary"]
-    assert f"d1: VI_1 lost {VIP} and got {OTHER} at {at(100)}: its file was changed" in made["summary"]
-    assert f"d1 became master of VI_1 ({OTHER})" in [one["what"] for one in made["events"]]
-    assert {lane["label"] for lane in drawing.pictures(made)[-1]["lanes"]} == {f"{VIP} at d1", f"{OTHER} at d1"}
+    incident = build_report(d1=d1)
+    assert masters(incident) == [(VIP, 10, 100), (OTHER, 100, 150), (OTHER, 160, 200), (VIP, 200, None)]
+    assert f"nobody was master of {OTHER} for 10.0 s, from {at(150)} to {at(160)}" in incident["summary"]
+    assert f"d1: VI_1 lost {VIP} and got {OTHER} at {at(100)}: its file was changed" in incident["summary"]
+    assert f"d1 became master of VI_1 ({OTHER})" in [one["what"] for one in incident["events"]]
+    assert {lane["label"] for lane in drawing.pictures(incident)[-1]["lanes"]} == {f"{VIP} at d1", f"{OTHER} at d1"}
 
 
 def test_a_change_of_addresses_outside_the_requested_time():
     d1 = state(Host().log(-50.0, events.VRRP_ADDRESSES, "VI_1", OTHER), -40.0, "BACKUP", "MASTER", UP)
     d1.log(610.0, events.VRRP_ADDRESSES_CHANGED, "VI_1", VIP, OTHER)
-    assert masters(told(d1=d1)) == [(OTHER, None, None)]
+    assert masters(build_report(d1=d1)) == [(OTHER, None, None)]
 
 
 def test_the_agents_addresses_are_not_those_of_a_later_keepalived():
     d1 = Host().log(1.0, events.VRRP_ADDRESSES, "VI_1", OTHER)
-    assert masters(told(d1=d1.say(100.0, "(VI_1) Entering MASTER STATE", "Keepalived_vrrp"))) == [(VIP, 100, None)]
+    assert masters(build_report(d1=d1.say(100.0, "(VI_1) Entering MASTER STATE", "Keepalived_vrrp"))) == [
+        (VIP, 100, None)
+    ]
 
 
 def down(*services):
@@ -148,39 +152,41 @@ def down(*services):
     "line", [(events.SERVER_REMOVED, LOGGED_SERVER, LOGGED_SERVICE), (events.SERVICE_REMOVED, LOGGED_SERVICE)]
 )
 def test_a_removal_ends_an_outage(line):
-    made = told(d1=down(LOGGED_SERVICE, f"[{OTHER}]:tcp:80").log(100.0, *line).log(100.0, events.RELOADED, "f"))
-    assert outages(made) == [(100, "removed", None), (None, "", None)]
-    assert "<small>removed</small>" in page.page(made)
+    incident = build_report(
+        d1=down(LOGGED_SERVICE, f"[{OTHER}]:tcp:80").log(100.0, *line).log(100.0, events.RELOADED, "f")
+    )
+    assert outages(incident) == [(100, "removed", None), (None, "", None)]
+    assert "<small>removed</small>" in page.page(incident)
 
 
 @pytest.mark.parametrize(
     "text", [f"service {LOGGED_SERVER} no longer exist", f"Removing Virtual Server {LOGGED_SERVICE}"]
 )
 def test_a_removal_by_keepalived_ends_an_outage(text):
-    assert outages(told(d1=down(LOGGED_SERVICE).say(100.0, text, "Keepalived"))) == [(100, "removed", None)]
+    assert outages(build_report(d1=down(LOGGED_SERVICE).say(100.0, text, "Keepalived"))) == [(100, "removed", None)]
 
 
 def test_keepalived_does_not_name_the_service_of_a_removed_server():
     text, other = f"service {LOGGED_SERVER} no longer exist", f"[{OTHER}]:tcp:80"
     unclear = down(LOGGED_SERVICE, other).say(100.0, text, "Keepalived")
-    assert outages(told(d1=unclear)) == [(None, "", BEGIN + 100)] * 2
+    assert outages(build_report(d1=unclear)) == [(None, "", BEGIN + 100)] * 2
     named = down(other).say(100.0, text, "Keepalived")
     named.say(100.0, f"Removing service {LOGGED_SERVER} from VS {LOGGED_SERVICE}", "Keepalived")
-    assert outages(told(d1=named)) == [(None, "", None)]
+    assert outages(build_report(d1=named)) == [(None, "", None)]
 
 
 def test_the_end_of_the_engine_ends_an_outage():
-    assert outages(told(d1=down(LOGGED_SERVICE).say(100.0, "stopped"))) == [(100, "engine ended", None)]
+    assert outages(build_report(d1=down(LOGGED_SERVICE).say(100.0, "stopped"))) == [(100, "engine ended", None)]
 
 
 def test_a_server_that_goes_down_at_a_reload_is_not_removed():
-    assert outages(told(d1=down(LOGGED_SERVICE).log(50.1, events.RELOADED, "f"))) == [(None, "", None)]
+    assert outages(build_report(d1=down(LOGGED_SERVICE).log(50.1, events.RELOADED, "f"))) == [(None, "", None)]
 
 
 def test_a_removed_service_has_not_lost_its_quorum():
     d1 = Host().log(100.0, events.SERVICE_REMOVED, SERVICE).log(100.0, events.SERVER_DOWN, SERVER, SERVICE)
-    made = told(d1=d1.log(100.0, events.QUORUM_DOWN, SERVICE, 0, 1))
-    assert made["summary"] == [f"d1: {SERVICE} was removed at {at(100)}: the new file does not have it"]
+    incident = build_report(d1=d1.log(100.0, events.QUORUM_DOWN, SERVICE, 0, 1))
+    assert incident["summary"] == [f"d1: {SERVICE} was removed at {at(100)}: the new file does not have it"]
 
 
 def test_the_agent_logs_removals():

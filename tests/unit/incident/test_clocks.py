@@ -48,14 +48,14 @@ def test_a_host_is_asked_by_its_own_clock():
 
 def test_the_quickest_look_counts():
     looks = [(100.0, "141.0\n", 101.0), (102.0, "142.055000000\n", 102.1), (103.0, "", 103.0)]
-    found = clocks.best(looks)
-    assert found.offset == pytest.approx(40.005)
-    assert found.uncertainty == pytest.approx(0.05)
+    clock = clocks.best(looks)
+    assert clock.offset == pytest.approx(40.005)
+    assert clock.uncertainty == pytest.approx(0.05)
 
 
 def test_whole_seconds_are_less_sure():
-    found = clocks.best([(1_765_000_000.0, "banner\n1765000040\n", 1_765_000_000.1)])
-    assert (found.offset, found.uncertainty) == (pytest.approx(40.45), pytest.approx(0.55))
+    clock = clocks.best([(1_765_000_000.0, "banner\n1765000040\n", 1_765_000_000.1)])
+    assert (clock.offset, clock.uncertainty) == (pytest.approx(40.45), pytest.approx(0.55))
 
 
 def test_a_host_without_a_clock():

@@ -39,7 +39,7 @@ class Page(html.parser.HTMLParser):
         self.text += data
 
 
-def made(hosts, missing=None):
+def render_page(hosts, missing=None):
     answers = {name: host.answer() for name, host in hosts.items()}
     return page.page(report.report(answers, missing or {}, BEGIN, BEGIN + 600))
 
@@ -50,7 +50,7 @@ def test_text_of_logs_stays_text():
     host.log(110.0, events.VRRP_STATE, "VI_1", "BACKUP", "FAULT", EVIL)
     host.say(120.0, EVIL, level=3)
     host.changes.append({"at": BEGIN + 50, "what": "confirmed", "reasons": [EVIL], "difference": [EVIL]})
-    seen = Page(made({"d1": host, EVIL: Host()}, {"d<2>": EVIL}))
+    seen = Page(render_page({"d1": host, EVIL: Host()}, {"d<2>": EVIL}))
     assert seen.tags.isdisjoint({"script", "img"})
     assert all(place.startswith("#") for place in seen.places)
     assert seen.open == []
@@ -63,13 +63,13 @@ def test_the_text_says_what_the_picture_shows():
     for second in (110.0, 120.0):
         d2.log(second, events.SERVER_DOWN, "192.0.2.11:80", SERVICE)
         d2.log(second + 5, events.SERVER_UP, "192.0.2.11:80", SERVICE)
-    told = report.report({"d1": d1.answer(), "d2": d2.answer()}, {}, BEGIN, BEGIN + 600)
-    near, whole = drawing.pictures(told)
+    incident = report.report({"d1": d1.answer(), "d2": d2.answer()}, {}, BEGIN, BEGIN + 600)
+    near, whole = drawing.pictures(incident)
     assert near["sentences"] == [
         f"Master of {VIP}: d1 until {clock(BEGIN + 100)}; d2 from {clock(BEGIN + 103.6)}.",
         f"192.0.2.11:80 was down 2 times, first at {clock(BEGIN + 110)}.",
     ]
-    text = Page(page.page(told)).text
+    text = Page(page.page(incident)).text
     for picture in (near, whole):
         assert all(sentence in text for sentence in picture["sentences"])
         shown = " ".join(picture["sentences"])
@@ -83,11 +83,11 @@ def test_a_hundred_thousand_events():
         host.log(number / 50 + 0.01, events.VRRP_STATE, f"VI_{number % 500}", "BACKUP", "MASTER", "down timer expired")
     answers = dict.fromkeys(["d1", "d2"], host.answer())
     begin = time.process_time()
-    told = report.report(answers, {}, BEGIN, BEGIN + 600)
-    text = page.page(told)
+    incident = report.report(answers, {}, BEGIN, BEGIN + 600)
+    text = page.page(incident)
     print(f"{time.process_time() - begin:.1f} s of processor time, {len(text.encode())} bytes")
     assert len(text.encode()) < 5e6
-    assert told["left_out"]["less important"] + sum(one.get("count", 1) for one in told["events"]) == 100_000
+    assert incident["left_out"]["less important"] + sum(one.get("count", 1) for one in incident["events"]) == 100_000
     assert "less important ones" in text
 
 

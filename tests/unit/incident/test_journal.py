@@ -52,16 +52,16 @@ def journalctl(tmp_path, monkeypatch):
 
 
 def test_an_event_has_its_fields():
-    told = events.VRRP_STATE.journal_fields(("VI_1", "BACKUP", "MASTER", "down timer expired"))
-    found = journal.entry(line(MESSAGE="(VI_1) BACKUP -> MASTER", PRIORITY="6", LVS_LOGGER="x", **told))
-    assert found["event"] == "vrrp-state"
-    assert found["fields"] == {
+    fields = events.VRRP_STATE.journal_fields(("VI_1", "BACKUP", "MASTER", "down timer expired"))
+    entry = journal.entry(line(MESSAGE="(VI_1) BACKUP -> MASTER", PRIORITY="6", LVS_LOGGER="x", **fields))
+    assert entry["event"] == "vrrp-state"
+    assert entry["fields"] == {
         "vrrp_instance": "VI_1",
         "from": "BACKUP",
         "to": "MASTER",
         "reason": "down timer expired",
     }
-    assert (found["at"], found["mono"], found["level"]) == (1765000000.0, 5e-6, 6)
+    assert (entry["at"], entry["mono"], entry["level"]) == (1765000000.0, 5e-6, 6)
 
 
 @pytest.mark.parametrize(
@@ -95,8 +95,8 @@ def test_telling_lines_of_the_kernel(text, expected):
 
 def test_the_journal_is_read(journalctl):
     asked = journalctl([line(1), "-- Reboot --", line(2)])
-    found = journal_io.read(["--since=@1"], ("A=b", "C=d"), journal_io.Bounds(10, 10_000))
-    assert [one["at"] for one in found] == [1765000001.0, 1765000002.0]
+    entries = journal_io.read(["--since=@1"], ("A=b", "C=d"), journal_io.Bounds(10, 10_000))
+    assert [one["at"] for one in entries] == [1765000001.0, 1765000002.0]
     assert asked.read_text() == "--quiet --no-pager --output=json --since=@1 A=b + C=d\n"
 
 
@@ -215,5 +215,5 @@ def test_kernel_messages_from_before_journald_have_their_own_time():
         "_TRANSPORT": "kernel",
         "MESSAGE": "eth0: link becomes ready",
     }
-    found = journal.entry(json.dumps(line))
-    assert (found["at"], found["mono"]) == (1765000093.0, 2.0)
+    entry = journal.entry(json.dumps(line))
+    assert (entry["at"], entry["mono"]) == (1765000093.0, 2.0)

@@ -9,13 +9,13 @@ import pytest
 from lvs_agent.control import events
 
 from .journals import BEGIN, SERVICE, VIP, Host
-from .test_story import LOST, SERVER, UP, at, causes, state, told
+from .test_story import LOST, SERVER, UP, at, build_report, causes, state
 
 KILLED = "{}.service: Main process exited, code=killed, status=9/KILL"
 
 
-def rows(made):
-    return [one["what"] for one in made["events"]]
+def rows(incident):
+    return [one["what"] for one in incident["events"]]
 
 
 def test_a_kill_ends_the_mastership_and_causes_the_takeover():
@@ -23,36 +23,40 @@ def test_a_kill_ends_the_mastership_and_causes_the_takeover():
     d1.say(100.0, KILLED.format("lvs-agent"), "systemd", 4).say(100.9, "nothing of it is left on this host")
     state(state(d1, 103.0, "INIT", "BACKUP", "startup"), 106.4, "BACKUP", "MASTER", UP)
     d2 = state(state(Host(), 101.4, "BACKUP", "MASTER", UP), 106.41, "MASTER", "BACKUP", LOST)
-    made = told(d1=d1, d2=d2)
-    assert ("d2", 101.4, f"d1 stopped being master at {at(100)}: its engine was killed (SIGKILL)") in causes(made)
-    assert ("d1", 106.4, "it ranks higher than d2, which was master") in causes(made)
-    assert made["missed"] == []
-    assert [one["hosts"] for one in made["odd"] if one["begin"] > BEGIN + 10] == [()]
-    assert f"lvs-agent on d1 was killed (SIGKILL) at {at(100)}" in made["summary"]
-    assert "d1 released the addresses of its killed engine" in rows(made)
+    incident = build_report(d1=d1, d2=d2)
+    assert ("d2", 101.4, f"d1 stopped being master at {at(100)}: its engine was killed (SIGKILL)") in causes(incident)
+    assert ("d1", 106.4, "it ranks higher than d2, which was master") in causes(incident)
+    assert incident["missed"] == []
+    assert [one["hosts"] for one in incident["odd"] if one["begin"] > BEGIN + 10] == [()]
+    assert f"lvs-agent on d1 was killed (SIGKILL) at {at(100)}" in incident["summary"]
+    assert "d1 released the addresses of its killed engine" in rows(incident)
 
 
 def test_a_killed_parent_leaves_the_master_serving():
     d1 = state(Host(priority=150), 10.0, "BACKUP", "MASTER", UP).say(100.0, KILLED.format("lvs-agent"), "systemd", 4)
-    made = told(d1=d1.say(100.5, "a process of the agent serves on and gives its addresses back itself"), d2=Host())
-    assert [one["end"] for one in made["masters"]] == [None]
-    assert "the parent process of lvs-agent on d1 was killed (SIGKILL)" in rows(made)
+    incident = build_report(
+        d1=d1.say(100.5, "a process of the agent serves on and gives its addresses back itself"), d2=Host()
+    )
+    assert [one["end"] for one in incident["masters"]] == [None]
+    assert "the parent process of lvs-agent on d1 was killed (SIGKILL)" in rows(incident)
 
 
 def test_a_killed_keepalived_is_not_master_until_its_next_start():
     d1 = Host(priority=150).say(10.0, "(VI_1) Entering MASTER STATE", "Keepalived_vrrp")
     d1.say(100.0, KILLED.format("keepalived"), "systemd", 4)
     d1.say(200.0, "(VI_1) Entering BACKUP STATE (init)", "Keepalived_vrrp")
-    made = told(d1=d1, d2=state(Host(), 103.2, "BACKUP", "MASTER", UP))
-    assert [(one["host"], one["end"]) for one in made["masters"]] == [("d1", BEGIN + 100), ("d2", None)]
-    assert rows(made).count(f"d1 is no longer master of VI_1 ({VIP}): it is in INIT") == 1
-    assert f"d1 is in BACKUP for VI_1 ({VIP})" in rows(made)
+    incident = build_report(d1=d1, d2=state(Host(), 103.2, "BACKUP", "MASTER", UP))
+    assert [(one["host"], one["end"]) for one in incident["masters"]] == [("d1", BEGIN + 100), ("d2", None)]
+    assert rows(incident).count(f"d1 is no longer master of VI_1 ({VIP}): it is in INIT") == 1
+    assert f"d1 is in BACKUP for VI_1 ({VIP})" in rows(incident)
 
 
 def test_a_removed_server_is_no_outage():
-    made = told(d1=Host().log(100.0, events.RELOADED, "f").log(100.1, events.SERVER_DOWN, SERVER, SERVICE))
-    assert made["outages"] == []
-    assert made["summary"] == [f"d1: {SERVER} was removed from {SERVICE} at {at(100.1)}: the new file does not have it"]
+    incident = build_report(d1=Host().log(100.0, events.RELOADED, "f").log(100.1, events.SERVER_DOWN, SERVER, SERVICE))
+    assert incident["outages"] == []
+    assert incident["summary"] == [
+        f"d1: {SERVER} was removed from {SERVICE} at {at(100.1)}: the new file does not have it"
+    ]
 
 
 def test_a_server_that_fails_at_a_reload_is_down():
@@ -63,7 +67,7 @@ def test_a_server_that_fails_at_a_reload_is_down():
     for host in (failing, waiting):
         host.log(100.5, events.SERVER_DOWN, SERVER, SERVICE)
     waiting.log(110.0, events.SERVER_UP, SERVER, SERVICE)
-    assert [one["host"] for one in told(d1=failing, d2=waiting)["outages"]] == ["d1", "d2"]
+    assert [one["host"] for one in build_report(d1=failing, d2=waiting)["outages"]] == ["d1", "d2"]
 
 
 @pytest.mark.parametrize(("is_logged", "is_saved"), [(True, False), (False, True), (True, True)])
@@ -74,6 +78,6 @@ def test_a_revert_has_one_row_in_the_place_of_its_reload(is_logged, is_saved):
     d1.log(105.3, events.RELOADED, "f")
     if is_saved:
         d1.changes.append({"at": BEGIN + 107, "what": "taken back", "reasons": ["two holders"], "difference": []})
-    made = told(d1=d1)
-    assert rows(made) == ["f reloaded", "the configuration of d1 was reverted"]
-    assert made["summary"] == [f"the configuration of d1 was reverted at {at(105.3)}: two holders"]
+    incident = build_report(d1=d1)
+    assert rows(incident) == ["f reloaded", "the configuration of d1 was reverted"]
+    assert incident["summary"] == [f"the configuration of d1 was reverted at {at(105.3)}: two holders"]

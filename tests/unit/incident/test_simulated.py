@@ -63,7 +63,7 @@ class Night(World):
         self.give(name, FaultCleared(LINK) if up else FaultRaised(LINK))
 
     def fault(self, kind, one, other):
-        """One of five, which `mend` takes back."""
+        """One of five, which `repair` takes back."""
         if kind == "cut":
             self.cut(one)
         elif kind == "link":
@@ -73,7 +73,7 @@ class Night(World):
         else:
             self.deaf |= {(one, other), (other, one)} if kind == "split" else {(one, other)}
 
-    def mend(self, kind, one):
+    def repair(self, kind, one):
         self.deaf.clear()
         if kind == "cut":
             self.back(one)
@@ -82,10 +82,12 @@ class Night(World):
         elif kind == "stop":
             self.start(one)
 
-    def told(self, since):
+    def master_changes(self, since):
         """(second, host, cause) of each change of a master since then."""
-        made = report.report({name: host.answer() for name, host in self.logs.items()}, {}, BEGIN + since, BEGIN + 600)
-        rows = [one for one in made["events"] if "master" in one["what"]]
+        incident = report.report(
+            {name: host.answer() for name, host in self.logs.items()}, {}, BEGIN + since, BEGIN + 600
+        )
+        rows = [one for one in incident["events"] if "master" in one["what"]]
         return [(round(one["at"] - BEGIN, 1), one["host"], one["cause"]) for one in rows]
 
 
@@ -95,11 +97,11 @@ def at(seconds):
 
 @pytest.fixture
 def night():
-    made = Night()
-    made.start("a")
-    made.start("b")
-    made.run(20)
-    return made
+    night = Night()
+    night.start("a")
+    night.start("b")
+    night.run(20)
+    return night
 
 
 def test_a_power_cut_and_the_return(night):
@@ -108,7 +110,7 @@ def test_a_power_cut_and_the_return(night):
     night.back("a")
     night.run(100)
     ended = f"its journal ends at {at(20)}, and it started again at {at(49)}"
-    assert night.told(20.01) == [
+    assert night.master_changes(20.01) == [
         (23.2, "b", f"a went down without a shutdown (power, or a crash): {ended}"),
         (53.6, "a", "it ranks higher than b, which was master"),
         (53.6, "b", "b heard a, which has higher priority, and stepped down"),
@@ -122,12 +124,14 @@ def test_a_power_cut_long_after_the_last_line_in_the_journal(night):
     night.run(550)
     night.back("a")
     night.run(590)
-    made = report.report({name: host.answer() for name, host in night.logs.items()}, {}, BEGIN + 30, BEGIN + 590)
-    (nobody,) = made["odd"]
+    incident = report.report({name: host.answer() for name, host in night.logs.items()}, {}, BEGIN + 30, BEGIN + 590)
+    (nobody,) = incident["odd"]
     assert nobody["hosts"] == ()
     assert ended - 1.1 <= nobody["begin"] - BEGIN <= ended
     assert nobody["end"] - nobody["begin"] == pytest.approx(3.6, abs=0.1)
-    assert night.told(30)[0][2].startswith("a went down without a shutdown (power, or a crash): its journal ends")
+    assert night.master_changes(30)[0][2].startswith(
+        "a went down without a shutdown (power, or a crash): its journal ends"
+    )
 
 
 def test_a_power_cut_soon_after_adverts_were_lost(night):
@@ -141,7 +145,7 @@ def test_a_power_cut_soon_after_adverts_were_lost(night):
     night.run(360)
     night.back("a")
     night.run(400)
-    causes = [cause for _at, _host, cause in night.told(30)]
+    causes = [cause for _at, _host, cause in night.master_changes(30)]
     assert causes[0].startswith("a's adverts stopped reaching b")
     assert causes[1] == "b heard a, which has higher priority, and stepped down"
     assert causes[2].startswith("a went down without a shutdown")
@@ -154,7 +158,7 @@ def test_adverts_lost_one_way(night):
     night.deaf.clear()
     night.run(100)
     lost = f"a's adverts stopped reaching b at {at(19.6)}, though a was still master; 3.6 s later b took over"
-    assert night.told(20.01) == [
+    assert night.master_changes(20.01) == [
         (23.2, "b", lost),
         (60.6, "b", "b heard a, which has higher priority, and stepped down"),
     ]
@@ -165,7 +169,7 @@ def test_a_link_that_goes_down_loses_the_last_advert(night):
     night.run(60)
     night.link("a", up=True)
     night.run(100)
-    assert night.told(19.99)[:2] == [
+    assert night.master_changes(19.99)[:2] == [
         (20.0, "a", LINK),
         (23.2, "b", f"a stepped down at {at(20)}, and its last advert did not reach b: {LINK}"),
     ]
@@ -174,7 +178,7 @@ def test_a_link_that_goes_down_loses_the_last_advert(night):
 def test_a_stop(night):
     night.give("a", Shutdown())
     night.run(60)
-    assert night.told(19.99) == [
+    assert night.master_changes(19.99) == [
         (20.0, "a", "its engine was stopped"),
         (20.6, "b", f"a stepped down at {at(20)}: its engine was stopped"),
     ]
@@ -186,12 +190,12 @@ def test_what_was_asked_for(night):
     night.logs["b"].log(60.0, events.REQUEST, "VI_1", "standby", 3600.0)
     night.give("b", PlannedStandBy())
     night.run(100)
-    found = night.told(19.99)
-    assert [one[1] for one in found] == ["b", "a", "a", "b"]
-    assert found[0][2] == "as was asked: lvs-agent takeover"
-    assert found[1][2] == "a heard b, which has higher priority, and stepped down"
-    assert found[2][2] == "b was asked to stand by"
-    assert found[3][2] == "as was asked: lvs-agent standby"
+    changes = night.master_changes(19.99)
+    assert [one[1] for one in changes] == ["b", "a", "a", "b"]
+    assert changes[0][2] == "as was asked: lvs-agent takeover"
+    assert changes[1][2] == "a heard b, which has higher priority, and stepped down"
+    assert changes[2][2] == "b was asked to stand by"
+    assert changes[3][2] == "as was asked: lvs-agent standby"
 
 
 TRUE_OF = {
@@ -211,14 +215,14 @@ def test_no_cause_is_told_of_another_fault(seed, night):
         kind, names, began = dice.choice(["cut", "deaf", "split", "link", "stop"]), dice.choice(["ab", "ba"]), night.now
         night.fault(kind, *names)
         night.run(began + dice.uniform(5, 30))
-        night.mend(kind, names[0])
+        night.repair(kind, names[0])
         faults.append((began, night.now, kind))
     night.run(580)
-    told = 0
-    for when, _host, cause in night.told(20):
+    count = 0
+    for when, _host, cause in night.master_changes(20):
         for words, kinds in TRUE_OF.items():
             if words in cause:
-                told += 1
+                count += 1
                 (true,) = {kind for begin, end, kind in faults if begin - 0.1 <= when <= end + 0.1}
                 assert true in kinds, (when, cause)
-    assert told
+    assert count

@@ -23,12 +23,14 @@ RELOAD = Path(__file__).parents[2] / "vectors" / "log" / "keepalived-2.2.7-reloa
 VECTORS = Path(__file__).parents[2] / "vectors" / "log" / "keepalived-2.2.7.txt"
 
 
-def told(missing=None, **hosts):
+def build_report(missing=None, **hosts):
     return report.report({name: host.answer() for name, host in hosts.items()}, missing or {}, BEGIN, BEGIN + 600)
 
 
-def causes(made, kind="vrrp-state"):
-    return [(one["host"], round(one["at"] - BEGIN, 1), one["cause"]) for one in made["events"] if one["kind"] == kind]
+def causes(incident, kind="vrrp-state"):
+    return [
+        (one["host"], round(one["at"] - BEGIN, 1), one["cause"]) for one in incident["events"] if one["kind"] == kind
+    ]
 
 
 def at(seconds):
@@ -42,8 +44,8 @@ def state(host, when, before, after, reason):
 def test_adverts_that_are_lost_one_way():
     d1 = state(Host(), 100.1, "MASTER", "BACKUP", LOST)
     d2 = state(Host(priority=150, preempt=False), 100.0, "BACKUP", "MASTER", UP)
-    made = told(d1=d1, d2=d2)
-    assert causes(made) == [
+    incident = build_report(d1=d1, d2=d2)
+    assert causes(incident) == [
         (
             "d2",
             100.0,
@@ -51,8 +53,8 @@ def test_adverts_that_are_lost_one_way():
         ),
         ("d1", 100.1, "d1 heard d2, which has higher priority, and stepped down"),
     ]
-    assert [(one["sender"], one["host"]) for one in made["missed"]] == [("d1", "d2")]
-    assert [(one["host"], one["begin"], one["end"]) for one in made["masters"]] == [
+    assert [(one["sender"], one["host"]) for one in incident["missed"]] == [("d1", "d2")]
+    assert [(one["host"], one["begin"], one["end"]) for one in incident["masters"]] == [
         ("d1", None, BEGIN + 100.1),
         ("d2", BEGIN + 100.0, None),
     ]
@@ -61,41 +63,43 @@ def test_adverts_that_are_lost_one_way():
 def test_a_higher_rank_proves_no_lost_advert():
     d1 = state(Host(), 100.1, "MASTER", "BACKUP", LOST)
     d2 = state(Host(priority=150), 100.0, "BACKUP", "MASTER", UP)
-    assert causes(told(d1=d1, d2=d2))[0][2] == "it ranks higher than d1, which was master"
+    assert causes(build_report(d1=d1, d2=d2))[0][2] == "it ranks higher than d1, which was master"
 
 
 def test_two_masters_are_told():
     d1 = state(Host(priority=150), 10.0, "BACKUP", "MASTER", UP)
     d2 = state(Host(), 100.0, "BACKUP", "MASTER", UP)
     state(d2, 160.0, "MASTER", "BACKUP", LOST)
-    made = told(d1=d1, d2=d2)
-    assert [(one["hosts"], one["end"] - one["begin"]) for one in made["odd"] if one["hosts"]] == [(("d1", "d2"), 60.0)]
-    assert f"d1 and d2 were both master of {VIP} for 1 min 0 s, from {at(100)} to {at(160)}" in made["summary"]
+    incident = build_report(d1=d1, d2=d2)
+    assert [(one["hosts"], one["end"] - one["begin"]) for one in incident["odd"] if one["hosts"]] == [
+        (("d1", "d2"), 60.0)
+    ]
+    assert f"d1 and d2 were both master of {VIP} for 1 min 0 s, from {at(100)} to {at(160)}" in incident["summary"]
 
 
 def test_a_director_that_logged_nothing_proves_nothing():
-    made = told(d1=state(Host(), 100.0, "BACKUP", "MASTER", UP), d2=Host())
-    assert causes(made) == [("d1", 100.0, "d1 heard no master")]
-    assert made["odd"] == []
+    incident = build_report(d1=state(Host(), 100.0, "BACKUP", "MASTER", UP), d2=Host())
+    assert causes(incident) == [("d1", 100.0, "d1 heard no master")]
+    assert incident["odd"] == []
 
 
 def test_nobody():
     d1 = state(state(Host(), 50.0, "MASTER", "FAULT", "interface eth0 is down"), 100.0, "FAULT", "BACKUP", "recovered")
-    made = told(d1=d1, d2=state(Host(), 400.0, "FAULT", "BACKUP", "recovered"))
-    assert [(one["hosts"], one["begin"] - BEGIN, one["end"] - BEGIN) for one in made["odd"]] == [((), 50, 600)]
+    incident = build_report(d1=d1, d2=state(Host(), 400.0, "FAULT", "BACKUP", "recovered"))
+    assert [(one["hosts"], one["begin"] - BEGIN, one["end"] - BEGIN) for one in incident["odd"]] == [((), 50, 600)]
 
 
 def test_a_power_cut():
     d1 = state(Host(priority=150), 10.0, "BACKUP", "MASTER", UP).start(130.0, last=97.0)
     state(d1, 140.0, "INIT", "BACKUP", "startup")
     d2 = state(Host(), 100.6, "BACKUP", "MASTER", UP)
-    made = told(d1=d1, d2=d2)
+    incident = build_report(d1=d1, d2=d2)
     why = f"d1 went down without a shutdown (power, or a crash): its journal ends at {at(97)}, and it started again at {at(130)}"
-    assert ("d2", 100.6, why) in causes(made)
-    assert causes(made, "start") == [
+    assert ("d2", 100.6, why) in causes(incident)
+    assert causes(incident, "start") == [
         ("d1", 130.0, "without a shutdown before: its power was cut, or it crashed; its journal ends 33.0 s before")
     ]
-    nobody = [one for one in made["odd"] if one["begin"] > BEGIN + 50]
+    nobody = [one for one in incident["odd"] if one["begin"] > BEGIN + 50]
     assert [(one["hosts"], round(one["end"] - one["begin"], 1)) for one in nobody] == [((), 3.6)]
 
 
@@ -106,9 +110,9 @@ def test_a_file_with_a_mistake():
         .log(100.0, events.REFUSED, "/etc/keepalived/keepalived.conf")
         .say(100.0, f"{finding}\n  help: less", level=4)
     )
-    made = told(d1=d1, d2=Host())
-    (row,) = made["events"]  # the mistake has no row of its own
-    assert f"d1 at {at(100)}: {finding}" in made["summary"]
+    incident = build_report(d1=d1, d2=Host())
+    (row,) = incident["events"]  # the mistake has no row of its own
+    assert f"d1 at {at(100)}: {finding}" in incident["summary"]
     assert row["what"] == "/etc/keepalived/keepalived.conf is refused, the running configuration stays"
     assert row["cause"] == finding
 
@@ -117,7 +121,7 @@ def test_a_master_that_steps_down():
     d1 = Host(priority=150).say(99.9, "script web exit status 1")
     state(d1, 100.0, "MASTER", "FAULT", "script web")
     d2 = state(Host(), 100.6, "BACKUP", "MASTER", UP)
-    assert causes(told(d1=d1, d2=d2)) == [
+    assert causes(build_report(d1=d1, d2=d2)) == [
         ("d1", 100.0, "script web: exit status 1"),
         ("d2", 100.6, f"d1 stepped down at {at(100)}: script web"),
     ]
@@ -126,7 +130,7 @@ def test_a_master_that_steps_down():
 def test_a_link_that_is_down():
     d1 = Host(priority=150).hear(99.8, "e1000e 0000:00:19.0 eth0: NIC Link is Down")
     state(d1, 100.0, "MASTER", "FAULT", "interface eth0 is down")
-    assert causes(told(d1=d1, d2=Host()))[0][2] == (
+    assert causes(build_report(d1=d1, d2=Host()))[0][2] == (
         "interface eth0 is down; the kernel: e1000e 0000:00:19.0 eth0: NIC Link is Down"
     )
 
@@ -136,7 +140,7 @@ def test_a_wrong_reload():
     d2 = Host().log(98.0, events.RELOADED, "/etc/keepalived/keepalived.conf")
     d2.say(98.5, "(VI_1) discarded an advert from 192.0.2.1: auth_data", level=4)
     state(d2, 101.0, "BACKUP", "MASTER", UP)
-    assert causes(told(d1=d1, d2=d2))[1][2] == (
+    assert causes(build_report(d1=d1, d2=d2))[1][2] == (
         f"d2 refused d1's adverts: auth_data. d2 had reloaded its file at {at(98)}"
     )
 
@@ -145,13 +149,15 @@ def test_a_master_that_stood_still():
     d1 = state(Host(priority=150), 10.0, "BACKUP", "MASTER", UP)
     d1.say(105.0, "(VI_1) its own timer was served 8.123 s late: late_timer", level=4)
     d2 = state(Host(), 100.0, "BACKUP", "MASTER", UP)
-    assert causes(told(d1=d1, d2=d2))[1][2] == "d1 sent no adverts in time: its own timer was served 8.123 s late"
+    assert (
+        causes(build_report(d1=d1, d2=d2))[1][2] == "d1 sent no adverts in time: its own timer was served 8.123 s late"
+    )
 
 
 def test_a_master_for_a_moment_is_named():
     d1 = state(state(Host(priority=150), 100.004, "BACKUP", "MASTER", UP), 100.03, "MASTER", "INIT", "shutdown")
     d2 = state(Host(), 100.0, "MASTER", "BACKUP", LOST)
-    assert causes(told(d1=d1, d2=d2))[0][2] == "d2 heard d1, which has higher priority, and stepped down"
+    assert causes(build_report(d1=d1, d2=d2))[0][2] == "d2 heard d1, which has higher priority, and stepped down"
 
 
 def test_names_as_the_engines_log_them():
@@ -161,7 +167,7 @@ def test_names_as_the_engines_log_them():
         d1.log(second, events.QUORUM_DOWN, f"[{VIP}]:tcp:80", 0, 1)
         d1.log(second + 5, events.SERVER_UP, "[192.0.2.11]:tcp:80", f"[{VIP}]:tcp:80")
         d1.log(second + 5, events.QUORUM_UP, f"[{VIP}]:tcp:80", 1, 1)
-    assert [(row["what"], row["count"]) for row in told(d1=d1)["events"]] == [
+    assert [(row["what"], row["count"]) for row in build_report(d1=d1)["events"]] == [
         (f"{SERVER} of {SERVICE} went down 3 times", 6),
         (f"{SERVICE} lost its quorum 3 times", 6),
     ]
@@ -174,24 +180,24 @@ def test_a_server_that_flaps_is_one_row():
         d1.log(100.0 + 10 * turn, events.SERVER_DOWN, SERVER, SERVICE)
         d1.log(105.0 + 10 * turn, events.CHECK, "TCP_CHECK", SERVER, SERVICE, "succeeded", "connected")
         d1.log(105.0 + 10 * turn, events.SERVER_UP, SERVER, SERVICE)
-    made = told(d1=d1)
-    (row,) = made["events"]
+    incident = build_report(d1=d1)
+    (row,) = incident["events"]
     assert (row["what"], row["count"]) == (f"{SERVER} of {SERVICE} went down 20 times", 40)
     assert row["cause"] == "TCP_CHECK failed: connection refused"
-    assert len(made["outages"]) == 20
-    assert [(one["times"], one["seconds"]) for one in made["servers"]] == [(20, 100.0)]
-    assert made["left_out"]["routine"] == 40
-    assert made["summary"] == [f"real servers that were down: {SERVER}"]
+    assert len(incident["outages"]) == 20
+    assert [(one["times"], one["seconds"]) for one in incident["servers"]] == [(20, 100.0)]
+    assert incident["left_out"]["routine"] == 40
+    assert incident["summary"] == [f"real servers that were down: {SERVER}"]
 
 
 @pytest.mark.parametrize("ahead", [40.0, -40.0])
 def test_a_wrong_clock_changes_no_order(ahead):
     d1 = state(Host(ahead), 100.1, "MASTER", "BACKUP", LOST)
     d2 = state(Host(priority=150, preempt=False), 100.0, "BACKUP", "MASTER", UP)
-    made = told(d1=d1, d2=d2)
-    assert [one[:2] for one in causes(made)] == [("d2", 100.0), ("d1", 100.1)]
+    incident = build_report(d1=d1, d2=d2)
+    assert [one[:2] for one in causes(incident)] == [("d2", 100.0), ("d1", 100.1)]
     way = "ahead of" if ahead > 0 else "behind"
-    assert f"d1's clock is 40.0 s {way} this controller's; the times here are corrected" in made["summary"]
+    assert f"d1's clock is 40.0 s {way} this controller's; the times here are corrected" in incident["summary"]
 
 
 def test_a_clock_that_was_put_right_since():
@@ -199,29 +205,31 @@ def test_a_clock_that_was_put_right_since():
     state(d1, 100.1, "MASTER", "BACKUP", LOST)
     d1.say(210.0, "anything")
     d2 = state(Host(priority=150, preempt=False), 100.0, "BACKUP", "MASTER", UP)
-    made = told(d1=d1, d2=d2)
-    assert [one[:2] for one in causes(made)] == [("d2", 100.0), ("d1", 100.1)]
-    assert [one["what"] for one in made["events"] if one["kind"] == "clock"] == ["d1's clock was set back by 40.0 s"]
+    incident = build_report(d1=d1, d2=d2)
+    assert [one[:2] for one in causes(incident)] == [("d2", 100.0), ("d1", 100.1)]
+    assert [one["what"] for one in incident["events"] if one["kind"] == "clock"] == [
+        "d1's clock was set back by 40.0 s"
+    ]
 
 
 def test_a_director_that_is_gone():
-    made = told({"d1": "No route to host"}, d2=state(Host(), 100.0, "BACKUP", "MASTER", UP))
-    assert causes(made) == [("d2", 100.0, "d2 heard no master; d1 could not be asked")]
-    assert made["summary"][0] == "d1 could not be asked: No route to host"
-    assert made["odd"] == []
+    incident = build_report({"d1": "No route to host"}, d2=state(Host(), 100.0, "BACKUP", "MASTER", UP))
+    assert causes(incident) == [("d2", 100.0, "d2 heard no master; d1 could not be asked")]
+    assert incident["summary"][0] == "d1 could not be asked: No route to host"
+    assert incident["odd"] == []
 
 
 def test_what_the_tasks_answered():
     d2 = {**state(Host(), 100.0, "BACKUP", "MASTER", UP).answer(), "since": BEGIN, "until": BEGIN + 600}
-    made = report.of_answers({"d1": {"unreachable": True, "msg": "No route\nto host"}, "d2": d2, "d3": {}})
-    assert made["summary"][:2] == [
+    incident = report.of_answers({"d1": {"unreachable": True, "msg": "No route\nto host"}, "d2": d2, "d3": {}})
+    assert incident["summary"][:2] == [
         "d1 could not be asked: No route to host",
         "d3 could not be asked: it gave no answer",
     ]
 
 
 @pytest.mark.parametrize(
-    ("said", "message"),
+    ("answer", "message"),
     [
         ({"msg": "no"}, "no director could be asked, so there is nothing to report:\n  d1: no"),
         ({"log": "x"}, "not what lvs.cluster.incident_log answers"),
@@ -229,9 +237,9 @@ def test_what_the_tasks_answered():
         ({"log": "eJyrBQAA/wB8", "since": 1, "until": 2, "clock": {}}, "not what lvs.cluster.incident_log answers"),
     ],
 )
-def test_what_is_no_log(said, message):
+def test_what_is_no_log(answer, message):
     with pytest.raises(ValueError, match=re.escape(message)):
-        report.of_answers({"d1": said})
+        report.of_answers({"d1": answer})
 
 
 def test_keepalived():
@@ -244,13 +252,13 @@ def test_keepalived():
     d2.say(100.0, "(VI_1) Entering MASTER STATE", "Keepalived_vrrp")
     d2.say(200.0, "TCP_CHECK on service [192.0.2.11]:tcp:80 failed after 1 retries.", "Keepalived_healthcheckers")
     d2.say(200.0, "Removing service [192.0.2.11]:tcp:80 from VS [192.0.2.80]:tcp:80", "Keepalived_healthcheckers")
-    made = told(d1=d1, d2=d2)
-    assert [one[2].split(" at ")[0] for one in causes(made)[2:]] == [
+    incident = build_report(d1=d1, d2=d2)
+    assert [one[2].split(" at ")[0] for one in causes(incident)[2:]] == [
         "d1's adverts stopped reaching d2",
         "d1 heard d2, which has higher priority, and stepped down",
     ]
-    assert causes(made, "server-down") == [("d2", 200.0, "TCP_CHECK failed: after 1 retries")]
-    assert [(one["server"], one["service"]) for one in made["outages"]] == [(SERVER, SERVICE)]
+    assert causes(incident, "server-down") == [("d2", 200.0, "TCP_CHECK failed: after 1 retries")]
+    assert [(one["server"], one["service"]) for one in incident["outages"]] == [(SERVER, SERVICE)]
 
 
 def test_what_a_real_keepalived_logged():
@@ -259,10 +267,10 @@ def test_what_a_real_keepalived_logged():
     for begin, text in ((0, vrrp), (100, checker)):
         for line in text.splitlines():
             if not line.startswith("#"):
-                second, said = line.split(" ", 1)
-                host.say(begin + int(second), said, "Keepalived")
-    made = told(d1=host)
-    assert [(when, cause) for _host, when, cause in causes(made)] == [
+                second, message = line.split(" ", 1)
+                host.say(begin + int(second), message, "Keepalived")
+    incident = build_report(d1=host)
+    assert [(when, cause) for _host, when, cause in causes(incident)] == [
         (0.0, ""),
         (4.0, "nobody was master"),
         (6.0, "script web failed (exited with status 1)"),
@@ -271,14 +279,15 @@ def test_what_a_real_keepalived_logged():
         (14.0, "interface dum0 is down"),
         (15.0, ""),
     ]
-    assert [(one["begin"] - BEGIN, one["end"] - BEGIN) for one in made["masters"]] == [(4, 6), (13, 14)]
+    assert [(one["begin"] - BEGIN, one["end"] - BEGIN) for one in incident["masters"]] == [(4, 6), (13, 14)]
     assert [
-        (cause, made["servers"][index]["server"]) for index, (*_place, cause) in enumerate(causes(made, "server-down"))
+        (cause, incident["servers"][index]["server"])
+        for index, (*_place, cause) in enumerate(causes(incident, "server-down"))
     ] == [
         ("TCP_CHECK failed: after 1 retries", "127.0.0.1:80"),
         ("HTTP_CHECK failed", "127.0.0.2:80"),
     ]
-    assert [cause for *_place, cause in causes(made, "server-up")] == ["TCP succeeded"]
+    assert [cause for *_place, cause in causes(incident, "server-up")] == ["TCP succeeded"]
 
 
 def test_a_wrong_reload_ends_keepalived():
@@ -286,13 +295,13 @@ def test_a_wrong_reload_ends_keepalived():
     d1.router["instance"] = d2.router["instance"] = "V4"
     for line in RELOAD.read_text().splitlines():
         if not line.startswith("#"):
-            second, said = line.split(" ", 1)
-            d1.say(int(second), said, "Keepalived")
+            second, message = line.split(" ", 1)
+            d1.say(int(second), message, "Keepalived")
     d2.say(0, "(V4) Entering BACKUP STATE (init)", "Keepalived").say(10, "(V4) Entering MASTER STATE", "Keepalived")
-    made = told(d1=d1, d2=d2)
+    incident = build_report(d1=d1, d2=d2)
     why = "keepalived ended by itself: (/run/d1.conf: Line 6) number '999' outside range [1, 255]"
-    assert causes(made, "child-died") == [("d1", 7.0, why)]
-    assert causes(made)[-2:] == [("d1", 7.0, why), ("d2", 10.0, f"d1 stepped down at {at(7)}: {why}")]
+    assert causes(incident, "child-died") == [("d1", 7.0, why)]
+    assert causes(incident)[-2:] == [("d1", 7.0, why), ("d2", 10.0, f"d1 stepped down at {at(7)}: {why}")]
 
 
 def test_a_keepalived_that_stops_is_master_no_more():
@@ -301,4 +310,4 @@ def test_a_keepalived_that_stops_is_master_no_more():
         .say(1.0, "(VI_1) Entering MASTER STATE", "Keepalived_vrrp")
         .say(50.0, "Stopped Keepalived v2.2.7", "Keepalived")
     )
-    assert [(one["begin"] - BEGIN, one["end"] - BEGIN) for one in told(d1=host)["masters"]] == [(1, 50)]
+    assert [(one["begin"] - BEGIN, one["end"] - BEGIN) for one in build_report(d1=host)["masters"]] == [(1, 50)]

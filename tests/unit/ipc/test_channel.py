@@ -14,16 +14,16 @@ from lvs_agent.loop import Loop
 
 @pytest.fixture
 def loop():
-    made = Loop()
-    yield made
-    made.close()
+    loop = Loop()
+    yield loop
+    loop.close()
 
 
 @pytest.fixture
 def ends(loop: Loop):  # closed before its loop
-    made = pair()
-    yield made
-    for end in made:
+    ends = pair()
+    yield ends
+    for end in ends:
         end.close()
 
 

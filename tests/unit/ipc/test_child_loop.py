@@ -15,9 +15,9 @@ from lvs_agent.loop import Loop
 
 @pytest.fixture
 def loop():
-    made = Loop()
-    yield made
-    made.close()
+    loop = Loop()
+    yield loop
+    loop.close()
 
 
 @pytest.fixture

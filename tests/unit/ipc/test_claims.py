@@ -36,13 +36,13 @@ class Clock:
 
 @pytest.fixture
 def path(tmp_path) -> str:
-    found = str(tmp_path / "succession.json")
+    path = str(tmp_path / "succession.json")
     handover_file.write(
-        found,
+        path,
         "0",
         {"vrrp": handover_file.Orphan(os.getpid(), handover_file.start_time(os.getpid()), {"VI_1": "MASTER"})},
     )
-    return found
+    return path
 
 
 def orphan(path: str, monkeypatch) -> Clock:

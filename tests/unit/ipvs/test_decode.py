@@ -33,13 +33,13 @@ def one(kind):
 
 def stats():
     """The dump as the port puts it together."""
-    found = []
+    stats = []
     for message, answer in zip(SERVICES, ANSWERS):
         entry = decode.service_stats(message.body)
         family = entry.service.key.family
         rows = tuple(decode.destination_stats(m.body, family) for m in answer if m.kind != netlink.DONE)
-        found.append(ServiceStats(entry.service, entry.counters, rows))
-    return found
+        stats.append(ServiceStats(entry.service, entry.counters, rows))
+    return stats
 
 
 def test_table_is_what_ipvsadm_saved():
@@ -57,9 +57,9 @@ def test_service_without_counters_is_the_same():
 
 @pytest.mark.parametrize("message", DESTINATIONS, ids=range(len(DESTINATIONS)))
 def test_fixed_layout_and_walk_agree(message):
-    found = netlink.attributes(netlink.attributes(message.body[4:])[wire.CMD_ATTR_DEST])
+    attributes = netlink.attributes(netlink.attributes(message.body[4:])[wire.CMD_ATTR_DEST])
     # Another order of attributes, as another kernel may send them, is no longer the fixed layout.
-    turned = b"".join(netlink.attribute(kind, bytes(found[kind])) for kind in reversed(list(found)))
+    turned = b"".join(netlink.attribute(kind, bytes(attributes[kind])) for kind in reversed(list(attributes)))
     body = memoryview(bytes(message.body[:4]) + netlink.nested(wire.CMD_ATTR_DEST, turned))
     assert decode._DEST.unpack_from(message.body, 8)[::2] == decode._DEST_HEADERS
     assert decode._DEST.unpack_from(body, 8)[::2] != decode._DEST_HEADERS
@@ -72,7 +72,7 @@ def test_fixed_layout_and_walk_agree(message):
     [
         (listing.table, "ipvsadm-Ln.txt"),
         (listing.stats, "ipvsadm-Ln-stats.txt"),
-        (lambda found: listing.stats(found, exact=True), "ipvsadm-Ln-stats-exact.txt"),
+        (lambda rows: listing.stats(rows, exact=True), "ipvsadm-Ln-stats-exact.txt"),
         (listing.thresholds, "ipvsadm-Ln-thresholds.txt"),
         (listing.persistent, "ipvsadm-Ln-persistent-conn.txt"),
     ],
@@ -109,8 +109,8 @@ def test_counters_of_the_busy_service():
 
 def test_counters_of_32_bits_where_the_kernel_has_no_others():
     body = DESTINATIONS[0].body
-    found = netlink.attributes(netlink.attributes(body[4:])[wire.CMD_ATTR_DEST])
-    old = b"".join(netlink.attribute(k, bytes(v)) for k, v in found.items() if k != wire.DEST_STATS64)
+    attributes = netlink.attributes(netlink.attributes(body[4:])[wire.CMD_ATTR_DEST])
+    old = b"".join(netlink.attribute(k, bytes(v)) for k, v in attributes.items() if k != wire.DEST_STATS64)
     read = decode.destination_stats(memoryview(bytes(4) + netlink.nested(wire.CMD_ATTR_DEST, old)), AF_INET)
     assert read == decode.destination_stats(body, AF_INET)
 

@@ -89,7 +89,7 @@ services = st.builds(Service, keys, st.sampled_from(["rr", "wlc"]), st.sampled_f
 entries = st.builds(
     Entry, services, st.lists(destinations, max_size=4, unique_by=lambda destination: destination.key).map(tuple)
 )
-tables = st.lists(entries, max_size=4).map(lambda found: {entry.service.key: entry for entry in found})
+tables = st.lists(entries, max_size=4).map(lambda members: {entry.service.key: entry for entry in members})
 
 
 def tables_on_the_way(have, changes):

@@ -56,8 +56,8 @@ def test_connection_with_its_origin():
         "Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Origin Expires",
         "TCP C0000201 9384 C0000201 1F90 0A000001 1F91 ESTABLISHED SYNC      899",
     ]
-    (found,) = connections.read(lines)
-    assert (found.state, found.origin, found.expires) == ("ESTABLISHED", "SYNC", 899)
+    (connection,) = connections.read(lines)
+    assert (connection.state, connection.origin, connection.expires) == ("ESTABLISHED", "SYNC", 899)
 
 
 @pytest.mark.parametrize(
@@ -138,10 +138,10 @@ WEB = "-A -t 192.0.2.1:80 -s wrr\n"
 )
 def test_failures_say_how_to_mend(want, number, words):
     change = diff({}, read(want.replace("2001:db8::1", "[2001:db8::1]")))[-1]
-    found = failure(change, number)
-    assert found.text.startswith(change.describe())
-    assert errno.errorcode[number] in found.text
-    assert words in found.text
+    result = failure(change, number)
+    assert result.text.startswith(change.describe())
+    assert errno.errorcode[number] in result.text
+    assert words in result.text
 
 
 def test_empty_lines_between_connections_are_skipped():

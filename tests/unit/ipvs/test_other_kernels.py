@@ -23,8 +23,8 @@ COUNTERS = [netlink.attribute(kind, struct.pack("=Q", value)) for kind, value in
 
 def rewrite(body, outer, changes):
     """The answer with other values for these attributes; None leaves one out."""
-    found = {**netlink.attributes(netlink.attributes(body[4:])[outer]), **changes}
-    kept = (netlink.attribute(kind, bytes(value)) for kind, value in found.items() if value is not None)
+    attributes = {**netlink.attributes(netlink.attributes(body[4:])[outer]), **changes}
+    kept = (netlink.attribute(kind, bytes(value)) for kind, value in attributes.items() if value is not None)
     return memoryview(bytes(body[:4]) + netlink.nested(outer, *kept))
 
 
@@ -47,8 +47,8 @@ def test_counters_of_64_bits_in_any_layout(counters):
 def test_a_destination_without_tunnel_family_and_counters():
     absent = (wire.DEST_TUN_TYPE, wire.DEST_TUN_PORT, wire.DEST_TUN_FLAGS, wire.DEST_ADDR_FAMILY)
     body = rewrite(BODY, wire.CMD_ATTR_DEST, dict.fromkeys((*absent, wire.DEST_STATS, wire.DEST_STATS64)))
-    found = decode.destination_stats(body, AF_INET)
-    assert (found.destination, found.counters) == (decode.destination(BODY, AF_INET), (0,) * 10)
+    stats = decode.destination_stats(body, AF_INET)
+    assert (stats.destination, stats.counters) == (decode.destination(BODY, AF_INET), (0,) * 10)
 
 
 @pytest.mark.parametrize(

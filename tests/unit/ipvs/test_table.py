@@ -67,6 +67,6 @@ def test_address_that_is_none():
 
 def test_table_keeps_the_order_and_the_later_of_two():
     one, two = Destination("10.0.0.1", 80, Forward.DR, 1), Destination("10.0.0.2", 80, Forward.DR, 1)
-    made = table([(Service(SIX, "rr"), []), (Service(WEB, "rr"), [one]), (Service(SIX, "wrr"), [two, one])])
-    assert list(made) == [SIX, WEB]
-    assert (made[SIX].service.scheduler, made[SIX].destinations) == ("wrr", (two, one))
+    result = table([(Service(SIX, "rr"), []), (Service(WEB, "rr"), [one]), (Service(SIX, "wrr"), [two, one])])
+    assert list(result) == [SIX, WEB]
+    assert (result[SIX].service.scheduler, result[SIX].destinations) == ("wrr", (two, one))

@@ -15,8 +15,8 @@ from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, Tabl
 HEAD = "Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires PEName PEData\n"
 
 
-def services(*found: tuple[ServiceKey, str, int, Forward]) -> Table:
-    return table((Service(key, "rr"), [Destination(to, port, forward, 1)]) for key, to, port, forward in found)
+def services(*rows: tuple[ServiceKey, str, int, Forward]) -> Table:
+    return table((Service(key, "rr"), [Destination(to, port, forward, 1)]) for key, to, port, forward in rows)
 
 
 TABLE = services(
@@ -51,13 +51,13 @@ DR, OUT, IDLE, TEMPLATE = 3, sync.F_NOOUTPUT, sync.F_INACTIVE, sync.F_TEMPLATE
     ],
 )  # fmt: skip
 def test_one(line: str, flags: int, state: int, mark: int) -> None:
-    (found,) = transfer.records(read([HEAD, line]), transfer.Ways(TABLE))
-    assert (found.flags, found.state, found.fwmark) == (flags, state, mark)
-    assert found.timeout == int(line.rsplit(maxsplit=1)[-1]) + 1
-    (datagram,) = sync.datagrams(7, [found], 1400)
-    assert sync.read(datagram) == (7, (found,))
-    assert list(transfer.encode([HEAD, line], transfer.Ways(TABLE))) == [sync.record(found)]
-    assert transfer.find_key(line) == sync.find_key(sync.record(found))
+    (record,) = transfer.records(read([HEAD, line]), transfer.Ways(TABLE))
+    assert (record.flags, record.state, record.fwmark) == (flags, state, mark)
+    assert record.timeout == int(line.rsplit(maxsplit=1)[-1]) + 1
+    (datagram,) = sync.datagrams(7, [record], 1400)
+    assert sync.read(datagram) == (7, (record,))
+    assert list(transfer.encode([HEAD, line], transfer.Ways(TABLE))) == [sync.record(record)]
+    assert transfer.find_key(line) == sync.find_key(sync.record(record))
     assert transfer.find_key(HEAD) == b""
 
 

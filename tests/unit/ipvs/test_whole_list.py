@@ -16,7 +16,7 @@ LINES = [f"TCP 0A40{n:04X} 07D0 0A000064 0050 0A00000B 0050 ESTABLISHED     900"
 
 def read(lines: list, expiring: int) -> tuple:
     """What is read while so many lines expire after every twentieth read, and what is left in the end."""
-    left, file, found, chance = list(lines), io.BytesIO(), [], random.Random(1)
+    left, file, listing, chance = list(lines), io.BytesIO(), [], random.Random(1)
 
     def show() -> None:
         file.seek(0)
@@ -25,12 +25,12 @@ def read(lines: list, expiring: int) -> tuple:
 
     show()
     for number, piece in enumerate(connections.read_in_pieces([file, file])):
-        found += piece
+        listing += piece
         if number % 20 == 19:
             for _each in range(min(expiring, len(left))):
                 left.pop(chance.randrange(len(left)))
             show()
-    return found, left
+    return listing, left
 
 
 def test_a_quiet_list_of_any_length_is_read_as_it_is() -> None:
@@ -40,13 +40,13 @@ def test_a_quiet_list_of_any_length_is_read_as_it_is() -> None:
 
 @pytest.mark.parametrize("expiring", [1, 100, 300])
 def test_what_stays_is_read_once(expiring: int) -> None:
-    found, left = read(LINES, expiring)
+    listing, left = read(LINES, expiring)
     assert left
-    assert set(found) >= set(left)
-    assert len(found) == len(set(found))
+    assert set(listing) >= set(left)
+    assert len(listing) == len(set(listing))
 
 
 def test_without_going_back_some_are_missed(monkeypatch) -> None:
     monkeypatch.setattr(connections, "MAX_GAPS", 0)
-    found, left = read(LINES, 300)
-    assert set(left) - set(found)
+    listing, left = read(LINES, 300)
+    assert set(left) - set(listing)

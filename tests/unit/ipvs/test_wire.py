@@ -42,8 +42,8 @@ def entry(line):
     words = shlex.split(line)
     service = line if "-A" in words else "-A " + line[3 : line.index(" -r ")]
     table = restore.read(service + "\n" + ("" if service == line else line))
-    (found,) = table.values()
-    return found
+    (service_entry,) = table.values()
+    return service_entry
 
 
 @pytest.mark.parametrize(("line", "message"), only("-A").items(), ids=list(only("-A")))
@@ -65,10 +65,10 @@ def test_set_service_is_ipvsadms_byte_for_byte(line, message):
     ],
 )
 def test_destination_says_what_ipvsadm_says(line, message, command):
-    found = entry("-a" + line[2:])
-    (destination,) = found.destinations
+    service_entry = entry("-a" + line[2:])
+    (destination,) = service_entry.destinations
     ours, theirs = (
-        tree(wire.destination(command, wire.service_name(found.service.key), destination)),
+        tree(wire.destination(command, wire.service_name(service_entry.service.key), destination)),
         tree(message),
     )
     if destination.family == AF_INET:  # ipvsadm leaves bytes of the service's address behind an IPv4 one

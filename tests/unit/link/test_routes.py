@@ -14,7 +14,7 @@ NEW = 24
 
 
 @pytest.mark.parametrize(
-    ("body", "found"),
+    ("body", "expected"),
     [
         (
             "02200000fc4c00060000000008000f00b325000008000100c000025008000600c8000000",
@@ -31,5 +31,5 @@ NEW = 24
         ),  # the kernel's
     ],
 )
-def test_one_message(body: str, found: list) -> None:
-    assert list(decode(NEW, bytes.fromhex(body), 76)) == found
+def test_one_message(body: str, expected: list) -> None:
+    assert list(decode(NEW, bytes.fromhex(body), 76)) == expected

@@ -37,16 +37,16 @@ def test_what_the_kernel_says():
 
 
 @pytest.mark.parametrize(
-    ("said", "busy"), [(b"25\n", 25), (b" 7.5 % of the workers\n", 7.5), (b"130", 130), (b"40%\n", 40)]
+    ("output", "busy"), [(b"25\n", 25), (b" 7.5 % of the workers\n", 7.5), (b"130", 130), (b"40%\n", 40)]
 )
-def test_a_command_says_a_number(said, busy):
-    assert program.command_busy(said) == busy
+def test_a_command_says_a_number(output, busy):
+    assert program.command_busy(output) == busy
 
 
-@pytest.mark.parametrize("said", [b"", b"\n", b"busy 25\n", b"-5\n", b"nan\n", b"12x\n", b"\xff\n"])
-def test_or_it_does_not_count(said):
+@pytest.mark.parametrize("output", [b"", b"\n", b"busy 25\n", b"-5\n", b"nan\n", b"12x\n", b"\xff\n"])
+def test_or_it_does_not_count(output):
     with pytest.raises(ValueError, match="not a number"):
-        program.command_busy(said)
+        program.command_busy(output)
 
 
 @pytest.mark.parametrize(

@@ -46,8 +46,8 @@ def ask(port, request=b""):
     """What a director reads."""
     with socket.create_connection(("127.0.0.1", port), LIMIT) as client:
         client.sendall(request)
-        with client.makefile("rb") as said:
-            return said.read()
+        with client.makefile("rb") as stream:
+            return stream.read()
 
 
 def test_a_director_understands_it():

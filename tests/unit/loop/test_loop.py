@@ -16,9 +16,9 @@ from lvs_agent.loop import MAX_DEADLINES, Loop
 
 @pytest.fixture
 def loop():
-    made = Loop()
-    yield made
-    made.close()
+    loop = Loop()
+    yield loop
+    loop.close()
 
 
 def turns(loop: Loop, count: int = 5):

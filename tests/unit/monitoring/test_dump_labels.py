@@ -19,7 +19,7 @@ VARIES = re.compile(r"( (Last transition =|Received:|Sent:|Became master:|Releas
 """Labels whose values depend on the moment."""
 
 
-def made(name: str) -> dict[str, str]:
+def agent_dumps(name: str) -> dict[str, str]:
     """The agent's dumps for a file, of its status beside it."""
     document = read((VECTORS / f"{name}.conf").read_text(), "k.conf").document
     status = json.loads((VECTORS / f"{name}.status.json").read_text())
@@ -40,18 +40,20 @@ def lines(text: str) -> list[str]:
 
 def missing(ours: list[str], theirs: list[str]) -> list[str]:
     """Lines of ours that do not stand in theirs, in this order."""
-    found, left = [], list(theirs)
+    extra, left = [], list(theirs)
     for line in ours:
         if line in left:
             del left[: left.index(line) + 1]
         else:
-            found.append(line)
-    return found
+            extra.append(line)
+    return extra
 
 
-@pytest.mark.parametrize(("conf", "name"), [(conf, name) for conf in ("routers", "servers") for name in made(conf)])
+@pytest.mark.parametrize(
+    ("conf", "name"), [(conf, name) for conf in ("routers", "servers") for name in agent_dumps(conf)]
+)
 def test_every_line_is_one_of_keepalived(conf: str, name: str) -> None:
-    ours = lines(made(conf)[name])
+    ours = lines(agent_dumps(conf)[name])
     assert len(ours) > 5
     assert missing(ours, lines((VECTORS / "keepalived-2.2.7" / name).read_text())) == []
 

@@ -71,27 +71,27 @@ def dump(signal, status, document, folder):
 
 @pytest.fixture
 def document():
-    found = read(CONF, "k.conf")
-    assert not found.errors
-    return found.document
+    reading = read(CONF, "k.conf")
+    assert not reading.errors
+    return reading.document
 
 
 def test_the_data_as_exporters_parse_it(document) -> None:
     """Sections begin with one blank, their values stand behind three and ' = ', addresses behind five."""
-    found: dict = {}
+    sections: dict = {}
     for line in dumps.data(document, STATUS).splitlines():
         if section := re.match(r" (VRRP Instance|VRRP Script) = (.+)", line):
-            found[section[2]] = current = {"vips": []}
+            sections[section[2]] = current = {"vips": []}
         elif value := re.match(r"   (\S.*?) = (.*)", line):
             current[value[1]] = value[2]
         elif address := re.match(r"     (\S+) dev (\S+)", line):
             current["vips"].append((address[1], address[2]))
-    assert list(found)[:2] == ["VI_1", "VI_2"]
-    assert {key: found["VI_1"][key] for key in ("State", "Interface", "Gratuitous ARP delay", "Virtual Router ID")} == {
+    assert list(sections)[:2] == ["VI_1", "VI_2"]
+    assert {key: sections["VI_1"][key] for key in ("State", "Interface", "Gratuitous ARP delay", "Virtual Router ID")} == {
         "State": "MASTER", "Interface": "eth0", "Gratuitous ARP delay": "7", "Virtual Router ID": "51",
     }  # fmt: skip
-    assert found["VI_1"]["vips"] == [("10.0.0.80/24", "eth0"), ("10.0.0.81", "eth2"), ("10.0.1.5/24", "eth0")]
-    assert (found["look"]["Status"], found["look"]["State"]) == ("GOOD", "idle")
+    assert sections["VI_1"]["vips"] == [("10.0.0.80/24", "eth0"), ("10.0.0.81", "eth2"), ("10.0.1.5/24", "eth0")]
+    assert (sections["look"]["Status"], sections["look"]["State"]) == ("GOOD", "idle")
 
 
 def test_statistics(document) -> None:
@@ -123,8 +123,8 @@ def test_json_has_whole_numbers_and_no_password(document) -> None:
 
 
 def test_the_second_layout_of_json() -> None:
-    found = read(CONF.replace("router_id lb1", "json_version 2"), "k.conf").document
-    assert [one["data"]["iname"] for one in json.loads(as_json.as_json(found, STATUS, {}))["vrrp"]] == [
+    config = read(CONF.replace("router_id lb1", "json_version 2"), "k.conf").document
+    assert [one["data"]["iname"] for one in json.loads(as_json.as_json(config, STATUS, {}))["vrrp"]] == [
         "VI_1",
         "VI_2",
     ]

@@ -96,7 +96,7 @@ def test_sessions() -> None:
 )
 def test_names_with_the_instance(head: str, name: str) -> None:
     """As keepalived's open_dump_file has it."""
-    said = read(f"{head}\nglobal_defs {{\n    data_use_instance\n}}\n", "k.conf").document
-    assert checker.file_name(said, "keepalived.data") == name
+    config = read(f"{head}\nglobal_defs {{\n    data_use_instance\n}}\n", "k.conf").document
+    assert checker.file_name(config, "keepalived.data") == name
     silent = read(f"{head}\n", "k.conf").document
     assert checker.file_name(silent, "keepalived.data") == "keepalived.data"

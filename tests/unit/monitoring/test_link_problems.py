@@ -67,8 +67,8 @@ def test_what_is_normal_is_no_problem(facts):
 
 
 def test_two_masters_come_before_the_warnings():
-    found = collect(peers=link(services="other", differs=301, both=3))
-    assert [problem.code for problem in found] == ["two-masters", "director-differs", "revision-differs"]
+    link_problems = collect(peers=link(services="other", differs=301, both=3))
+    assert [problem.code for problem in link_problems] == ["two-masters", "director-differs", "revision-differs"]
 
 
 def test_a_failed_segment_check_is_a_problem_until_one_succeeds():

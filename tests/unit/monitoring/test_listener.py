@@ -84,12 +84,12 @@ class Served:
 
 @pytest.fixture
 def served():
-    made = Served()
-    yield made
-    for sock in made.sockets:
+    server = Served()
+    yield server
+    for sock in server.sockets:
         sock.close()
-    made.listener.close()
-    made.loop.close()
+    server.listener.close()
+    server.loop.close()
 
 
 @pytest.mark.parametrize(

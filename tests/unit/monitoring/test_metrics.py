@@ -122,12 +122,12 @@ def parsed(text: str):
             assert line.split()[2] == current
             families[current]["type"] = line.split()[3]
         else:
-            found = SAMPLE.match(line)
-            assert found, line
-            assert found[1] == current
-            assert (found[1], found[2]) not in seen, "one sample twice"
-            seen.add((found[1], found[2]))
-            families[current]["samples"][found[2] or ""] = float(found[3])
+            match = SAMPLE.match(line)
+            assert match, line
+            assert match[1] == current
+            assert (match[1], match[2]) not in seen, "one sample twice"
+            seen.add((match[1], match[2]))
+            families[current]["samples"][match[2] or ""] = float(match[3])
     return families
 
 
@@ -188,19 +188,19 @@ def tool():
 
 
 def test_rules_and_dashboard_are_what_the_tool_makes() -> None:
-    made = tool()
-    for name, make in made.GENERATORS.items():
-        assert (made.FOLDER / name).read_text() == make(), "run tools/write-monitoring"
+    generator = tool()
+    for name, make in generator.GENERATORS.items():
+        assert (generator.FOLDER / name).read_text() == make(), "run tools/write-monitoring"
 
 
 def expressions():
-    made = tool()
-    rules = yaml.safe_load(made.rules())["groups"][0]["rules"]
+    generator = tool()
+    rules = yaml.safe_load(generator.rules())["groups"][0]["rules"]
     assert len({rule["alert"] for rule in rules}) == len(rules)
-    panels = json.loads(made.dashboard())["panels"]
+    panels = json.loads(generator.dashboard())["panels"]
     assert len({panel["id"] for panel in panels}) == len(panels)
-    found = [(rule["alert"], rule["expr"], rule["annotations"]["summary"]) for rule in rules]
-    return found + [
+    alerts = [(rule["alert"], rule["expr"], rule["annotations"]["summary"]) for rule in rules]
+    return alerts + [
         (panel["title"], panel["targets"][0]["expr"], panel["targets"][0]["legendFormat"]) for panel in panels
     ]
 

@@ -59,9 +59,9 @@ def test_a_script_that_is_missing_at_load_is_listed_for_those_that_track_it(plac
     for name, number, extra in (("V", 1, lines["instance"]), ("W", 2, "")):
         text += f"vrrp_instance {name} {{\ninterface eth0\nvirtual_router_id {number}\n{extra}\n"
         text += f"virtual_ipaddress {{\n10.0.0.{number}\n}}\n}}\n"
-    made, tracking = make_plan(conf.read(text, "f").document), Tracking(Loop(), list, tuple, len)
-    tracking.configure(made.tracking, presumed=False)
-    assert (made.instances["V"].tracked, tracking.describe_left_out("W")) == ((), [])
+    vrrp_plan, tracking = make_plan(conf.read(text, "f").document), Tracking(Loop(), list, tuple, len)
+    tracking.configure(vrrp_plan.tracking, presumed=False)
+    assert (vrrp_plan.instances["V"].tracked, tracking.describe_left_out("W")) == ((), [])
     (listed,) = tracking.describe_left_out("V")
     assert [listed[key] for key in ("state", "weight", "fault", "priority_change")] == ["left out", -20, False, 0]
     (problem,) = list_texts(V={"tracked": [listed]})

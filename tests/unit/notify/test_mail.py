@@ -66,13 +66,13 @@ def document(more: str = "smtp_alert") -> object:
 
 def vectors() -> dict[str, tuple[str, bytes]]:
     """By subject: the date and the bytes."""
-    found = {}
+    by_subject = {}
     for text in VECTORS.read_text().split("-----\n")[1:]:
         date, subject = (re.search(f"^{word}: (.*)$", text, re.MULTILINE) for word in ("Date", "Subject"))
         assert date
         assert subject
-        found[subject[1] + text.splitlines()[6]] = date[1], text.replace("\n", "\r\n").encode()
-    return found
+        by_subject[subject[1] + text.splitlines()[6]] = date[1], text.replace("\n", "\r\n").encode()
+    return by_subject
 
 
 def every_mail() -> list[Mail]:
@@ -81,16 +81,16 @@ def every_mail() -> list[Mail]:
     post = plan_mail.plan_mail(document())
     service = next(iter(plan_checks.plan(document()).services.values()))
     assert post is not None
-    made = [planned.instance("VI_0", notice) for notice in (Notice.BACKUP, Notice.MASTER, Notice.FAULT)]
-    made += [planned.group("G", notice) for notice in (Notice.BACKUP, Notice.MASTER, Notice.FAULT)]
-    made += [plan_mail.quorum(post, service, effect) for effect in (QuorumUp(2, 2, True), QuorumDown(1, 2))]
-    made += [
+    letters = [planned.instance("VI_0", notice) for notice in (Notice.BACKUP, Notice.MASTER, Notice.FAULT)]
+    letters += [planned.group("G", notice) for notice in (Notice.BACKUP, Notice.MASTER, Notice.FAULT)]
+    letters += [plan_mail.quorum(post, service, effect) for effect in (QuorumUp(2, 2, True), QuorumDown(1, 2))]
+    letters += [
         plan_mail.check(post, VS, RS[0], "HTTP_GET", "404", up=False, alive=False),
         plan_mail.check(post, VS, RS[0], "TCP_CHECK", "refused", up=False, alive=False),
         plan_mail.check(post, VS, RS[0], "TCP_CHECK", "", up=True, alive=False),
         plan_mail.removed(post, VS, RS[1], stopping=False),
     ]
-    return [each for each in made if each is not None]
+    return [each for each in letters if each is not None]
 
 
 def test_every_byte_is_keepalived_s() -> None:
@@ -120,12 +120,12 @@ def test_dates_are_rfc_5322_s_whatever_the_locale() -> None:
 )
 def test_switches_of_vrrp(more: str, wanted: tuple[bool, ...]) -> None:
     planned = plan_mail.plan_vrrp_mail(document(more))
-    made = (
+    letters = (
         planned.instance("VI_0", Notice.MASTER),
         planned.instance("VI_0", Notice.FAULT),
         planned.group("G", Notice.FAULT),
     )
-    assert tuple(each is not None for each in made) == wanted
+    assert tuple(each is not None for each in letters) == wanted
     assert planned.instance("VI_0", Notice.PRIORITY) is None
     assert planned.instance("VI_0", Notice.MASTER_RX_LOWER_PRI) is None
 
@@ -159,11 +159,11 @@ class Sink:
                 self.sessions.append([])  # whole when the client has its last answer
                 self.talk(connection, lines, self.sessions[-1])
 
-    def talk(self, connection: socket.socket, lines: Iterator[bytes], told: list[bytes]) -> None:
+    def talk(self, connection: socket.socket, lines: Iterator[bytes], session: list[bytes]) -> None:
         connection.sendall(b"220 sink\r\n")
         body = False
         for line in lines:
-            told.append(line)
+            session.append(line)
             if body and line != b".\r\n":
                 continue
             word = "." if body else line.split()[0].decode().upper()
@@ -179,9 +179,9 @@ class Sink:
 
 @pytest.fixture
 def sink(request: pytest.FixtureRequest) -> Iterator[Sink]:
-    made = Sink(getattr(request, "param", {}))
-    yield made
-    made.listener.close()
+    sink = Sink(getattr(request, "param", {}))
+    yield sink
+    sink.listener.close()
 
 
 def mail(server: Server, body: str = "=> text <=", recipients: tuple[str, ...] = ("a@x", "b@x")) -> Mail:
@@ -226,9 +226,9 @@ def test_a_host_without_a_word_is_called_by_its_canonical_name(sink: Sink, monke
     text = re.sub("router_id.*|notification_email_from.*", "", GLOBAL.format(more="smtp_alert"))
     office = plan_mail.plan_mail(conf.read(text, "f").document)
     assert office is not None
-    told = office.mail("VRRP Instance V", ("Entering MASTER state", "=> text <="))
-    server = mails.replace(told.server, port=sink.server.port)
-    assert mails.deliver([(mails.replace(told, server=server), 0.0)]) == {}
+    letter = office.mail("VRRP Instance V", ("Entering MASTER state", "=> text <="))
+    server = mails.replace(letter.server, port=sink.server.port)
+    assert mails.deliver([(mails.replace(letter, server=server), 0.0)]) == {}
     sink.thread.join(0.2)
     lines = b"".join(sink.sessions[0]).decode().splitlines()
     assert lines[0].lower() == "helo director1.example.org"
@@ -260,9 +260,9 @@ def test_protection_that_is_not_offered_is_not_done_without(sink: Sink, words: d
     with pytest.raises(OSError, match="not supported"):
         mails.deliver([(mail(server), 0.0)])
     sink.thread.join(0.2)
-    told = b"".join(line for session in sink.sessions for line in session)
-    assert b"MAIL" not in told.upper()
-    assert b"s3cret" not in told
+    transcript = b"".join(line for session in sink.sessions for line in session)
+    assert b"MAIL" not in transcript.upper()
+    assert b"s3cret" not in transcript
 
 
 def test_the_helper_delivers_what_was_asked_for_before_its_owner_ended(sink: Sink) -> None:
@@ -272,11 +272,13 @@ def test_the_helper_delivers_what_was_asked_for_before_its_owner_ended(sink: Sin
     scripts.close()
     os.waitpid(scripts.pid, 0)
     for _wait in range(100):
-        told = b"".join(line for session in sink.sessions for line in session)
-        if told.count(b"number") == 3:
+        transcript = b"".join(line for session in sink.sessions for line in session)
+        if transcript.count(b"number") == 3:
             break
         select.select([], [], [], 0.05)
-    assert sorted(re.findall(rb"number (\d)", told)) == [b"0", b"1", b"2"], "what is left goes beside what is under way"
+    assert sorted(re.findall(rb"number (\d)", transcript)) == [b"0", b"1", b"2"], (
+        "what is left goes beside what is under way"
+    )
 
 
 def test_a_storm_is_bounded(sink: Sink, monkeypatch: pytest.MonkeyPatch) -> None:

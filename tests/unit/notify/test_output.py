@@ -16,10 +16,10 @@ from lvs_agent.notify.scripts import NOT_STARTED, TIMED_OUT, Job, Scripts
 
 @pytest.fixture
 def scripts():
-    made = Scripts(insecure)
-    yield made
-    made.close()
-    made.wait()
+    scripts = Scripts(insecure)
+    yield scripts
+    scripts.close()
+    scripts.wait()
 
 
 def run(scripts, code, **options):

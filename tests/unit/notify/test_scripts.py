@@ -26,17 +26,17 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def scripts() -> Iterator[Scripts]:
-    made = Scripts(insecure)
-    yield made
-    made.close()
-    os.waitpid(made.pid, 0)
+    scripts = Scripts(insecure)
+    yield scripts
+    scripts.close()
+    os.waitpid(scripts.pid, 0)
 
 
 def results(scripts: Scripts, count: int) -> list[tuple[str, int]]:
-    found: list[tuple[str, int]] = []
-    while len(found) < count and select.select([scripts], [], [], 10)[0]:
-        found += scripts.results()
-    return sorted(found)
+    results: list[tuple[str, int]] = []
+    while len(results) < count and select.select([scripts], [], [], 10)[0]:
+        results += scripts.results()
+    return sorted(results)
 
 
 def test_statuses_come_back(scripts: Scripts) -> None:
@@ -74,11 +74,11 @@ def test_a_script_gets_its_arguments_the_agent_s_environment_and_no_descriptors(
     code = f'{{ echo "$@"; env; ls /proc/self/fd | wc -l; }} > {out}'
     scripts.start(Job(("/bin/sh", "-c", code, "notify", "INSTANCE", "VI_1", "MASTER", "100"), user="root", ident="x"))
     assert results(scripts, 1) == [("x", 0)]
-    said = out.read_text()
-    assert said.startswith("INSTANCE VI_1 MASTER 100\n")
-    assert "SITE=berlin\n" in said
-    assert not [line for line in said.splitlines() if line.startswith(("LD_", "IFS", "NOTIFY_SOCKET"))]
-    assert said.splitlines()[-1] == "4", "0, 1, 2 and the folder that ls reads"
+    output = out.read_text()
+    assert output.startswith("INSTANCE VI_1 MASTER 100\n")
+    assert "SITE=berlin\n" in output
+    assert not [line for line in output.splitlines() if line.startswith(("LD_", "IFS", "NOTIFY_SOCKET"))]
+    assert output.splitlines()[-1] == "4", "0, 1, 2 and the folder that ls reads"
     scripts.close()
     scripts.wait()
 
@@ -169,8 +169,8 @@ def test_script_security(tmp_path, folder_mode: int, file_mode: int, owner: tupl
     script.chmod(file_mode)
     os.chown(script, *owner)
     tmp_path.chmod(folder_mode)
-    said = insecure(str(script))
-    assert reason in (said or "") if reason else said is None, said
+    refusal = insecure(str(script))
+    assert reason in (refusal or "") if reason else refusal is None, refusal
 
 
 def test_script_security_looks_behind_symbolic_links(tmp_path: pathlib.Path) -> None:
@@ -210,28 +210,28 @@ def lines(path: pathlib.Path, count: int) -> list[str]:
 
 
 def test_scripts_of_one_queue_run_one_after_the_other(scripts: Scripts, tmp_path: pathlib.Path) -> None:
-    told = tmp_path / "told"
+    log_file = tmp_path / "told"
     for number, seconds in enumerate((0.2, 0.05, 0.01)):
-        code = f"echo begin {number} >> {told}; sleep {seconds}; echo end {number} >> {told}"
+        code = f"echo begin {number} >> {log_file}; sleep {seconds}; echo end {number} >> {log_file}"
         scripts.start(Job(("/bin/sh", "-c", code), user="root", queue="VI_1"))
     scripts.start(Job(("/nowhere/at/all",), user="root", queue="VI_1"))
-    scripts.start(Job(("/bin/sh", "-c", f"echo last >> {told}"), user="root", queue="VI_1"))
-    assert lines(told, 7) == ["begin 0", "end 0", "begin 1", "end 1", "begin 2", "end 2", "last"]
+    scripts.start(Job(("/bin/sh", "-c", f"echo last >> {log_file}"), user="root", queue="VI_1"))
+    assert lines(log_file, 7) == ["begin 0", "end 0", "begin 1", "end 1", "begin 2", "end 2", "last"]
 
 
 def test_of_a_flood_the_latest_are_run(tmp_path: pathlib.Path, monkeypatch) -> None:
     monkeypatch.setattr(helper, "MAX_WAITING", 10)
     scripts = Scripts(insecure)
-    told, go = tmp_path / "told", tmp_path / "go"
-    first = f"echo begun >> {told}; while [ ! -e {go} ]; do sleep 0.01; done"
+    log_file, go = tmp_path / "told", tmp_path / "go"
+    first = f"echo begun >> {log_file}; while [ ! -e {go} ]; do sleep 0.01; done"
     scripts.start(Job(("/bin/sh", "-c", first), user="root", queue="VI_1"))
-    lines(told, 1)
+    lines(log_file, 1)
     for number in range(30):
-        scripts.start(Job(("/bin/sh", "-c", f"echo {number} >> {told}"), user="root", queue="VI_1"))
-    scripts.start(Job(("/bin/sh", "-c", f"echo other >> {told}"), user="root", queue="VI_2"))
-    lines(told, 2)
+        scripts.start(Job(("/bin/sh", "-c", f"echo {number} >> {log_file}"), user="root", queue="VI_1"))
+    scripts.start(Job(("/bin/sh", "-c", f"echo other >> {log_file}"), user="root", queue="VI_2"))
+    lines(log_file, 2)
     go.touch()
-    assert lines(told, 12) == ["begun", "other", *map(str, range(20, 30))]
+    assert lines(log_file, 12) == ["begun", "other", *map(str, range(20, 30))]
     scripts.close()
     scripts.wait()
 
@@ -258,8 +258,8 @@ def test_nothing_is_left_when_the_owner_has_left(tmp_path: pathlib.Path, monkeyp
     monkeypatch.setattr(helper, "STOP_GRACE", 0.6)
     monkeypatch.setattr(helper, "_SOON", 0.1)
     scripts = Scripts(insecure)
-    told = tmp_path / "told"
-    never = f"echo $$ >> {told}; exec sleep 4321"
+    log_file = tmp_path / "told"
+    never = f"echo $$ >> {log_file}; exec sleep 4321"
     scripts.start(Job(("/bin/sh", "-c", never), user="root", queue="VI_1"))
     scripts.start(Job(("/bin/sh", "-c", never), user="root", queue="VI_1"))
     scripts.start(Job(("/bin/sh", "-c", never), ident="tracked"))
@@ -268,7 +268,7 @@ def test_nothing_is_left_when_the_owner_has_left(tmp_path: pathlib.Path, monkeyp
     scripts.close()
     scripts.wait()
     assert os.waitpid(scripts.pid, 0)[1] == 0
-    pids = lines(told, 1)
+    pids = lines(log_file, 1)
     assert 2 <= len(pids) <= 5, "who is asked for and ended at once may not have said its number"
     assert not [pid for pid in pids if os.path.exists(f"/proc/{pid}")]
 
@@ -278,10 +278,10 @@ def test_thousands_of_scripts_take_thousands_of_steps(monkeypatch) -> None:
     looked = []
     ends = [SimpleNamespace(si_pid=pid) for pid in range(1, 1001)]
     monkeypatch.setattr(os, "waitid", lambda *_words: ends.pop(0) if ends else None)
-    made = object.__new__(helper.Helper)  # its signals are not this process's
-    made._running, made._outputs = {}, helper.Outputs(select.poll())
+    instance = object.__new__(helper.Helper)  # its signals are not this process's
+    instance._running, instance._outputs = {}, helper.Outputs(select.poll())
     process = SimpleNamespace(wait=lambda: looked.append(1) or 0, poll=lambda: looked.append(1))
     for pid in range(1, 3001):
-        made._running[pid] = helper._Running(Job(("x",)), process, float("inf"))
-    made._reap()
-    assert (len(looked), len(made._running)) == (1000, 2000)
+        instance._running[pid] = helper._Running(Job(("x",)), process, float("inf"))
+    instance._reap()
+    assert (len(looked), len(instance._running)) == (1000, 2000)

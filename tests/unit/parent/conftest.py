@@ -25,15 +25,15 @@ def _no_agent_outlives_its_test():
 
 @pytest.fixture
 def agent(tmp_path, request):
-    made = Agent(tmp_path, slow=getattr(request, "param", 0.0))
-    children = [made.child("vrrp"), made.child("checker")]
-    yield made
-    for pid in (made.pid, *children):
+    agent = Agent(tmp_path, slow=getattr(request, "param", 0.0))
+    children = [agent.child("vrrp"), agent.child("checker")]
+    yield agent
+    for pid in (agent.pid, *children):
         try:
             os.kill(pid, signal.SIGKILL)
         except ProcessLookupError:
             continue
     try:
-        os.waitpid(made.pid, 0)
+        os.waitpid(agent.pid, 0)
     except ChildProcessError:
         pass

@@ -61,23 +61,23 @@ def body(channel, document, carried, *, last: type = messages.Ready) -> int:
     loop = Loop()
     mask = os.umask(0)
     os.umask(mask)
-    told = {"serial": document.serial, "resume": dict(carried), "umask": mask}
+    status = {"serial": document.serial, "resume": dict(carried), "umask": mask}
     began = document.serial
 
     def message(got: Any) -> None:
         if isinstance(got, messages.AskStatusPart):
-            channel.send(messages.StatusPart(got.number, dict(told, began=began)))
+            channel.send(messages.StatusPart(got.number, dict(status, began=began)))
         elif isinstance(got, messages.Reload):
             if got.document.serial == UNLUCKY:
                 raise ValueError("a bug")
-            told["serial"] = got.document.serial
+            status["serial"] = got.document.serial
             channel.send(messages.Reloaded())
         elif isinstance(got, messages.Begin):
-            told["handed"], told["at"] = got.after_another, time.monotonic()
+            status["handed"], status["at"] = got.after_another, time.monotonic()
             channel.send(messages.Ready())
         elif isinstance(got, messages.Stop):
             time.sleep(document.slow)
-            if told["serial"] == STUBBORN:
+            if status["serial"] == STUBBORN:
                 raise ValueError("a bug")
             loop.stop()
 
@@ -134,20 +134,20 @@ class Agent:
         os.kill(self.pid, signal.SIGTERM)
         self.wait()
 
-    def _sweep(self, document, but, told) -> None:
-        self.swept.write_text(f"{document.serial} but {but and but.serial} {told}")
+    def _sweep(self, document, but, report) -> None:
+        self.swept.write_text(f"{document.serial} but {but and but.serial} {report}")
 
     def _reread(self) -> Config:
-        said = self.next.read_text()
-        if said.startswith("slow "):
+        text = self.next.read_text()
+        if text.startswith("slow "):
             self.reading.touch()
             time.sleep(0.5)
-            said = said[5:]
-        if said.startswith("bad"):
-            return Config(Document(0), errors=True, rendered=[said])
-        if said == "no servers":
+            text = text[5:]
+        if text.startswith("bad"):
+            return Config(Document(0), errors=True, rendered=[text])
+        if text == "no servers":
             return Config(Document(9, virtual_servers=()))
-        return Config(Document(int(said)))
+        return Config(Document(int(text)))
 
     def status(self) -> dict:
         return self.ask(command="status")["status"]

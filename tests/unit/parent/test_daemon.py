@@ -92,8 +92,8 @@ def test_a_child_that_dies_while_a_reload_is_read_leaves_what_it_ran_to_its_succ
 @pytest.mark.parametrize("agent", [1.0], indirect=True)
 def test_a_role_taken_and_given_back_never_runs_twice(agent: Agent) -> None:
     before = agent.child("checker")
-    for said in ("no servers", "3"):
-        agent.next.write_text(said)
+    for text in ("no servers", "3"):
+        agent.next.write_text(text)
         assert agent.ask(command="reload")["ok"]
     os.kill(before, 0)  # still leaving: it is given its time, and nobody is put beside it
     assert agent.child("checker") == before

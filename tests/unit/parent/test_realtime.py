@@ -21,7 +21,7 @@ from lvs_agent.plan import process as plan_process
 CPU = min(os.sched_getaffinity(0))
 
 
-def said(*lines: str) -> plan_process.Process:
+def process_plan(*lines: str) -> plan_process.Process:
     text = "global_defs {\n" + "".join(f"{line}\n" for line in lines) + "}\n"
     return plan_process.plan_checker(effective.global_defs(read(text, "keepalived.conf").document))
 
@@ -52,9 +52,9 @@ def in_a_child(*steps: plan_process.Process) -> list:
         os._exit(0)
     os.close(writer)
     with open(reader) as file:
-        told = [json.loads(line) for line in file]
+        reports = [json.loads(line) for line in file]
     os.waitpid(pid, 0)
-    return told
+    return reports
 
 
 @pytest.mark.parametrize(
@@ -70,11 +70,11 @@ def in_a_child(*steps: plan_process.Process) -> list:
     ],
 )
 def test_it_is_what_the_file_says(lines, expected) -> None:
-    (there, back) = in_a_child(said(*lines), said())
+    (there, back) = in_a_child(process_plan(*lines), process_plan())
     assert {key: there[key] for key in expected} == expected
-    usual = in_a_child(said())[0]
+    usual = in_a_child(process_plan())[0]
     assert back == usual
 
 
 def test_a_name_is_taken_from_the_file() -> None:
-    assert said("checker_process_name lvs-here").name == "lvs-here"
+    assert process_plan("checker_process_name lvs-here").name == "lvs-here"

@@ -9,14 +9,14 @@ from lvs_agent.parent.respawn import Respawn, after_death
 
 def pauses(lives: list) -> list:
     """The pauses after these lives, each in seconds."""
-    record, now, found = Respawn(), 1000.0, []
+    record, now, pauses = Respawn(), 1000.0, []
     for life in lives:
         now += life
         record, pause = after_death(record, now)
         now += pause
-        found.append(pause)
+        pauses.append(pause)
     assert record.total == len(lives)
-    return found
+    return pauses
 
 
 def test_a_child_that_keeps_dying_waits_longer_each_time() -> None:

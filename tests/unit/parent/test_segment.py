@@ -84,9 +84,9 @@ OTHER = {**ONE, "host": "d3", "what": "x"}
 
 @pytest.fixture
 def watcher():
-    made = Watcher(Loop(), document())
-    made.check_count = 1
-    return made
+    watcher = Watcher(Loop(), document())
+    watcher.check_count = 1
+    return watcher
 
 
 def test_a_finding_counts_when_two_looks_in_a_row_have_it(watcher, caplog) -> None:
@@ -100,12 +100,12 @@ def test_a_finding_counts_when_two_looks_in_a_row_have_it(watcher, caplog) -> No
         ([OTHER], ["d3"], 60),
         ([], [], 60),
     ]
-    for found, certain, due in steps:
-        watcher._judge(found, "")
+    for findings, certain, due in steps:
+        watcher._judge(findings, "")
         assert ([row["host"] for row in watcher.status()["findings"]], watcher.loop.due) == (certain, due)
-    said = [record.getMessage().partition(")")[0] + ")" for record in caplog.records]
+    log_lines = [record.getMessage().partition(")")[0] + ")" for record in caplog.records]
     new, over = "segment: split-brain ({})", "segment: no longer split-brain ({})"
-    assert said == [new.format("d2"), new.format("d3"), over.format("d2"), over.format("d3")]
+    assert log_lines == [new.format("d2"), new.format("d3"), over.format("d2"), over.format("d3")]
 
 
 def test_a_look_that_fails_is_told_once_and_changes_nothing(watcher, caplog) -> None:

@@ -25,12 +25,12 @@ from lvs_agent.plan.peers import Plan
 
 @pytest.fixture
 def pair(monkeypatch: pytest.MonkeyPatch, reserve_port) -> Iterator[Callable[..., Any]]:
-    loop, made, kernels, line_ends = Loop(), [], {}, direct_io.open_line()
+    loop, directors, kernels, line_ends = Loop(), [], {}, direct_io.open_line()
 
     def make(connections: int, loses: int = 0, keys: tuple[bytes, bytes] = (KEY, KEY)) -> tuple[Any, ...]:
         ports = [reserve_port(), reserve_port()]
         for number, lines in enumerate(([line(n) for n in range(connections)], [])):
-            told: list[object] = []
+            outbox: list[object] = []
             plan = Plan(
                 (("127.0.0.1", ports[1 - number]),),
                 ports[number],
@@ -40,10 +40,10 @@ def pair(monkeypatch: pytest.MonkeyPatch, reserve_port) -> Iterator[Callable[...
                 quiet=TakeoverFilter(),
             )
             host = replace(Host.open(loop), rules=lambda: mock.Mock(spec=Rules))
-            one = Directors(loop, told.append, line_ends[number], host, plan)
+            one = Directors(loop, outbox.append, line_ends[number], host, plan)
             kernels[id(one.host.exchange)] = kernel = Kernel(lines, loses if number else 0)
-            made.append((one, told, kernel, plan))
-        return (loop, *made)
+            directors.append((one, outbox, kernel, plan))
+        return (loop, *directors)
 
     def ipvs() -> Any:
         return current[0]
@@ -65,7 +65,7 @@ def pair(monkeypatch: pytest.MonkeyPatch, reserve_port) -> Iterator[Callable[...
         lambda _daemon: (socket.socket(socket.AF_INET, socket.SOCK_DGRAM), current[0].sock.getsockname()),
     )
     yield make
-    for one, _told, kernel, _plan in made:
+    for one, _outbox, kernel, _plan in directors:
         one.close()
         kernel.sock.close()
     for end in line_ends:

@@ -42,9 +42,9 @@ class Bench:
 
 @pytest.fixture
 def bench():
-    made = Bench()
-    yield made
-    made.loop.close()
+    bench = Bench()
+    yield bench
+    bench.loop.close()
 
 
 def test_only_the_last_of_the_waiting_changes_is_made(bench):

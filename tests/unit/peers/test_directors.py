@@ -30,7 +30,7 @@ from lvs_agent.vrrp_process.returning import Returning
 def test_a_return_that_begins_while_an_answer_is_entered(
     pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, is_remade: bool
 ) -> None:
-    loop, (serves, _told, _kernel, plan), (returns, told, _other_kernel, other) = pair(500)
+    loop, (serves, _outbox, _kernel, plan), (returns, outbox, _other_kernel, other) = pair(500)
     serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)
     returns.configure(other)
@@ -45,34 +45,34 @@ def test_a_return_that_begins_while_an_answer_is_entered(
     def may_take_over() -> bool:
         returns.on_returning()
         assert report(returns)["waits_for"] or not returns.handover.gate.is_closed
-        return messages.Returned(switch=True) in told
+        return messages.Returned(switch=True) in outbox
 
     until(loop, may_take_over)
 
 
 def test_a_return_after_an_interruption_waits_for_new_results_of_failed_checks(pair: Callable[..., Any]) -> None:
-    loop, (serves, _told, _kernel, plan), (returns, told, _other_kernel, other) = pair(5)
+    loop, (serves, _outbox, _kernel, plan), (returns, outbox, _other_kernel, other) = pair(5)
     serves.on_states({"VI_1": "MASTER"})
     returns.configure(replace(other, checked=True))
     returns.on_settled(settled=True)
     until(loop, lambda: loop.now() > returns._expect_report("127.0.0.1"))
     serves.configure(plan)
     returns.on_returning()
-    until(loop, lambda: messages.AskSettled(repeat=True) in told)
+    until(loop, lambda: messages.AskSettled(repeat=True) in outbox)
     until(loop, lambda: returns.cluster.peers["127.0.0.1"].has_sent_connections)
     assert list(report(returns)["waits_for"]) == ["the first results of all checks"]
     returns.on_settled(settled=True)
-    until(loop, lambda: messages.Returned(switch=True) in told)
+    until(loop, lambda: messages.Returned(switch=True) in outbox)
 
 
 @pytest.mark.parametrize("loses", [0, 2])
 def test_one_that_returns_gets_everything(pair: Callable[..., Any], loses: int) -> None:
-    loop, (serves, _told, _kernel, plan), (returns, told, kernel, other) = pair(500, loses)
+    loop, (serves, _outbox, _kernel, plan), (returns, outbox, kernel, other) = pair(500, loses)
     serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)
     returns.configure(other)
     returns.on_returning()
-    until(loop, lambda: messages.Returned(switch=True) in told)
+    until(loop, lambda: messages.Returned(switch=True) in outbox)
     kernel.connections()
     assert {entry.split()[1] for entry in kernel.lines} == {f"0A{n:06X}" for n in range(500)}
     assert (report(returns)["handed_over_again"] > 0) is bool(loses)
@@ -82,13 +82,13 @@ def test_one_that_returns_gets_everything(pair: Callable[..., Any], loses: int) 
 def test_a_transfer_that_makes_progress_extends_the_default_wait(pair, monkeypatch, default_wait) -> None:
     monkeypatch.setattr(transfer_io, "AT_ONCE", 1)
     monkeypatch.setattr(transfer_io.slices, "REST", 0.08)
-    loop, (serves, _told, _kernel, plan), (returns, told, _other, other) = pair(500)
+    loop, (serves, _outbox, _kernel, plan), (returns, outbox, _other, other) = pair(500)
     serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)
     returns.configure(replace(other, extends_wait=default_wait))
     returns.on_returning()
-    until(loop, lambda: messages.Returned(switch=True) in told or returns.on_returning())
-    assert (messages.ExtendReturn(None) in told) is default_wait
+    until(loop, lambda: messages.Returned(switch=True) in outbox or returns.on_returning())
+    assert (messages.ExtendReturn(None) in outbox) is default_wait
 
 
 @pytest.mark.parametrize("stalls", [False, True], ids=["slow", "stalled"])
@@ -100,7 +100,7 @@ def test_the_default_wait_cuts_off_only_a_transfer_without_progress(pair, monkey
     monkeypatch.setattr(transfer_io.slices, "SLICE", 0)
     monkeypatch.setattr(transfer_io.slices, "REST", PEER_WAIT * (100 if stalls else 0.1))
     monkeypatch.setattr(Worker, "run", lambda _worker, work, done: done(work()))  # a thread takes real time
-    loop, (serves, _told, _kernel, plan), (returns, told, kernel, other) = pair(500)
+    loop, (serves, _outbox, _kernel, plan), (returns, outbox, kernel, other) = pair(500)
     begin = now = loop.now()
     loop.now = lambda: now
     router = replace(create(Settings("VI_1", 3, 51, 150, 1.0, bytes(4), ())), state=State.BACKUP)
@@ -112,16 +112,16 @@ def test_the_default_wait_cuts_off_only_a_transfer_without_progress(pair, monkey
     serves.configure(plan)
     returns.configure(replace(other, extends_wait=True))
     vrrp.hold("VI_1")
-    while vrrp.status() and messages.Returned(switch=True) not in told and now - begin < 20 * PEER_WAIT:
-        if messages.ExtendReturn(None) in told:
-            told.remove(messages.ExtendReturn(None))
+    while vrrp.status() and messages.Returned(switch=True) not in outbox and now - begin < 20 * PEER_WAIT:
+        if messages.ExtendReturn(None) in outbox:
+            outbox.remove(messages.ExtendReturn(None))
             vrrp.extend(None)
         now += 0.25
         for _turn in range(8):
             loop.turn(0)
     assert ("waited long enough" in caplog.text) is stalls
     if not stalls:
-        assert messages.Returned(switch=True) in told
+        assert messages.Returned(switch=True) in outbox
         assert now - begin > 4 * PEER_WAIT
         assert len(set(kernel.lines)) == 500
 
@@ -141,20 +141,20 @@ def test_another_revision_is_noticed_and_an_unknown_one_is_not(pair) -> None:
 
 def test_nobody_there_is_not_waited_for(pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("lvs_agent.peers.returning.FIRST_ANSWER_TIMEOUT", 0.3)
-    loop, _serves, (returns, told, _kernel, other) = pair(0)
+    loop, _serves, (returns, outbox, _kernel, other) = pair(0)
     returns.configure(other)
     returns.on_returning()
-    until(loop, lambda: messages.Returned(switch=False) in told)
+    until(loop, lambda: messages.Returned(switch=False) in outbox)
 
 
 def test_another_key_is_nobody(pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("lvs_agent.peers.returning.FIRST_ANSWER_TIMEOUT", 1.0)
-    loop, (serves, _told, _kernel, plan), (returns, told, _other, other) = pair(5, keys=(KEY, b"x" * 32))
+    loop, (serves, _outbox, _kernel, plan), (returns, outbox, _other, other) = pair(5, keys=(KEY, b"x" * 32))
     serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)
     returns.configure(other)
     returns.on_returning()
-    until(loop, lambda: messages.Returned(switch=False) in told)
+    until(loop, lambda: messages.Returned(switch=False) in outbox)
     assert not report(returns)["directors"]["127.0.0.1"]["answers"]
     assert report(serves)["shown_out"] > 0
 
@@ -164,7 +164,7 @@ def test_what_a_failure_would_cost_now(
     pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, known: int, share: float, codes: list[str]
 ) -> None:
     monkeypatch.setattr("lvs_agent.peers_process.samples.LATER", 0.01)
-    loop, (serves, _told, _kernel, plan), (waits, _other, kernel, other) = pair(100)
+    loop, (serves, _outbox, _kernel, plan), (waits, _other, kernel, other) = pair(100)
     kernel.lines += [line(number) for number in range(80)]
     monkeypatch.setattr("lvs_agent.peers_process.samples.EVERY", 0.5)
     serves.on_states({"VI_1": "MASTER"})
@@ -213,10 +213,10 @@ def test_the_masters_of_a_thousand_routers_are_compared(pair: Callable[..., Any]
     """Their list is longer than the first message of a connection may be."""
     loop, *both = pair(0)
     routers = tuple((f"V{number}", f"{number:08}") for number in range(1000))
-    for one, _told, _kernel, plan in both:
+    for one, _outbox, _kernel, plan in both:
         one.on_states(dict.fromkeys(dict(routers), "MASTER"))
         one.configure(replace(plan, routers=routers))
-    until(loop, lambda: all(messages.Advertise("V999") in told for _one, told, *_rest in both))
+    until(loop, lambda: all(messages.Advertise("V999") in outbox for _one, outbox, *_rest in both))
 
 
 @pytest.mark.parametrize("service", ["", "virtual_server 192.0.2.80 80 {\nreal_server 192.0.2.11 80 {\n}\n}\n"])
@@ -226,7 +226,7 @@ def test_without_virtual_servers_no_sync_daemon_is_waited_for(service: str) -> N
 
 
 def test_a_director_that_lists_itself_is_told_so(pair: Callable[..., Any]) -> None:
-    loop, (one, _told, _kernel, plan), _other = pair(0)
+    loop, (one, _outbox, _kernel, plan), _other = pair(0)
     one.configure(replace(plan, peers=(("127.0.0.1", plan.port),)))
     until(loop, lambda: not one.host.streams.find_stream("127.0.0.1"))
     trouble = report(one)["directors"]["127.0.0.1"]["trouble"]
@@ -234,7 +234,7 @@ def test_a_director_that_lists_itself_is_told_so(pair: Callable[..., Any]) -> No
 
 
 def test_a_director_that_the_other_does_not_list_gets_a_hint(pair: Callable[..., Any]) -> None:
-    loop, (one, _told, _kernel, plan), (two, *_rest, other) = pair(0)
+    loop, (one, _outbox, _kernel, plan), (two, *_rest, other) = pair(0)
     two.configure(replace(other, peers=()))
     one.configure(plan)
     until(loop, lambda: not one.host.streams.find_stream("127.0.0.1"))
@@ -242,7 +242,7 @@ def test_a_director_that_the_other_does_not_list_gets_a_hint(pair: Callable[...,
 
 
 def test_a_closed_port_is_not_blamed_on_the_file(pair: Callable[..., Any]) -> None:
-    loop, (one, _told, _kernel, plan), _other = pair(0)
+    loop, (one, _outbox, _kernel, plan), _other = pair(0)
     one.configure(plan)
     until(loop, lambda: not one.host.streams.find_stream("127.0.0.1"))
     assert report(one)["directors"]["127.0.0.1"]["trouble"] == "Connection refused"
@@ -251,9 +251,9 @@ def test_a_closed_port_is_not_blamed_on_the_file(pair: Callable[..., Any]) -> No
 def test_connections_are_fetched_from_a_master_that_reports_the_switch_first(pair) -> None:
     """A busy parent passes this director's own new state on later than the link brings the other one's."""
     loop, *both = pair(5)
-    (old, *_rest), (new, _told, kernel, _plan) = both
+    (old, *_rest), (new, _outbox, kernel, _plan) = both
     old.on_states({"VI_1": "MASTER"})
-    for one, _told, _kernel, plan in both:
+    for one, _outbox, _kernel, plan in both:
         one.configure(replace(plan, syncs=True, routers=(("VI_1", "51"),)))
     until(loop, lambda: new.cluster.find_serving(loop.now()))
     old.on_states({"VI_1": "BACKUP"})

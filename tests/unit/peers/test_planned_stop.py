@@ -15,7 +15,7 @@ from lvs_agent.peers_process import planned_stop
 
 
 def link_for_stop(pair):
-    loop, (stops, _told, kernel, plan), (stays, _other_told, other_kernel, other) = pair(100)
+    loop, (stops, _outbox, kernel, plan), (stays, _other_outbox, other_kernel, other) = pair(100)
     stops.on_states({"VI_1": "MASTER"})
     stops.configure(replace(plan, routers=(("VI_1", "51"),), syncs=True))
     stays.configure(replace(other, syncs=True))

@@ -10,11 +10,11 @@ from lvs_agent.peers.reach import STEADY, Reach, judge
 
 
 def after(looks: list[tuple[float, int, tuple[int, ...]]], reach: Reach = Reach()) -> list[bool]:  # noqa: B008 - frozen
-    found = []
+    decisions = []
     for now, ours, others in looks:
         reach = judge(reach, ours, others, now)
-        found.append(reach.gives_way)
-    return found
+        decisions.append(reach.gives_way)
+    return decisions
 
 
 @pytest.mark.parametrize(

@@ -33,8 +33,8 @@ def test_both_ways_in_order() -> None:
 def test_the_parts_in_which_bytes_arrive_do_not_matter(bodies: list[bytes], size: int) -> None:
     caller, called = pair()
     data = b"".join(caller.seal(body) for body in bodies)
-    found = [body for at in range(0, len(data), size) for body in called.receive(data[at : at + size])]
-    assert found == bodies
+    actual = [body for at in range(0, len(data), size) for body in called.receive(data[at : at + size])]
+    assert actual == bodies
 
 
 @given(st.data())
@@ -52,9 +52,9 @@ def test_a_changed_byte_ends_it(data: st.DataObject) -> None:
 
 
 def refused(session: Session, data: bytes) -> str:
-    with pytest.raises(RefusedError) as found:
+    with pytest.raises(RefusedError) as refusal:
         session.receive(data)
-    return str(found.value)
+    return str(refusal.value)
 
 
 def test_repeated_left_out_and_turned_round() -> None:

@@ -18,10 +18,10 @@ def test_a_director_that_ends_it_after_its_opening_may_have_another_key(opened):
     loop, (ours, theirs) = Loop(), socket.socketpair()
     ours.setblocking(False)
     stream = Stream(loop, ours, b"k" * 32, b"a" * NAME, caller=True)
-    told = []
+    reasons = []
 
     def gone(_stream, why):
-        told.append(why)
+        reasons.append(why)
         loop.stop()
 
     stream.on_gone = gone
@@ -31,17 +31,17 @@ def test_a_director_that_ends_it_after_its_opening_may_have_another_key(opened):
     theirs.close()
     loop.run()
     loop.close()
-    assert ["another key" in why for why in told] == [opened]
+    assert ["another key" in why for why in reasons] == [opened]
 
 
 @pytest.mark.parametrize("opened", [True, False])
 def test_silence_is_blamed_on_the_key_only_after_an_opening(opened):
-    loop, (ours, theirs), told = Loop(), socket.socketpair(), []
+    loop, (ours, theirs), reasons = Loop(), socket.socketpair(), []
     stream = Stream(loop, ours, b"k" * 32, b"a" * NAME, caller=True)
-    stream.on_gone = lambda _stream, why: (told.append(why), loop.stop())
+    stream.on_gone = lambda _stream, why: (reasons.append(why), loop.stop())
     if opened:
         theirs.sendall(opening(b"b" * NAME, b"1" * NUMBER))
     loop.run()
     loop.close()
     theirs.close()
-    assert ["key" in why for why in told] == [opened]
+    assert ["key" in why for why in reasons] == [opened]

@@ -32,8 +32,8 @@ NOW = 1_800_000_000.0  # 2027-01-15 08:00:00 UTC
     ],
 )
 def test_the_line_of_a_timetable(line: str, due: object) -> None:
-    said = parent.due(line, NOW)
-    assert said.startswith(due) if isinstance(due, str) else said == due
+    result = parent.due(line, NOW)
+    assert result.startswith(due) if isinstance(due, str) else result == due
 
 
 def test_the_local_time_counts_without_a_z() -> None:
@@ -48,9 +48,11 @@ def planned(words: str, before: str = "") -> parent.ParentSettings:
 
 
 def test_what_the_file_says() -> None:
-    said = planned("startup_script /bin/true root\nstartup_script_timeout 3", "child_wait_time 7\nuse_pid_dir")
-    assert (said.startup.argv, said.startup_limit, said.stop_timeout) == (("/bin/true",), 3.0, 7.0)
-    options = settings_io.with_pid_files(said, Options(file="x", child_pid_files={"vrrp": "/run/v", "checker": None}))
+    settings = planned("startup_script /bin/true root\nstartup_script_timeout 3", "child_wait_time 7\nuse_pid_dir")
+    assert (settings.startup.argv, settings.startup_limit, settings.stop_timeout) == (("/bin/true",), 3.0, 7.0)
+    options = settings_io.with_pid_files(
+        settings, Options(file="x", child_pid_files={"vrrp": "/run/v", "checker": None})
+    )
     assert options.pid_file == "/run/keepalived/keepalived.pid"
     assert options.child_pid_files["vrrp"] == "/run/v"
     assert options.child_pid_files["checker"] == "/run/keepalived/checkers.pid"
@@ -86,9 +88,9 @@ def test_a_reload_at_its_time_and_a_file_that_is_taken_back(tmp_path) -> None:
 
 
 def test_the_marker_is_there_while_the_file_is_read(tmp_path) -> None:
-    said = parent.ParentSettings(reload_file=str(tmp_path / "reload"), report=str(tmp_path / "report"))
-    with settings_io.reading(said):
-        assert os.path.exists(said.reload_file)
-    assert not os.path.exists(said.reload_file)
-    settings_io.report(said, ["x.conf:1:1: error"])
+    settings = parent.ParentSettings(reload_file=str(tmp_path / "reload"), report=str(tmp_path / "report"))
+    with settings_io.reading(settings):
+        assert os.path.exists(settings.reload_file)
+    assert not os.path.exists(settings.reload_file)
+    settings_io.report(settings, ["x.conf:1:1: error"])
     assert (tmp_path / "report").read_text() == "x.conf:1:1: error\n"

@@ -57,13 +57,13 @@ def test_an_address_with_a_peer(line: str, prefixlen: int, peer: bytes) -> None:
 
 
 @pytest.mark.parametrize(
-    ("said", "mask"),
+    ("value", "mask"),
     [("027", 0o27), ("0x12", 0x12), ("IWGRP|IWOTH", 0o22), ("9x", None), ("SEVEN", None), ("07777", None)],
 )
-def test_a_umask_that_is_none_is_ignored_with_a_word(said: str, mask: int) -> None:
-    document = conf.read(f"global_defs {{\n umask {said}\n}}\n", "x").document
+def test_a_umask_that_is_none_is_ignored_with_a_word(value: str, mask: int) -> None:
+    document = conf.read(f"global_defs {{\n umask {value}\n}}\n", "x").document
     assert plan_process.umask(document.global_defs) == mask
-    assert planning.ignored(document) == ([] if mask is not None else [f"umask {said} is no mask: it is ignored"])
+    assert planning.ignored(document) == ([] if mask is not None else [f"umask {value} is no mask: it is ignored"])
 
 
 def test_a_plan_that_fails_is_a_refused_file_and_names_the_line(tmp_path, monkeypatch) -> None:
@@ -79,9 +79,9 @@ def test_a_plan_that_fails_is_a_refused_file_and_names_the_line(tmp_path, monkey
     path.write_text(INSTANCE.format("10.0.0.5/24 label odd"))
     config = load.load(str(path))
     assert config.errors
-    (found,) = (one for one in config.findings if one.level == "error")
-    assert (found.line, found.column, found.source_line.strip()) == (10, 9, "10.0.0.5/24 label odd")
-    assert "KeyError: 'odd'" in found.message
+    (finding,) = (one for one in config.findings if one.level == "error")
+    assert (finding.line, finding.column, finding.source_line.strip()) == (10, 9, "10.0.0.5/24 label odd")
+    assert "KeyError: 'odd'" in finding.message
     path.write_text(INSTANCE.format("10.0.0.5/24"))
     assert not load.load(str(path)).errors
 

@@ -31,8 +31,8 @@ def server(*lines, head="192.0.2.80 80", real=""):
 
 
 def service(text):
-    (found,) = checks.plan(read(text)).services.values()
-    return found
+    (service_plan,) = checks.plan(read(text)).services.values()
+    return service_plan
 
 
 @pytest.mark.parametrize(
@@ -127,8 +127,8 @@ def test_an_announced_address_is_local_and_has_a_host_route_for_the_routing_daem
 
 
 def test_a_network_in_a_group_is_each_of_its_addresses():
-    found = service("virtual_server_group G {\n192.0.2.80/30 80\n}\n" + server(head="group G"))
-    assert [place.key.address for place in found.services] == [f"192.0.2.{last}" for last in range(80, 84)]
+    service_plan = service("virtual_server_group G {\n192.0.2.80/30 80\n}\n" + server(head="group G"))
+    assert [place.key.address for place in service_plan.services] == [f"192.0.2.{last}" for last in range(80, 84)]
 
 
 @pytest.mark.parametrize(
@@ -140,11 +140,11 @@ def test_a_network_in_a_group_is_each_of_its_addresses():
     ],
 )
 def test_maxconn_of_an_agent_is_a_threshold(lines, maxconn, upper, lower, monkeypatch):
-    found = service(server(real=lines))
-    now = state.initial_state(found.pool, {})[0]
-    limited = [entry._replace(max_connections=maxconn) for entry in state.table_entries(found.pool, now)]
+    service_plan = service(server(real=lines))
+    now = state.initial_state(service_plan.pool, {})[0]
+    limited = [entry._replace(max_connections=maxconn) for entry in state.table_entries(service_plan.pool, now)]
     monkeypatch.setattr(state, "table_entries", lambda *_arguments: limited)
-    ((destination,),) = (entry.destinations for entry in checks.entries_of(found, now))
+    ((destination,),) = (entry.destinations for entry in checks.entries_of(service_plan, now))
     assert (destination.upper, destination.lower) == (upper, lower)
 
 

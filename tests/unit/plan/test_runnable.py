@@ -67,7 +67,7 @@ virtual_server 10.0.0.9 80 {
 """
 
 
-class Made(Machine):
+class FakeMachine(Machine):
     """Nothing below /gone is there, killall is on PATH."""
 
     def runs(self, script, owner, *, secure):
@@ -79,7 +79,7 @@ class Made(Machine):
 
 
 def test_what_would_run_a_refused_script_is_left_out_and_said():
-    left, refused = runnable.filter_runnable(read(TEXT, "k.conf").document, Made())
+    left, refused = runnable.filter_runnable(read(TEXT, "k.conf").document, FakeMachine())
     assert [each.name for each in left.vrrp_scripts] == ["good", "named"]
     instance = left.vrrp_instances[0]
     assert [each.name for each in instance.track_script] == ["good", "named"]
@@ -98,7 +98,7 @@ def test_what_would_run_a_refused_script_is_left_out_and_said():
 
 
 def test_a_bare_command_is_run_from_where_it_is():
-    left, _refused = runnable.filter_runnable(read(TEXT, "k.conf").document, Made())
+    left, _refused = runnable.filter_runnable(read(TEXT, "k.conf").document, FakeMachine())
     assert left.vrrp_scripts[1].script.argv == ("/usr/bin/killall", "-0", "nginx")
     assert left.vrrp_instances[0].notify.argv == ("/usr/bin/killall", "-1", "x")
     assert left.virtual_servers[0].real_servers[1].checks[0].misc_path.argv == ("/usr/bin/killall", "-0", "y")
@@ -106,13 +106,13 @@ def test_a_bare_command_is_run_from_where_it_is():
 
 def test_nothing_refused_changes_nothing():
     document = read(TEXT.replace("killall", "/bin/kill").replace("/gone", "/bin"), "k.conf").document
-    assert runnable.filter_runnable(document, Made()) == (document, ())
-    assert runnable.filter_runnable(document, Made())[0] is document
+    assert runnable.filter_runnable(document, FakeMachine()) == (document, ())
+    assert runnable.filter_runnable(document, FakeMachine())[0] is document
 
 
 def test_a_backup_server_loses_its_refused_script_too():
     backup = "backup_real_server 10.0.0.4 80 {\nnotify_down /gone/down\n}"
     text = f"virtual_server 10.0.0.9 80 {{\nprotocol TCP\nreal_server 10.0.0.2 80 {{\n}}\n{backup}\n}}\n"
-    left, (refused,) = runnable.filter_runnable(read(text, "k.conf").document, Made())
+    left, (refused,) = runnable.filter_runnable(read(text, "k.conf").document, FakeMachine())
     assert [each.notify_down for each in left.virtual_servers[0].backup_real_servers] == [None]
     assert "notify_down /gone/down: gone" in refused

@@ -27,8 +27,8 @@ CLUSTER = {"vrrp_instances": [ROUTER], "virtual_servers": [SERVICE]}
 
 def inventory(description=None, groups=GROUPS, **variables):
     """The inventory, with more variables for some hosts, and the description (when there is one) for the directors."""
-    said = {"lvs_cluster": description} if description is not None else {}
-    hosts = {name: {**own, **said, **variables.get(name, {})} for name, own in HOSTS.items()}
+    cluster_vars = {"lvs_cluster": description} if description is not None else {}
+    hosts = {name: {**own, **cluster_vars, **variables.get(name, {})} for name, own in HOSTS.items()}
     hosts.update({name: own for name, own in variables.items() if name not in hosts})
     return Inventory(groups, hosts.__getitem__)
 

@@ -52,12 +52,12 @@ class Loader(yaml.SafeLoader):
 Loader.add_constructor("!unsafe", lambda loader, node: loader.construct_scalar(node))
 
 
-def view(own: str, *held, **found):
+def view(own: str, *held, **fields):
     """A host with this address of its own and further ones as (link, address, length)."""
     addresses = [["lo", "127.0.0.1", 8], ["eth0", own, 24], ["eth0", "fe80::1", 64], *map(list, held)]
     names = {"hosts": {"web1": ["2001:db8::1", "10.9.0.11"]}, "ports": {"http": {"tcp": 80}}}
     empty = {"node": "n" + own[-1], "files": {}, "running": [], "table": "", "boot": [], "sysctls": {}, "names": names}
-    return {**empty, "addresses": addresses, **found}
+    return {**empty, "addresses": addresses, **fields}
 
 
 SERVERS = {
@@ -67,40 +67,42 @@ SERVERS = {
 }  # fmt: skip
 
 
-def made(**directors):
-    found = adopt.adopt(
+def run_adopt(**directors):
+    result = adopt.adopt(
         {**directors, **SERVERS}, lambda host: {"ansible_host": f"{host}.example", "ansible_password": "x"}
     )
-    read = {path: yaml.load(text, Loader) for path, text in found.files.items()}
-    return found, read
+    read = {path: yaml.load(text, Loader) for path, text in result.files.items()}
+    return result, read
 
 
 def test_a_table_alone() -> None:
-    found, files = made(d1=view("10.9.0.1", table=TABLE), d2=view("10.9.0.2", ("eth0", "10.9.0.80", 24), table=TABLE))
-    assert (found.directors, found.real_servers) == (["d2", "d1"], ["r1", "r2"])
+    result, files = run_adopt(
+        d1=view("10.9.0.1", table=TABLE), d2=view("10.9.0.2", ("eth0", "10.9.0.80", 24), table=TABLE)
+    )
+    assert (result.directors, result.real_servers) == (["d2", "d1"], ["r1", "r2"])
     groups = files["inventory.yml"]["all"]["children"]
     assert groups["directors"]["hosts"]["d2"] == {"ansible_host": "d2.example", "lvs_address": ["10.9.0.2"]}
     assert groups["real_servers"]["hosts"]["r1"] == {"ansible_host": "r1.example", "lvs_address": ["10.9.0.11"]}
     (service,) = files["group_vars/all.yml"]["lvs_cluster"]["virtual_servers"]
     assert (service["persistence_timeout"], [one["weight"] for one in service["real_servers"]]) == (3600, [10, 20])
-    assert found.tables == {"d2": [], "d1": []}
-    said = "\n".join(found.findings)
-    assert "r1: /etc/rc.local:3 has 10.9.0.80, which is on lo" in said
-    assert "r1: arp_ignore is 0" in said
-    assert "r2: 10.9.0.99 on lo is of no service" in said
-    assert "r2: arp_ignore" not in said
+    assert result.tables == {"d2": [], "d1": []}
+    text = "\n".join(result.findings)
+    assert "r1: /etc/rc.local:3 has 10.9.0.80, which is on lo" in text
+    assert "r1: arp_ignore is 0" in text
+    assert "r2: 10.9.0.99 on lo is of no service" in text
+    assert "r2: arp_ignore" not in text
 
 
 def test_a_table_that_is_another_one() -> None:
-    found, _files = made(
+    result, _files = run_adopt(
         d1=view("10.9.0.1", table=TABLE.replace("-w 20", "-w 7"), files={"/etc/ha.d/ldirectord.cf": LDIRECTORD})
     )
-    (change,) = found.tables["d1"]
+    (change,) = result.tables["d1"]
     assert "10.9.0.12:80" in change
 
 
 def test_files_are_read_with_the_names_of_the_director_and_stay_text() -> None:
-    _found, files = made(d1=view("10.9.0.1", table=TABLE, files={"/etc/ha.d/ldirectord.cf": LDIRECTORD}))
+    _result, files = run_adopt(d1=view("10.9.0.1", table=TABLE, files={"/etc/ha.d/ldirectord.cf": LDIRECTORD}))
     (service,) = files["group_vars/all.yml"]["lvs_cluster"]["virtual_servers"]
     assert [one["address"] for one in service["real_servers"]] == ["10.9.0.11", "10.9.0.12"]
     text = service["real_servers"][0]["checks"][0]["HTTP_GET"]["urls"][0]["regex"]
@@ -109,17 +111,17 @@ def test_files_are_read_with_the_names_of_the_director_and_stay_text() -> None:
 
 def test_heartbeats_address_gets_the_interface_of_its_network() -> None:
     cluster = {"/etc/ha.d/ha.cf": "keepalive 1\nbcast eth1\nnode n1\n", "/etc/ha.d/haresources": "n1 10.9.0.80\n"}
-    found, files = made(
+    result, files = run_adopt(
         d1=view("10.9.0.1", files=cluster, addresses=[["eth1", "10.0.0.1", 30], ["ens3", "10.9.0.1", 25]])
     )
     (router,) = files["group_vars/all.yml"]["lvs_cluster"]["vrrp_instances"]
     assert (router["interface"], router["virtual_ipaddress"]) == ("ens3", ["10.9.0.80/25 dev ens3"])
-    assert not [one for one in found.findings if "becomes" in one or "set interface" in one]
+    assert not [one for one in result.findings if "becomes" in one or "set interface" in one]
 
 
 def test_heartbeats_nodes_are_hosts_of_the_inventory() -> None:
     cluster = {"/etc/ha.d/ha.cf": "keepalive 1\nbcast eth0\nnode n1 n2\n", "/etc/ha.d/haresources": "n2 10.9.0.80/24\n"}
-    found, files = made(
+    result, files = run_adopt(
         d1=view("10.9.0.1", files=cluster),
         d2=view(
             "10.9.0.2",
@@ -133,26 +135,26 @@ def test_heartbeats_nodes_are_hosts_of_the_inventory() -> None:
         ("d2", ["10.9.0.2"]),
         ("d1", ["10.9.0.1"]),
     ]
-    assert any("ha.cf is not the same on d1 and d2" in line for line in found.findings)
+    assert any("ha.cf is not the same on d1 and d2" in line for line in result.findings)
 
 
 def test_keepalived_keeps_its_file() -> None:
     file = {"/etc/keepalived/keepalived.conf": KEEPALIVED}
-    found, files = made(
+    result, files = run_adopt(
         d1=view("10.9.0.1", files=file, running=["keepalived"], table=TABLE), d2=view("10.9.0.2", files=file)
     )
     assert files["host_vars/d1.yml"] == {"director_config": KEEPALIVED}
     assert files["group_vars/all.yml"] == {"director_engine": "keepalived"}
-    assert found.tables == {"d1": []}
-    assert (found.directors, found.real_servers) == (["d1"], ["r1", "r2"])
-    assert any("has passwords" in line for line in found.findings)
+    assert result.tables == {"d1": []}
+    assert (result.directors, result.real_servers) == (["d1"], ["r1", "r2"])
+    assert any("has passwords" in line for line in result.findings)
 
 
 def test_what_cannot_be_adopted() -> None:
     with pytest.raises(ValueError, match="no host has an IPVS table"):
-        made()
+        run_adopt()
     with pytest.raises(ValueError, match="knows no"):
-        made(d1=view("10.9.0.1", files={"/etc/ha.d/ldirectord.cf": LDIRECTORD + "hello\n"}))
+        run_adopt(d1=view("10.9.0.1", files={"/etc/ha.d/ldirectord.cf": LDIRECTORD + "hello\n"}))
 
 
 def test_what_puts_an_address_there_at_boot(tmp_path) -> None:
@@ -160,8 +162,8 @@ def test_what_puts_an_address_there_at_boot(tmp_path) -> None:
     script.write_text("#!/bin/sh\n# 10.9.0.8\nVIP=10.9.0.8\nifconfig lo:0 $VIP\nroute add -host 10.9.0.80 dev lo:0\n")
     (tmp_path / "link").symlink_to(script)
     (tmp_path / "folder").mkdir()
-    found = other_tools.at_boot(["10.9.0.8"], [f"{tmp_path}/*"])
-    assert [(line["line"], line["address"]) for line in found] == [(3, "10.9.0.8")]
+    lines = other_tools.at_boot(["10.9.0.8"], [f"{tmp_path}/*"])
+    assert [(line["line"], line["address"]) for line in lines] == [(3, "10.9.0.8")]
     assert other_tools.parse_addresses("1: lo    inet 127.0.0.1/8 scope host lo\\ x\n1: lo    inet 10.9.0.8/32 brd 10.9.0.8 scope global lo:0\n") == [
         ("lo", "127.0.0.1", 8), ("lo", "10.9.0.8", 32),
     ]  # fmt: skip

@@ -14,36 +14,48 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.derive import 
 from .inventories import SERVICE, inventory
 
 ROUTERS = [{"address": "192.0.2.1", "as": 65000}, {"address": "2001:db8::1", "as": 65000, "bfd": True}]
-SAID = {"as": 65010, "hold_time": 6, "routers": ROUTERS}
+ANNOUNCE = {"as": 65010, "hold_time": 6, "routers": ROUTERS}
 
 
-def text(said=SAID, addresses=("192.0.2.11",)):
-    found, findings = announce.read(said, "announce")
-    assert found is not None, findings
-    return bird_config.render(found, 9651, addresses)
+def text(description=ANNOUNCE, addresses=("192.0.2.11",)):
+    settings, findings = announce.read(description, "announce")
+    assert settings is not None, findings
+    return bird_config.render(settings, 9651, addresses)
 
 
 @pytest.mark.parametrize(
-    ("said", "place", "message"),
+    ("description", "place", "message"),
     [
         ("yes", "announce", "announce is a mapping"),
         ({"as": 65010}, "announce.routers", "announce has no routers"),
-        ({**SAID, "as": 0}, "announce.as", "0 does not belong here"),
-        ({**SAID, "as": True}, "announce.as", "True does not belong here"),
-        ({**SAID, "hold_time": 2}, "announce.hold_time", "2 does not belong here"),
-        ({**SAID, "router": []}, "announce.router", "there is no 'router' here"),
-        ({**SAID, "routers": [{"as": 1}]}, "announce.routers[0]", "address is missing"),
-        ({**SAID, "routers": ["192.0.2.1"]}, "announce.routers[0]", "a router is a mapping"),
-        ({**SAID, "routers": [{"address": "r1", "as": 1}]}, "announce.routers[0].address", "'r1' does not belong here"),
-        ({**SAID, "routers": ROUTERS[:1] * 2}, "announce.routers[1].address", "the router 192.0.2.1 is there twice"),
-        ({**SAID, "password": 'x"; include "/etc/passwd'}, "announce.password", "the password does not belong here"),
-        ({**SAID, "password": "x\ny"}, "announce.password", "the password does not belong here"),
-        ({**SAID, "bfd": "yes"}, "announce.bfd", "'yes' does not belong here"),
+        ({**ANNOUNCE, "as": 0}, "announce.as", "0 does not belong here"),
+        ({**ANNOUNCE, "as": True}, "announce.as", "True does not belong here"),
+        ({**ANNOUNCE, "hold_time": 2}, "announce.hold_time", "2 does not belong here"),
+        ({**ANNOUNCE, "router": []}, "announce.router", "there is no 'router' here"),
+        ({**ANNOUNCE, "routers": [{"as": 1}]}, "announce.routers[0]", "address is missing"),
+        ({**ANNOUNCE, "routers": ["192.0.2.1"]}, "announce.routers[0]", "a router is a mapping"),
+        (
+            {**ANNOUNCE, "routers": [{"address": "r1", "as": 1}]},
+            "announce.routers[0].address",
+            "'r1' does not belong here",
+        ),
+        (
+            {**ANNOUNCE, "routers": ROUTERS[:1] * 2},
+            "announce.routers[1].address",
+            "the router 192.0.2.1 is there twice",
+        ),
+        (
+            {**ANNOUNCE, "password": 'x"; include "/etc/passwd'},
+            "announce.password",
+            "the password does not belong here",
+        ),
+        ({**ANNOUNCE, "password": "x\ny"}, "announce.password", "the password does not belong here"),
+        ({**ANNOUNCE, "bfd": "yes"}, "announce.bfd", "'yes' does not belong here"),
     ],
 )
-def test_a_mistake_has_its_place_and_the_way_to_mend_it(said, place, message) -> None:
-    found, findings = announce.read(said, "announce")
-    assert found is None
+def test_a_mistake_has_its_place_and_the_way_to_mend_it(description, place, message) -> None:
+    settings, findings = announce.read(description, "announce")
+    assert settings is None
     assert [(one.path, one.message) for one in findings] == [(place, message)]
     assert findings[0].help
 
@@ -64,19 +76,19 @@ def test_a_router_has_its_own_settings_or_the_common_ones() -> None:
 
 
 def test_the_file() -> None:
-    made = text()
-    assert made.startswith(MARK)
-    assert "router id 192.0.2.11;" in made
-    assert made.count("hold time 6;") == 2
-    assert made.count("bfd on;") == made.count("protocol bfd {") == 1
-    assert "neighbor 2001:db8::1 as 65000;" in made
-    assert made.count("import none;") == 2  # nothing that a router says changes the host
+    config = text()
+    assert config.startswith(MARK)
+    assert "router id 192.0.2.11;" in config
+    assert config.count("hold time 6;") == 2
+    assert config.count("bfd on;") == config.count("protocol bfd {") == 1
+    assert "neighbor 2001:db8::1 as 65000;" in config
+    assert config.count("import none;") == 2  # nothing that a router says changes the host
 
 
 def test_a_password_is_text() -> None:
-    made = text({**SAID, "password": "a $b {c} # 'd' \\"})
-    assert made.count("password \"a $b {c} # 'd' \\\";") == 2
-    assert "$b" not in hidden(made)
+    config = text({**ANNOUNCE, "password": "a $b {c} # 'd' \\"})
+    assert config.count("password \"a $b {c} # 'd' \\\";") == 2
+    assert "$b" not in hidden(config)
 
 
 def test_one_family_needs_no_other() -> None:
@@ -85,7 +97,7 @@ def test_one_family_needs_no_other() -> None:
 
 
 def test_what_follows_for_the_agent() -> None:
-    config = derive({"announce": SAID, "virtual_servers": [SERVICE]}, "d1", inventory(), "lvs_cluster").config
+    config = derive({"announce": ANNOUNCE, "virtual_servers": [SERVICE]}, "d1", inventory(), "lvs_cluster").config
     assert "announce" not in config
     assert config["global_defs"]["announce_table"] == announce.TABLE
     assert CONSISTENT_HASHING.items() <= config["virtual_servers"][0].items()
@@ -93,20 +105,20 @@ def test_what_follows_for_the_agent() -> None:
 
 @pytest.mark.parametrize(("engine", "errors"), [("agent", 0), ("keepalived", 2)])
 def test_only_the_agent_announces(engine, errors) -> None:
-    said = {"announce": SAID, "virtual_servers": [SERVICE]}
+    description = {"announce": ANNOUNCE, "virtual_servers": [SERVICE]}
     known = inventory(
-        said,
-        d1={"ansible_host": "192.0.2.1", "director_engine": engine, "lvs_cluster": said},
-        d2={"ansible_host": "192.0.2.2", "director_engine": engine, "lvs_cluster": said},
+        description,
+        d1={"ansible_host": "192.0.2.1", "director_engine": engine, "lvs_cluster": description},
+        d2={"ansible_host": "192.0.2.2", "director_engine": engine, "lvs_cluster": description},
     )
-    found = check.check_all(known)
-    assert ["announced-engine" in one for one in found.errors] == [True] * errors
-    assert found.cluster_warnings == []
+    result = check.check_all(known)
+    assert ["announced-engine" in one for one in result.errors] == [True] * errors
+    assert result.cluster_warnings == []
 
 
 def test_a_scheduler_that_was_chosen_stays() -> None:
     services = [{**SERVICE, "lvs_sched": "sh"}]
-    config = derive({"announce": SAID, "virtual_servers": services}, "d1", inventory(), "lvs_cluster").config
+    config = derive({"announce": ANNOUNCE, "virtual_servers": services}, "d1", inventory(), "lvs_cluster").config
     assert (config["virtual_servers"][0]["lvs_sched"], config["virtual_servers"][0].get("mh_port")) == ("sh", None)
 
 
@@ -132,14 +144,14 @@ def test_the_file_of_somebody_else_stays(data, free, monkeypatch) -> None:
     ],
 )
 def test_the_remedy_fits_the_mistake(changed, message, help_text) -> None:
-    first = announce.read({**SAID, **changed}, "announce")[1][0]
+    first = announce.read({**ANNOUNCE, **changed}, "announce")[1][0]
     assert message in first.message
     assert help_text in first.help
 
 
 @pytest.mark.parametrize(("routers", "warned"), [(ROUTERS, False), (ROUTERS[:1], False), (ROUTERS[1:], True)])
 def test_a_service_needs_a_router_of_its_family(routers, warned) -> None:
-    description = {"announce": {**SAID, "routers": routers}, "virtual_servers": [SERVICE]}
+    description = {"announce": {**ANNOUNCE, "routers": routers}, "virtual_servers": [SERVICE]}
     outcome = check.check_all(inventory(description))
     assert outcome.errors == []
     assert any("announced-family" in one and "no IPv4 router" in one for one in check.fold_warnings(outcome)) == warned

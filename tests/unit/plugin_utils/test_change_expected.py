@@ -51,9 +51,9 @@ COUNTS = {"TCP 192.0.2.80:80 -> 192.0.2.11:80": (12, 3), "TCP 192.0.2.80:80 -> 1
 
 
 def document(text=TEXT):
-    found = guard.document(text, "keepalived.conf", "d1")
-    assert found is not None
-    return found
+    config = guard.document(text, "keepalived.conf", "d1")
+    assert config is not None
+    return config
 
 
 def test_what_the_file_answers_for():
@@ -103,9 +103,9 @@ def test_behind_routers_every_director_has_the_address():
     alone = guard.build_expected_state(document(service), "agent")
     assert (alone.addresses, alone.probes) == (("192.0.2.80",), ("192.0.2.80 80",))
     announced = "global_defs {\n@lvs_agent announce_table 9651\n}\n" + service
-    found = guard.build_expected_state(document(announced), "agent")
-    assert (found.addresses, found.probes) == ((), ())
-    assert found.servers == alone.servers
+    expected = guard.build_expected_state(document(announced), "agent")
+    assert (expected.addresses, expected.probes) == ((), ())
+    assert expected.servers == alone.servers
 
 
 def test_a_file_that_is_not_there_or_wrong_has_no_document():
@@ -130,8 +130,8 @@ def test_a_file_that_is_not_there_or_wrong_has_no_document():
 )
 def test_how_long_it_is_watched(old, new, anew, limit, seconds, odd):
     before = None if old is None else document(old)
-    found, warning = guard.watch_time(before, document(new), restarts=anew, limit=limit)
-    assert found == seconds
+    duration, warning = guard.watch_time(before, document(new), restarts=anew, limit=limit)
+    assert duration == seconds
     assert odd in warning
     assert bool(odd) == bool(warning)
 
@@ -213,7 +213,7 @@ def test_a_served_address_that_no_instance_has_any_more_is_watched():
 
 def test_connections_that_a_removed_server_still_has():
     gone = guard.kernel_diff(document(), document(TEXT.replace("192.0.2.11", "192.0.2.13")), SAVED, COUNTS)
-    (said,) = guard.cut_connection_warnings(gone)
-    assert said.startswith("192.0.2.11:80 leaves 192.0.2.80:80 with 12 active connections")
-    assert "-e drain_server=192.0.2.11" in said
+    (warning,) = guard.cut_connection_warnings(gone)
+    assert warning.startswith("192.0.2.11:80 leaves 192.0.2.80:80 with 12 active connections")
+    assert "-e drain_server=192.0.2.11" in warning
     assert guard.cut_connection_warnings([line.replace("12 active", "0 active") for line in gone]) == []

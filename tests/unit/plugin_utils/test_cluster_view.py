@@ -26,9 +26,9 @@ virtual_server 192.0.2.80 80 {
 
 
 def services(cluster, host="r1", **variables):
-    found = memberships(host, inventory(cluster, **variables))
-    assert [one["name"] for one in found] == ["default"]
-    return found[0]["services"]
+    clusters = memberships(host, inventory(cluster, **variables))
+    assert [one["name"] for one in clusters] == ["default"]
+    return clusters[0]["services"]
 
 
 def nat(*routers, **service):
@@ -72,8 +72,8 @@ def test_what_a_real_server_has_to_be(cluster, expected):
 
 def test_two_clusters_on_one_real_server():
     other = {**CLUSTER, "virtual_servers": [{**SERVICE, "address": "192.0.2.90"}]}
-    found = memberships("r1", inventory(CLUSTER, d2={"lvs_cluster_name": "mail", "lvs_cluster": other}))
-    assert [(one["name"], one["services"][0]["virtual_ipaddress"]) for one in found] == [
+    clusters = memberships("r1", inventory(CLUSTER, d2={"lvs_cluster_name": "mail", "lvs_cluster": other}))
+    assert [(one["name"], one["services"][0]["virtual_ipaddress"]) for one in clusters] == [
         ("default", ["192.0.2.80"]),
         ("mail", ["192.0.2.90"]),
     ]
@@ -166,8 +166,8 @@ def test_the_file_of_each_director_is_the_one_that_it_gets():
 
 def test_what_all_hosts_have_to_be_at_once():
     known = inventory(CLUSTER, r2={"real_server_state": "absent"})
-    found, unknown = all_memberships(check_all(known).documents, known)
-    assert found == {"r1": memberships("r1", known), "r2": [], "d1": [], "d2": []}
+    by_host, unknown = all_memberships(check_all(known).documents, known)
+    assert by_host == {"r1": memberships("r1", known), "r2": [], "d1": [], "d2": []}
     assert unknown == []
     known = inventory(CLUSTER, r2={"real_server_virtual_ipaddress": ["192.0.2.9"]})
     assert "r2" not in all_memberships(check_all(known).documents, known)[0]
@@ -176,8 +176,8 @@ def test_what_all_hosts_have_to_be_at_once():
 def test_an_address_that_is_not_known_is_told_before_any_host_is_touched():
     only = {**CLUSTER, "virtual_servers": [{**SERVICE, "real_servers": [{"address": "192.0.2.12"}]}]}
     known = inventory(only, r1={"lvs_address": []}, d1={"ansible_host": "d1.example"})
-    found, unknown = all_memberships(check_all(known).documents, known)
-    assert sorted(found) == ["d2", "r2"]
+    by_host, unknown = all_memberships(check_all(known).documents, known)
+    assert sorted(by_host) == ["d2", "r2"]
     assert [line.split(":")[0] for line in unknown] == ["the address of r1 is not known"]
 
 

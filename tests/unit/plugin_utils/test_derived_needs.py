@@ -40,20 +40,20 @@ def rows(endpoints_):
     ("words", "port", "family"), [("", 8848, 4), (" port 9000", 9000, 4), (" group ff02::81", 8848, 6)]
 )
 def test_the_firewall_opens_the_sync_daemon_s_port(words, port, family):
-    found = needs({**CLUSTER, "global_defs": {"lvs_sync_daemon": f"eth1 V{words}"}})
-    assert found["sync"] == {"interface": "eth1", "port": port, "family": family}
+    result = needs({**CLUSTER, "global_defs": {"lvs_sync_daemon": f"eth1 V{words}"}})
+    assert result["sync"] == {"interface": "eth1", "port": port, "family": family}
 
 
 def test_the_firewall_opens_the_link_for_the_other_director_only():
     assert "link" not in needs(CLUSTER)
-    found = needs({**CLUSTER, "global_defs": {"lvs_sync_daemon": "eth0 V", "peer_key": "k" * 32}})
-    assert found["link"] == {"port": 9651, "peers": ["192.0.2.2"]}
+    result = needs({**CLUSTER, "global_defs": {"lvs_sync_daemon": "eth0 V", "peer_key": "k" * 32}})
+    assert result["link"] == {"port": 9651, "peers": ["192.0.2.2"]}
 
 
 def test_the_firewall_opens_bgp_for_each_router_and_bfd_where_it_is_used():
     routers = [{"address": "192.0.2.253", "as": 65000}, {"address": "192.0.2.254", "as": 65000, "bfd": True}]
-    found = needs({"announce": {"as": 65010, "routers": routers}, "virtual_servers": [SERVICE]})
-    assert rows(found["neighbors"]) == ["192.0.2.253 tcp 179", "192.0.2.254 tcp 179", "192.0.2.254 udp 3784"]
+    result = needs({"announce": {"as": 65010, "routers": routers}, "virtual_servers": [SERVICE]})
+    assert rows(result["neighbors"]) == ["192.0.2.253 tcp 179", "192.0.2.254 tcp 179", "192.0.2.254 udp 3784"]
 
 
 def test_two_instances_on_one_interface_need_one_opening():
@@ -63,8 +63,8 @@ def test_two_instances_on_one_interface_need_one_opening():
 
 def test_the_firewall_knows_the_checks_that_go_through_ipvs():
     assert "data_path" not in needs(CLUSTER)
-    found = needs({**CLUSTER, "virtual_servers": [{**SERVICE, "TCP_CHECK": {"data_path": True}}]})
-    assert rows(found["data_path"]) == [f"{VIP} tcp 80"], "such a check connects as a client does"
+    result = needs({**CLUSTER, "virtual_servers": [{**SERVICE, "TCP_CHECK": {"data_path": True}}]})
+    assert rows(result["data_path"]) == [f"{VIP} tcp 80"], "such a check connects as a client does"
 
 
 @pytest.mark.parametrize(
@@ -150,9 +150,9 @@ def test_real_servers_get_nothing_from_a_file_that_the_directors_would_refuse():
 @pytest.mark.parametrize(("snat", "errors"), [(False, 2), (True, 0)])
 def test_directors_can_be_real_servers_by_nat_only_with_snat(snat, errors):
     service = {**SERVICE, "lvs_method": "NAT", "snat": snat, "real_servers": "directors"}
-    found = check.check_all(inventory({**CLUSTER, "virtual_servers": [service]})).errors
-    assert sum("local-node" in one for one in found) == errors
-    assert bool(found) == bool(errors)
+    messages = check.check_all(inventory({**CLUSTER, "virtual_servers": [service]})).errors
+    assert sum("local-node" in one for one in messages) == errors
+    assert bool(messages) == bool(errors)
 
 
 def check_for_keepalived(lines, more="", tracking=""):
@@ -196,8 +196,8 @@ OWN_SCRIPT = "@^lvs_agent track_script {\n@^lvs_agent own\n@^lvs_agent }\n"
 )
 def test_a_script_for_keepalived_counts_only_where_it_moves_the_address(in_other, group, errors):
     other = f"vrrp_instance W {{\ninterface eth0\nvirtual_router_id 6\nvirtual_ipaddress {{\n{R1}\n}}\n{in_other}}}\n"
-    found = check_for_keepalived("unit nginx", "vrrp_script own {\nscript /bin/true\n}\n" + other + group)
-    assert ["agent-only" in error for error in found] == [True] * errors
+    messages = check_for_keepalived("unit nginx", "vrrp_script own {\nscript /bin/true\n}\n" + other + group)
+    assert ["agent-only" in error for error in messages] == [True] * errors
 
 
 def test_a_check_for_keepalived_counts_only_for_its_server():

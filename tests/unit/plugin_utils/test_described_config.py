@@ -49,20 +49,20 @@ def test_between_directors():
 
 
 def test_between_mappings_the_paths_are_told():
-    made = {
+    renderings = {
         host: render_description({"vrrp_instances": [{**ROUTER, "priority": 100}]}, "lvs_cluster")
         for host in ("d1", "d2")
     }
-    documents = {host: conf.read(one.text or "", host).document for host, one in made.items()}
-    ((error,), warnings) = between(made, documents)
+    documents = {host: conf.read(one.text or "", host).document for host, one in renderings.items()}
+    ((error,), warnings) = between(renderings, documents)
     assert error.startswith("d2: lvs_cluster.vrrp_instances[0].priority: error[priority-equal]: ")
     assert warnings == []
 
 
 def test_a_finding_of_the_text_is_told_with_its_path():
-    made = render_description(
+    rendering = render_description(
         {"vrrp_instances": [{**ROUTER, "virtual_ipaddress": [], "no_accept": True, "accept": True}]}, "x"
     )
-    assert {made.render_finding(found).split(" ")[0] for found in conf.read(made.text or "", "c").findings} == {
+    assert {rendering.render_finding(finding).split(" ")[0] for finding in conf.read(rendering.text or "", "c").findings} == {
         "x.vrrp_instances[0].name:", "x.vrrp_instances[0].no_accept:"
     }  # fmt: skip

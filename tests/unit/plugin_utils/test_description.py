@@ -18,9 +18,9 @@ from .inventories import CLUSTER, GROUPS, ROUTER, SERVICE, inventory
 
 
 def derived(description, host="d1", known=None):
-    found = derive(description, host, known or inventory(), "lvs_cluster")
-    assert not found.findings
-    return found.config
+    derivation = derive(description, host, known or inventory(), "lvs_cluster")
+    assert not derivation.findings
+    return derivation.config
 
 
 def routers(host, known=None, **words):
@@ -28,8 +28,8 @@ def routers(host, known=None, **words):
     return router
 
 
-def servers(said, known=None, **words):
-    service = {**SERVICE, "real_servers": said, **words}
+def servers(real_servers, known=None, **words):
+    service = {**SERVICE, "real_servers": real_servers, **words}
     return derived({"virtual_servers": [service]}, known=known)["virtual_servers"][0]["real_servers"]
 
 
@@ -72,13 +72,13 @@ def test_a_virtual_router_of_some_directors_only():
 def test_a_key_links_the_directors():
     """One variable: who the others are is known."""
     key = "0123456789abcdef0123456789abcdef"
-    found = {host: derived({"global_defs": {"peer_key": key}}, host)["global_defs"]["peer"] for host in ("d1", "d2")}
-    assert found == {"d1": [inventory().address("d2", 4)], "d2": [inventory().address("d1", 4)]}
+    peers = {host: derived({"global_defs": {"peer_key": key}}, host)["global_defs"]["peer"] for host in ("d1", "d2")}
+    assert peers == {"d1": [inventory().address("d2", 4)], "d2": [inventory().address("d1", 4)]}
     assert "peer" not in derived({"global_defs": {}})["global_defs"]
-    said = {"global_defs": {"peer_key": key, "peer": ["192.0.2.99"]}}
-    assert derived(said)["global_defs"]["peer"] == ["192.0.2.99"]
+    description = {"global_defs": {"peer_key": key, "peer": ["192.0.2.99"]}}
+    assert derived(description)["global_defs"]["peer"] == ["192.0.2.99"]
     text = of_host({"global_defs": {"peer_key": key}, "vrrp_instances": [ROUTER]}, "d1", inventory(), "x").text or ""
-    assert f"    @lvs_agent peer {found['d1'][0]}\n    @lvs_agent peer_key {key}\n" in text
+    assert f"    @lvs_agent peer {peers['d1'][0]}\n    @lvs_agent peer_key {key}\n" in text
 
 
 def test_directors_of_another_cluster_do_not_count():
@@ -112,7 +112,7 @@ R1, R2 = ({"address": f"192.0.2.{number}", "port": 80, **CHECK} for number in (1
 
 
 @pytest.mark.parametrize(
-    ("said", "known", "expected"),
+    ("real_servers", "known", "expected"),
     [
         ("real_servers", {}, [R1, R2]),
         ("r2", {}, [R2]),
@@ -126,9 +126,9 @@ R1, R2 = ({"address": f"192.0.2.{number}", "port": 80, **CHECK} for number in (1
         ([{"address": "10.0.0.1", "port": 80}], {}, [{"address": "10.0.0.1", "port": 80, **CHECK}]),
     ],
 )  # fmt: skip
-def test_real_servers_by_name(said, known, expected):
+def test_real_servers_by_name(real_servers, known, expected):
     known = {host: {"lvs_address": inventory().addresses(host), **more} for host, more in known.items()}
-    assert servers(said, inventory(**known)) == expected
+    assert servers(real_servers, inventory(**known)) == expected
 
 
 def test_a_real_server_has_the_family_of_its_service():
@@ -182,12 +182,12 @@ def test_the_peers_of_an_unknown_director():
         ({"TCP_CHECK": {"retry": "no"}}, "r2: lvs_real_server.TCP_CHECK.retry: error[not-a-number]: "),
     ],
 )
-@pytest.mark.parametrize("said", ["real_servers", [{"host": "r1"}, {"host": "r2", "weight": 2}]])
-def test_what_a_host_says_wrongly_of_itself_is_told_there(said, own, error):
-    service = {**SERVICE, "real_servers": said}
+@pytest.mark.parametrize("real_servers", ["real_servers", [{"host": "r1"}, {"host": "r2", "weight": 2}]])
+def test_what_a_host_says_wrongly_of_itself_is_told_there(real_servers, own, error):
+    service = {**SERVICE, "real_servers": real_servers}
     known = inventory(r2={"lvs_real_server": own})
-    (found,) = of_host({"virtual_servers": [service]}, "d1", known, "lvs_cluster").errors
-    assert found.startswith(error)
+    (message,) = of_host({"virtual_servers": [service]}, "d1", known, "lvs_cluster").errors
+    assert message.startswith(error)
 
 
 def test_an_address_that_the_description_says_is_its_own():
@@ -203,15 +203,17 @@ def test_a_host_is_told_of_once_however_many_services_it_is_in(own):
     assert len(of_host({"virtual_servers": services}, "d1", known, "lvs_cluster").errors) == 1
 
 
-@pytest.mark.parametrize("said", ["", [], ["", ""], "/24"])
-def test_a_host_without_an_address_does_not_silently_leave(said):
-    (error,) = of_host({"virtual_servers": [SERVICE]}, "d1", inventory(r2={"lvs_address": said}), "lvs_cluster").errors
+@pytest.mark.parametrize("address", ["", [], ["", ""], "/24"])
+def test_a_host_without_an_address_does_not_silently_leave(address):
+    (error,) = of_host(
+        {"virtual_servers": [SERVICE]}, "d1", inventory(r2={"lvs_address": address}), "lvs_cluster"
+    ).errors
     assert error.startswith("lvs_cluster.virtual_servers[0].real_servers: error[no-address]: the address of r2")
 
 
-@pytest.mark.parametrize("said", [5, "192.0.2.300", {"a": 1}, [None]])
-def test_an_address_that_is_none(said):
-    errors = of_host({"virtual_servers": [SERVICE]}, "d1", inventory(r2={"lvs_address": said}), "lvs_cluster").errors
+@pytest.mark.parametrize("address", [5, "192.0.2.300", {"a": 1}, [None]])
+def test_an_address_that_is_none(address):
+    errors = of_host({"virtual_servers": [SERVICE]}, "d1", inventory(r2={"lvs_address": address}), "lvs_cluster").errors
     assert [one.partition(": error")[0] for one in errors] == ["r2: lvs_address"]
 
 
@@ -263,8 +265,8 @@ def test_the_explained_examples(code):
     explanation = explain.explain(code)
     known = inventory(groups={**GROUPS, "all": [*GROUPS["all"], "r3"]}, r3={})
     for example, wanted in ((explanation.bad, [code]), (explanation.good, [])):
-        found = derive(yaml.safe_load(example), "d1", known, "lvs_cluster").findings
-        assert [one.code for one in found] == wanted
+        findings = derive(yaml.safe_load(example), "d1", known, "lvs_cluster").findings
+        assert [one.code for one in findings] == wanted
 
 
 def test_no_guess_for_a_host_that_is_not_in_the_group_of_the_directors():
@@ -274,8 +276,8 @@ def test_no_guess_for_a_host_that_is_not_in_the_group_of_the_directors():
     assert "d1 is not in the group directors" in finding.render()
     assert "lvs_directors_group" in finding.render()
     assert derive(CLUSTER, "d1", known._replace(directors_group="lbs"), "lvs_cluster").findings == []
-    said = {**CLUSTER, "vrrp_instances": [{**ROUTER, "state": "BACKUP", "priority": 100}]}
-    assert derive(said, "d1", known, "lvs_cluster").findings == []
+    description = {**CLUSTER, "vrrp_instances": [{**ROUTER, "state": "BACKUP", "priority": 100}]}
+    assert derive(description, "d1", known, "lvs_cluster").findings == []
 
 
 def test_the_manual_s_shared_address() -> None:
@@ -283,6 +285,6 @@ def test_the_manual_s_shared_address() -> None:
     page = (Path(__file__).parents[3] / "docs/howto/shared-address.md").read_text(encoding="utf-8")
     text = page.partition("```yaml\n")[2].partition("```")[0].replace("{{ vault_peer_key }}", "0123456789abcdef" * 2)
     for host in ("d1", "d2"):
-        made = of_host(yaml.safe_load(text)["lvs_cluster"], host, inventory(), "lvs_cluster")
-        assert (made.errors, made.notes) == ([], [])
-        assert "    @lvs_agent active_active 1\n" in (made.text or "")
+        rendering = of_host(yaml.safe_load(text)["lvs_cluster"], host, inventory(), "lvs_cluster")
+        assert (rendering.errors, rendering.notes) == ([], [])
+        assert "    @lvs_agent active_active 1\n" in (rendering.text or "")

@@ -64,8 +64,8 @@ def test_a_group_has_the_families_of_its_members():
         "g", (model.GroupMember(address=V6, port=80), model.GroupMember(fwmark=1, family="inet"))
     )
     served = model.VirtualServer(group="g", lvs_method=NAT, real_servers=(server(),))
-    found = needs(model.Document(virtual_servers=(served,), virtual_server_groups=(group,)))
-    assert found.sysctls == {"net.ipv6.conf.all.forwarding": "1", "net.ipv4.ip_forward": "1"}
+    result = needs(model.Document(virtual_servers=(served,), virtual_server_groups=(group,)))
+    assert result.sysctls == {"net.ipv6.conf.all.forwarding": "1", "net.ipv4.ip_forward": "1"}
 
 
 def router(vrid, priority=None, state=None, interface="eth0"):
@@ -86,7 +86,10 @@ def router(vrid, priority=None, state=None, interface="eth0"):
     ],
 )
 def test_masters(routers, expected):
-    assert masters({host: model.Document(vrrp_instances=tuple(found)) for host, found in routers.items()}) == expected
+    assert (
+        masters({host: model.Document(vrrp_instances=tuple(host_routers)) for host, host_routers in routers.items()})
+        == expected
+    )
 
 
 IN_VRF = """

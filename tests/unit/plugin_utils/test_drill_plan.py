@@ -26,9 +26,9 @@ VARIABLES = {
 HOSTS = ("d1", "d2", "r1", "r2", "client1")
 
 
-def read(said, confirmed=(), **variables):
+def read(source, confirmed=(), **variables):
     known = drill_plan.Catalogue(OPTIONS, SCENARIOS, HOSTS, {**VARIABLES, **variables}, confirmed)
-    return drill_plan.read(yaml.safe_load(said), known, "release")
+    return drill_plan.read(yaml.safe_load(source), known, "release")
 
 
 PLAN = """
@@ -62,8 +62,8 @@ def test_a_plan():
 @pytest.mark.parametrize("page", ["docs/howto/operate.md", "roles/drill/README.md"])
 def test_the_plan_that_the_manual_shows(page):
     text = (ROLE.parents[1] / page).read_text(encoding="utf-8")
-    (said,) = [one for one in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "\ndrills:" in "\n" + one]
-    assert read(said).errors == []
+    (source,) = [one for one in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "\ndrills:" in "\n" + one]
+    assert read(source).errors == []
 
 
 def test_the_file_names_a_plan_without_a_name():
@@ -130,7 +130,7 @@ def test_a_mistake_in_a_drill(drill, path, message, help_text):
 
 
 @pytest.mark.parametrize(
-    ("said", "shown"),
+    ("source", "shown"),
     [
         ("- scenario: kill", "the whole: error[bad-value]: a list does not belong here\n  help: a mapping with the key drills"),
         ("", "the whole: error[missing-keyword]: the plan is empty\n  help: a mapping with the key drills"),
@@ -141,8 +141,8 @@ def test_a_mistake_in_a_drill(drill, path, message, help_text):
         ("{max_blackout: 99, drills: [{scenario: kill}, {scenario: stop}]}", "max_blackout: error[contradiction]: the drill ends"),
     ],
 )  # fmt: skip
-def test_a_mistake_beside_the_drills(said, shown):
-    assert read(said).errors[0].render().startswith(shown)
+def test_a_mistake_beside_the_drills(source, shown):
+    assert read(source).errors[0].render().startswith(shown)
 
 
 def test_a_mistake_is_told_once():

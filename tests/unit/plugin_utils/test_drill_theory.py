@@ -50,16 +50,16 @@ def files(more="", checks=TCP):
     ],
 )
 def test_theory(texts, target, vrrp, check):
-    found = theory(texts, target, "192.0.2.80")
-    assert (found.vrrp, found.check) == (vrrp, check)
+    timing = theory(texts, target, "192.0.2.80")
+    assert (timing.vrrp, timing.check) == (vrrp, check)
 
 
 def test_the_files_of_described_directors():
     known = inventory(CLUSTER, d2={"director_config": files()["d2"]})
-    made = texts(["d1", "d2"], known)
-    assert made["d2"] == files()["d2"]
-    assert theory(made, "d2", "192.0.2.80").vrrp == Vrrp(2, 1.0, 200)
-    assert theory(made, "", "192.0.2.80").check == 60 + 2 * 3 + 1
+    configs = texts(["d1", "d2"], known)
+    assert configs["d2"] == files()["d2"]
+    assert theory(configs, "d2", "192.0.2.80").vrrp == Vrrp(2, 1.0, 200)
+    assert theory(configs, "", "192.0.2.80").check == 60 + 2 * 3 + 1
 
 
 def test_a_director_without_a_file_promises_nothing():

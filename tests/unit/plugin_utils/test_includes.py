@@ -44,9 +44,9 @@ def joined(content, **includes):
     ],
 )
 def test_includes_are_joined_in_keepaliveds_order(content, includes, names):
-    made = joined(content, includes=includes)
-    assert made.errors == []
-    assert [each.name for each in conf.read(made.text, "f", config_id="d1").document.vrrp_scripts] == names.split()
+    rendering = joined(content, includes=includes)
+    assert rendering.errors == []
+    assert [each.name for each in conf.read(rendering.text, "f", config_id="d1").document.vrrp_scripts] == names.split()
 
 
 @pytest.mark.parametrize(
@@ -61,14 +61,14 @@ def test_includes_are_joined_in_keepaliveds_order(content, includes, names):
     ],
 )
 def test_what_cannot_be_joined_is_refused(content, includes, message):
-    made = joined(content, includes=includes)
-    assert (made.text, message in made.errors[0]) == (None, True)
+    rendering = joined(content, includes=includes)
+    assert (rendering.text, message in rendering.errors[0]) == (None, True)
 
 
 def test_a_mistake_is_reported_in_the_included_file():
-    made = joined("\n\n\ninclude a\n", includes={"a": "vrrp_script a {\n  script /bin/true\n  intervall 2\n}\n"})
+    rendering = joined("\n\n\ninclude a\n", includes={"a": "vrrp_script a {\n  script /bin/true\n  intervall 2\n}\n"})
     assert (
-        director_needs.check(made.text, "f", "d1", "agent", made.render_finding)
+        director_needs.check(rendering.text, "f", "d1", "agent", rendering.render_finding)
         .errors[0]
         .startswith("/etc/keepalived/a:3:")
     )
@@ -94,14 +94,14 @@ def test_a_setup_is_carried_whole_and_the_rest_is_named(tmp_path, monkeypatch):
         (tmp_path / name).write_bytes(text.encode("latin-1"))
     (tmp_path / "key.pem").chmod(0o600)
 
-    made = adopt_director("d1", "d1", keepalived_setup.read_setup())
-    variables = yaml.load(made.variables, Loader)
+    result = adopt_director("d1", "d1", keepalived_setup.read_setup())
+    variables = yaml.load(result.variables, Loader)
     text = render.of_host(variables["director_config"], "d1", HOSTS, "director_config").text
     assert [each.name for each in conf.read(text, "f").document.vrrp_scripts] == ["a", "b", "c"]
     carried = ("key.pem", "check.sh", "default", "drop/a.conf")
-    assert made.files == {f"files/d1{tmp_path}/{name}": files[name] for name in carried}
+    assert result.files == {f"files/d1{tmp_path}/{name}": files[name] for name in carried}
     assert {each["dest"]: each["mode"] for each in variables["director_scripts"]}[f"{tmp_path}/key.pem"] == "0600"
-    findings = "\n".join(made.findings)
+    findings = "\n".join(result.findings)
     for words in (
         "gone.sh is not carried over: there is no such file",
         "flag is not carried over",

@@ -10,7 +10,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.check import c
 from .inventories import CLUSTER, GROUPS, HOSTS, ROUTER, SERVICE, inventory
 
 
-def found(known):
+def findings_of(known):
     out = check_all(known)
     return [line.split("]")[0] for line in out.errors], [line.split("]")[0] for line in out.cluster_warnings]
 
@@ -24,11 +24,11 @@ def serving(**service):
 
 def test_real_servers_of_a_group_that_is_not_prepared():
     known = inventory(serving(real_servers="shops"), groups=SHOPS)
-    assert found(known) == (["r1, r2: error[unprepared-real-server"], [])
-    assert found(known._replace(real_servers_group="shops")) == ([], [])
+    assert findings_of(known) == (["r1, r2: error[unprepared-real-server"], [])
+    assert findings_of(known._replace(real_servers_group="shops")) == ([], [])
     below = {**SHOPS, "real_servers": ["r1", "r2"]}  # a parent has the hosts of its children
-    assert found(inventory(serving(real_servers="shops"), groups=below)) == ([], [])
-    assert found(inventory(serving(real_servers="shops", lvs_method="NAT"), groups=SHOPS))[0] == []
+    assert findings_of(inventory(serving(real_servers="shops"), groups=below)) == ([], [])
+    assert findings_of(inventory(serving(real_servers="shops", lvs_method="NAT"), groups=SHOPS))[0] == []
 
 
 def test_an_inventory_without_directors():
@@ -39,8 +39,8 @@ def test_an_inventory_without_directors():
 
 def test_a_service_whose_address_no_instance_has():
     typo = {**CLUSTER, "vrrp_instances": [{**ROUTER, "virtual_ipaddress": ["192.0.2.81/24"]}]}
-    assert found(inventory(typo)) == ([], ["192.0.2.80: warning[no-holder"])
-    assert found(inventory({"virtual_servers": [SERVICE]})) == ([], [])
+    assert findings_of(inventory(typo)) == ([], ["192.0.2.80: warning[no-holder"])
+    assert findings_of(inventory({"virtual_servers": [SERVICE]})) == ([], [])
 
 
 @pytest.mark.parametrize(
@@ -53,4 +53,4 @@ def test_a_service_whose_address_no_instance_has():
     ],
 )
 def test_a_management_address(variables, expected):
-    assert found(inventory(CLUSTER, groups=GROUPS, r1=variables)) == expected
+    assert findings_of(inventory(CLUSTER, groups=GROUPS, r1=variables)) == expected

@@ -101,8 +101,8 @@ def test_what_a_play_cannot_prepare_is_reported(known, warnings):
 def test_each_encapsulation_is_a_service_of_its_own():
     methods = {81: "TUN", 82: "TUN type gue port 6080 remcsum", 83: "TUN type gre csum"}
     services = [{**NAT, "address": f"10.9.0.{n}", "lvs_method": method, "real_servers": MARK["real_servers"]} for n, method in methods.items()]  # fmt: skip
-    found = memberships("r1", inventory(TWO_NETWORKS, services))[0]["services"]
-    assert [[one.get(f"tunnel_{key}") for key in ("type", "port", "checksum")] for one in found] == [
+    entries = memberships("r1", inventory(TWO_NETWORKS, services))[0]["services"]
+    assert [[one.get(f"tunnel_{key}") for key in ("type", "port", "checksum")] for one in entries] == [
         [None, None, None],
         ["gue", 6080, "remcsum"],
         ["gre", None, "csum"],

@@ -25,9 +25,9 @@ NEWER_CORE = "ansible-core requires a minimum of Python version 3.8. Current ver
     ],
 )
 def test_an_old_python_is_named_with_what_mends_it(answer):
-    told = old_python.explain_failure(answer)
-    assert told == {"failed": True, "changed": False, "msg": old_python.MESSAGE}
-    assert "Traceback" not in told["msg"]
+    result = old_python.explain_failure(answer)
+    assert result == {"failed": True, "changed": False, "msg": old_python.MESSAGE}
+    assert "Traceback" not in result["msg"]
 
 
 @pytest.mark.parametrize("answer", [{"changed": True}, {"failed": True, "msg": "no such device"}])

@@ -54,9 +54,9 @@ HEADS = {"name": "x", "address": "192.0.2.9"}
 def read_key(block: type, keyword, item):
     """(the keyword's value or None, the codes of the findings about it)."""
     kind, reader = Block(block), MappingReader()
-    made = reader.block(kind, {**{key: HEADS[key] for key in kind.head if key in HEADS}, keyword.word: item}, "")
+    instance = reader.block(kind, {**{key: HEADS[key] for key in kind.head if key in HEADS}, keyword.word: item}, "")
     codes = [one.code for one in reader.findings if one.path.startswith((keyword.word, keyword.attribute))]
-    return getattr(made, keyword.attribute), codes
+    return getattr(instance, keyword.attribute), codes
 
 
 @pytest.mark.parametrize("item", [False, "false", "False", "no", "off"])

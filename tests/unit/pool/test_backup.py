@@ -62,7 +62,7 @@ def serving(pool, now):
 
 @given(pools(), st.lists(VERDICTS | VERDICTS | AGENT_DRAINS | pools(), max_size=15))
 def test_the_right_servers_serve_and_each_switch_is_reported_once(first, history):
-    told = {events.BackupIn: 0, events.BackupOut: 0, events.SorryIn: 0, events.SorryOut: 0}
+    counts = {events.BackupIn: 0, events.BackupOut: 0, events.SorryIn: 0, events.SorryOut: 0}
     for pool, now, effects in play(first, history):
         primaries = {each.key for each in pool.servers if not each.backup}
         up = {key for key, each in now.server_states.items() if each.up}
@@ -76,8 +76,8 @@ def test_the_right_servers_serve_and_each_switch_is_reported_once(first, history
         else:
             assert able & primaries <= serving(pool, now) <= primaries
         for effect in effects:
-            told[type(effect)] = told.get(type(effect), 0) + 1
-        assert told[events.BackupIn] - told[events.BackupOut] == now.backup_in
+            counts[type(effect)] = counts.get(type(effect), 0) + 1
+        assert counts[events.BackupIn] - counts[events.BackupOut] == now.backup_in
         assert not (now.backup_in and any(isinstance(effect, events.SorryIn) for effect in effects))
 
 

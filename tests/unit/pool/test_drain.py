@@ -61,7 +61,7 @@ SEATS = (
 
 
 @pytest.mark.parametrize(
-    ("new", "floor", "said"),
+    ("new", "floor", "refusal"),
     [
         (Drain("192.0.2.1", 80), 1, ""),
         (Drain("192.0.2.1", 80), 2, "VS would keep 1 of its servers: fewer than the floor of 2"),
@@ -70,8 +70,8 @@ SEATS = (
         (Drain("192.0.2.9"), 0, "no virtual_server has a real_server 192.0.2.9"),
     ],
 )
-def test_floor(new, floor, said) -> None:
-    assert drain.find_refusal(SEATS, new, floor) == said
+def test_floor(new, floor, refusal) -> None:
+    assert drain.find_refusal(SEATS, new, floor) == refusal
 
 
 def test_who_takes_nothing_may_always_be_drained() -> None:
@@ -100,9 +100,9 @@ def test_the_clients_of_a_drained_server_get_another(tmp_path, scheduler, server
     entry = Entry(service, tuple(Destination(f"192.0.2.{number}", 80, Forward.DR, 1) for number in (1, 2)))
     drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
     drains.drains = (Drain(server),)
-    (made,) = drains.apply([entry])
-    assert made.service == replace(service, flags=flags)
-    assert [each.weight for each in made.destinations] == [int(server != "192.0.2.1"), 1]
+    (result,) = drains.apply([entry])
+    assert result.service == replace(service, flags=flags)
+    assert [each.weight for each in result.destinations] == [int(server != "192.0.2.1"), 1]
 
 
 @pytest.mark.parametrize(

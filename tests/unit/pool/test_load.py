@@ -102,5 +102,5 @@ def test_the_manuals_picture_is_of_this_code():
 
 
 if __name__ == "__main__":  # python tests/unit/pool/test_load.py 10000
-    found = list(restless(range(int(sys.argv[1]))))
-    print(f"{len(found)} of {sys.argv[1]} loads swing: {found[:20]}")
+    unstable = list(restless(range(int(sys.argv[1]))))
+    print(f"{len(unstable)} of {sys.argv[1]} loads swing: {unstable[:20]}")

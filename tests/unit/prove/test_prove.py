@@ -76,11 +76,11 @@ def impatient():
 @pytest.fixture(scope="module")
 def proofs(impatient):
     checks = document(*(check for check, _green in CHECKS.values()))
-    found = {describe_check(one.check): one for one in checks_can_fail.prove(checks)}
-    if any(green is not None and found[name].undetected != green for name, (_check, green) in CHECKS.items()):
+    proofs = {describe_check(one.check): one for one in checks_can_fail.prove(checks)}
+    if any(green is not None and proofs[name].undetected != green for name, (_check, green) in CHECKS.items()):
         checks_can_fail.STUB_TIMEOUT = PATIENT  # on a busy machine an answer may have been late
-        found = {describe_check(one.check): one for one in checks_can_fail.prove(checks)}
-    return found
+        proofs = {describe_check(one.check): one for one in checks_can_fail.prove(checks)}
+    return proofs
 
 
 @pytest.mark.parametrize("name", CHECKS)
@@ -108,8 +108,8 @@ def test_there_is_a_proof_for_every_kind_of_check(proofs):
 
 def test_each_url_is_proven_by_itself_and_once(proofs):
     check = model.HttpGet(urls=(URL, model.HttpUrl(path="/d", digest=DIGEST)))
-    found = checks_can_fail.prove(document(check, check, servers=3))
-    assert [(describe_check(one.check), one.undetected, len(one.servers)) for one in found] == [
+    results = checks_can_fail.prove(document(check, check, servers=3))
+    assert [(describe_check(one.check), one.undetected, len(one.servers)) for one in results] == [
         ("HTTP_GET /", [PAGE], 3),
         ("HTTP_GET /d (digest)", [], 3),
     ]
@@ -154,10 +154,10 @@ def test_the_command(tmp_path, capsys, checks, status):
         )
         assert " and 2 more\n    it sees only that connections are taken" in text
     assert cli.main(["prove", "--format", "json", str(path)]) == status
-    (told,) = json.loads(capsys.readouterr().out)
-    assert len(told["servers"]) == 5
-    assert told["green"] == ["wrong", "silent", "slow"] * status
-    assert told["faults"]["closed"]["green"] is False
+    (report,) = json.loads(capsys.readouterr().out)
+    assert len(report["servers"]) == 5
+    assert report["green"] == ["wrong", "silent", "slow"] * status
+    assert report["faults"]["closed"]["green"] is False
 
 
 def test_files_that_cannot_be_proven(tmp_path, capsys):

@@ -40,8 +40,8 @@ def test_cells_are_replaced_in_one_transaction(count: int, additions: int) -> No
 
 def test_a_renewal_is_what_linux_takes() -> None:
     """These bytes set the element in Linux 6.18, where nft shows it with its timeout."""
-    made = lease.renewal("t", "s", [bytes((10, 0, 0, 100))], 2.5)
-    assert made.hex() == (
+    message = lease.renewal("t", "s", [bytes((10, 0, 0, 100))], 2.5)
+    assert message.hex() == (
         "1400000010000100000000000000000000 00000a"
         "240000000e0a0100000000000000000005000000060001007400000006000200 73000000"
         "440000000c0a0504000000000000000005000000060001007400000006000200 73000000"

@@ -56,8 +56,8 @@ def simulate(tmp_path, capsys):
     return run
 
 
-def rows(said) -> dict:
-    return {row["virtual_server"]: row for row in json.loads(said.out)}
+def rows(output) -> dict:
+    return {row["virtual_server"]: row for row in json.loads(output.out)}
 
 
 def test_the_manual_s_example_prints_what_it_shows(tmp_path, monkeypatch, capsys):
@@ -109,9 +109,9 @@ def test_what_has_no_check_does_not_leave(simulate):
 
 
 def test_only_virtual_servers_with_the_server_are_told_of(simulate):
-    found = rows(simulate(WEB + SIX, "--json", "--event", "drain=[2001:db8::12]:53"))
-    assert list(found) == ["[2001:db8::1]:udp:53"]
-    assert [note.split(":")[0] for note in found["[2001:db8::1]:udp:53"]["notes"]] == [
+    by_service = rows(simulate(WEB + SIX, "--json", "--event", "drain=[2001:db8::12]:53"))
+    assert list(by_service) == ["[2001:db8::1]:udp:53"]
+    assert [note.split(":")[0] for note in by_service["[2001:db8::1]:udp:53"]["notes"]] == [
         "persistence_timeout",
         "uthreshold",
     ]
@@ -157,11 +157,11 @@ def test_groups_and_firewall_marks(simulate):
 
 
 def test_people_see_names(simulate):
-    said = simulate(WEB + SIX, "--servers", "r3=10.0.0.3", "r1=10.0.0.1", "--event", "drain=r3").out.splitlines()
-    assert said[0] == "[192.0.2.1]:tcp:80  mh  drain=r3"
-    assert said[1].split() == ["moved", "avoidable", "refused", "r1", "10.0.0.2:80", "r3"]
-    assert said[2].startswith("  mh *")
-    assert said[2].endswith("> 0%")
+    lines = simulate(WEB + SIX, "--servers", "r3=10.0.0.3", "r1=10.0.0.1", "--event", "drain=r3").out.splitlines()
+    assert lines[0] == "[192.0.2.1]:tcp:80  mh  drain=r3"
+    assert lines[1].split() == ["moved", "avoidable", "refused", "r1", "10.0.0.2:80", "r3"]
+    assert lines[2].startswith("  mh *")
+    assert lines[2].endswith("> 0%")
     assert "lblc is not simulated" in simulate(SIX).out
 
 
@@ -194,9 +194,9 @@ def test_clients_of_one_address_have_one_server(simulate):
     ],
 )
 def test_mistakes(simulate, tmp_path, arguments, says):
-    said = simulate(WEB, *arguments, status=2)
-    assert said.out == ""
-    assert says.format(file=tmp_path / "k.conf") in said.err
+    output = simulate(WEB, *arguments, status=2)
+    assert output.out == ""
+    assert says.format(file=tmp_path / "k.conf") in output.err
 
 
 def test_files_that_cannot_be_used(simulate, capsys):

@@ -115,15 +115,15 @@ def test_dh_goes_by_what_is_asked_for():
 
 @pytest.mark.parametrize("scheduler", ["mh", "sh"])
 def test_shares_follow_the_weights(scheduler):
-    found = Counter(SCHEDULERS[scheduler](listed(1, 2, 5), many(4000), PLAIN))
-    assert [found[name] / 4000 for name in "abc"] == pytest.approx([1 / 8, 2 / 8, 5 / 8], abs=0.03)
+    counts = Counter(SCHEDULERS[scheduler](listed(1, 2, 5), many(4000), PLAIN))
+    assert [counts[name] / 4000 for name in "abc"] == pytest.approx([1 / 8, 2 / 8, 5 / 8], abs=0.03)
 
 
 def test_mh_moves_little_more_than_the_share_of_a_server_that_goes():
     before = listed(1, 1, 1, 1, 1)
-    found = outcome("mh", Table(before), Table(before[:2] + before[3:]), many(4000))
-    assert 0.17 < found.moved / 4000 < 0.25
-    assert found.avoidable < 120
+    result = outcome("mh", Table(before), Table(before[:2] + before[3:]), many(4000))
+    assert 0.17 < result.moved / 4000 < 0.25
+    assert result.avoidable < 120
     assert outcome("sh", Table(before), Table(before[:2] + before[3:]), many(4000)).avoidable > 1200
 
 
@@ -156,8 +156,8 @@ def test_a_round_of_wrr_gives_each_its_weight(weights):
     servers = listed(*weights)
     divisor = schedulers.gcd(*weights) or 1
     whole = sum(weights) // divisor
-    found = schedulers.weighted_round_robin(servers, many(whole * 3), PLAIN)[-whole:] if whole else []
-    assert Counter(found) == {server.name: server.weight // divisor for server in servers if server.weight}
+    choices = schedulers.weighted_round_robin(servers, many(whole * 3), PLAIN)[-whole:] if whole else []
+    assert Counter(choices) == {server.name: server.weight // divisor for server in servers if server.weight}
 
 
 def test_a_server_that_is_new_or_back_stands_first_in_the_kernels_list():

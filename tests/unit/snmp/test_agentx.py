@@ -78,8 +78,8 @@ def answer(asked: bytes, *, session: int = 9, error: int = 0) -> bytes:
 
 def opened(*subtrees: agentx.Oid) -> Session:
     session = Session(K, "here", subtrees)
-    said, _requests = session.take(answer(session.begin()))
-    messages, _rest = agentx.split(said)
+    outgoing, _requests = session.take(answer(session.begin()))
+    messages, _rest = agentx.split(outgoing)
     assert [each.kind for each in messages] == [Pdu.REGISTER] * len(subtrees)
     assert {each.session for each in messages} <= {9}
     assert not session.serves or not subtrees
@@ -94,8 +94,8 @@ def test_it_opens_then_registers_then_serves() -> None:
 
 def test_a_refused_subtree_is_asked_for_again() -> None:
     session = Session(K, "here", ((*K, 2),))
-    said, _requests = session.take(answer(session.begin()))
-    session.take(answer(said, error=263))
+    outgoing, _requests = session.take(answer(session.begin()))
+    session.take(answer(outgoing, error=263))
     assert session.refused == {(*K, 2): 263}
     again = session.retry_registrations()
     assert agentx.split(again)[0][0].kind == Pdu.REGISTER
@@ -107,8 +107,8 @@ def test_nothing_can_be_written() -> None:
     """RFC 2741 7.2.4: the first of the four phases is refused, and the last has no answer."""
     session = opened((*K, 2))
     asked = agentx.encode(Message(Pdu.TEST_SET, 9, 1, 77, agentx.binding(Binding((*K, 2), Kind.INTEGER, 1))))
-    said, requests = session.take(asked)
-    (message,), _rest = agentx.split(said)
+    outgoing, requests = session.take(asked)
+    (message,), _rest = agentx.split(outgoing)
     assert (requests, message.packet, agentx.error(message)) == ([], 77, 17)
     assert session.take(agentx.encode(Message(Pdu.CLEANUP_SET, 9, 1, 78))) == (b"", [])
 

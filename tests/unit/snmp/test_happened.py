@@ -67,13 +67,13 @@ WORLD = Snapshot(DOCUMENT, {}, {"eth0": Link(4, b"")}, SERVICES)
 ALL = SnmpSettings(vrrp=True, checker=True, rfcv2=True, rfcv3=True, traps=True)
 
 
-def told(what: Any, parts: SnmpSettings = ALL) -> list[list[tuple]]:
+def traps_of(what: Any, parts: SnmpSettings = ALL) -> list[list[tuple]]:
     """Kind of notification below its MIB, then names below K or mib-2 and values."""
-    found = []
+    rows = []
     for first, *rest in notifications.for_event(what, WORLD, parts):
         assert first.kind is Kind.NAME
-        found.append([first.value[-4:], *((each.name[-5:], each.value) for each in rest)])
-    return found
+        rows.append([first.value[-4:], *((each.name[-5:], each.value) for each in rest)])
+    return rows
 
 
 def test_changes_have_the_number_of_servers_between_them() -> None:
@@ -82,12 +82,12 @@ def test_changes_have_the_number_of_servers_between_them() -> None:
     before, _effects = pool_state.initial_state(pool, {})
     down = [pool_state.Verdict(key, check, up=False) for key in (TWO, THREE) for check in pool.by_key[key].checks]
     after, effects = pool_state.step(pool, before, down)
-    found = snmp_events.changes(SERVICE, after, effects)
-    assert [each for each in found if isinstance(each, ServerMoved)] == [
+    changes = snmp_events.changes(SERVICE, after, effects)
+    assert [each for each in changes if isinstance(each, ServerMoved)] == [
         ServerMoved(SERVICE.name, TWO, up=False, servers_up=2, servers=3),
         ServerMoved(SERVICE.name, THREE, up=False, servers_up=1, servers=3),
     ]
-    (quorum,) = (each for each in found if isinstance(each, QuorumMoved))
+    (quorum,) = (each for each in changes if isinstance(each, QuorumMoved))
     assert (quorum.up, quorum.servers_up) == (False, 1)
 
 
@@ -99,7 +99,7 @@ def test_the_end_is_told_of_every_server_that_was_up_and_of_the_quorum() -> None
 
 
 def test_a_virtual_router() -> None:
-    keepalived, rfcv2, rfcv3 = told(InstanceMoved("A", "MASTER", b"\x0a\0\0\1", "preempted"))
+    keepalived, rfcv2, rfcv3 = traps_of(InstanceMoved("A", "MASTER", b"\x0a\0\0\1", "preempted"))
     assert keepalived[0] == (2, 10, 0, 2)
     assert [value for _name, value in keepalived[1:]] == [b"A", 2, 2, b"here"]
     assert rfcv2 == [(1, 68, 0, 1), ((3, 1, 7, 4, 51), b"\x0a\0\0\1")]
@@ -108,16 +108,16 @@ def test_a_virtual_router() -> None:
 
 @pytest.mark.parametrize(("state", "number"), [("BACKUP", 1), ("FAULT", 3), ("STOP", 5), ("DELETED", 6)])
 def test_other_states_are_told_by_keepalived_s_notification_alone(state: str, number: int) -> None:
-    (only,) = told(InstanceMoved("A", state))
+    (only,) = traps_of(InstanceMoved("A", state))
     assert only[2][1] == number
 
 
 def test_ipv6_is_none_of_rfc_2787() -> None:
-    assert [each[0] for each in told(InstanceMoved("B", "MASTER", bytes(16)))] == [(2, 10, 0, 2), (1, 207, 0, 1)]
+    assert [each[0] for each in traps_of(InstanceMoved("B", "MASTER", bytes(16)))] == [(2, 10, 0, 2), (1, 207, 0, 1)]
 
 
 def test_a_sync_group() -> None:
-    assert [value for _name, value in told(GroupMoved("G", "FAULT"))[0][1:]] == [b"G", 3, b"here"]
+    assert [value for _name, value in traps_of(GroupMoved("G", "FAULT"))[0][1:]] == [b"G", 3, b"here"]
 
 
 @pytest.mark.parametrize(
@@ -125,16 +125,16 @@ def test_a_sync_group() -> None:
     [("auth_data", (1, 68, 0, 2)), ("checksum", (1, 207, 0, 2)), ("interval", None)],
 )
 def test_a_refused_advert(cause: str, wanted_first: Any) -> None:
-    found = told(AdvertRefused("A", cause, b"\x0a\0\0\2"))
-    assert [each[0] for each in found] == ([wanted_first] if wanted_first else [])
+    rows = traps_of(AdvertRefused("A", cause, b"\x0a\0\0\2"))
+    assert [each[0] for each in rows] == ([wanted_first] if wanted_first else [])
 
 
 def test_a_server_and_a_quorum() -> None:
-    (server,) = told(ServerMoved(SERVICE.name, TWO, up=False, servers_up=2, servers=3))
+    (server,) = traps_of(ServerMoved(SERVICE.name, TWO, up=False, servers_up=2, servers=3))
     assert server[0] == (3, 5, 0, 1)
     values = [value for _name, value in server[1:]]
     assert values == [1, b"\x0a\0\0\2", 80, 2, 2, 1, b"\x0a\0\0\x50", 80, 1, 2, 3, b"here"]
-    (quorum,) = told(QuorumMoved(SERVICE.name, up=False, servers_up=0, servers=3, stopping=True))
+    (quorum,) = traps_of(QuorumMoved(SERVICE.name, up=False, servers_up=0, servers=3, stopping=True))
     assert quorum[0] == (3, 5, 0, 2)
     assert [value for _name, value in quorum[1:]] == [2, 1, b"\x0a\0\0\x50", 80, 1, 3, 2, 0, 3, b"here"]
 
@@ -142,7 +142,7 @@ def test_a_server_and_a_quorum() -> None:
 def test_parts_that_are_not_wanted_tell_nothing() -> None:
     nothing = SnmpSettings(traps=True)
     for what in (InstanceMoved("A", "MASTER"), GroupMoved("G", "MASTER"), ServerMoved(SERVICE.name, ONE, True, 1, 3)):
-        assert told(what, nothing) == []
+        assert traps_of(what, nothing) == []
 
 
 def test_what_a_file_and_the_command_line_ask_for() -> None:
@@ -165,10 +165,10 @@ def test_why_it_became_master(heard: tuple, own: int, reason: str) -> None:
 
 
 def test_a_flood_of_wrong_packets_is_told_now_and_then() -> None:
-    said: list[Any] = []
-    reasons = Reasons(said.append)
+    events: list[Any] = []
+    reasons = Reasons(events.append)
     for number in range(100):
         reasons.refused("A", Discard.CHECKSUM, b"", number * PERIOD / 10)
     reasons.refused("A", Discard.OWN, b"", 1e9)
-    assert 9 <= len(said) <= 11
+    assert 9 <= len(events) <= 11
     assert reasons.protocol_error == "checksum"

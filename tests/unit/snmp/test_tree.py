@@ -39,16 +39,16 @@ FLAT = {
 
 
 def following(start: Oid, end: Oid = (), *, include: bool = False) -> Oid | None:
-    found = TREE.following(Range(start, include, end))
-    return None if found.kind is Kind.END else found.name
+    binding = TREE.following(Range(start, include, end))
+    return None if binding.kind is Kind.END else binding.name
 
 
 def test_a_walk_gives_everything_in_order() -> None:
     at: Oid = (1,)
     seen: dict[Oid, object] = {}
-    while (found := TREE.following(Range(at, False, ()))).kind is not Kind.END:
-        seen[found.name] = found.value
-        at = found.name
+    while (binding := TREE.following(Range(at, False, ()))).kind is not Kind.END:
+        seen[binding.name] = binding.value
+        at = binding.name
     assert list(seen.items()) == list(FLAT.items())
 
 
@@ -66,20 +66,20 @@ def test_what_follows_is_what_a_sorted_list_has(start: Oid, include: bool, end: 
 
 @given(st.sampled_from(list(FLAT)) | st.lists(st.integers(0, 5), max_size=7).map(tuple))
 def test_get_has_the_value_or_says_what_is_missing(name: Oid) -> None:
-    found = TREE.get(name)
-    assert found.name == name
+    binding = TREE.get(name)
+    assert binding.name == name
     if name in FLAT:
-        assert found.value == FLAT[name]
+        assert binding.value == FLAT[name]
     else:
-        assert found.kind in (Kind.NO_OBJECT, Kind.NO_INSTANCE)
+        assert binding.kind in (Kind.NO_OBJECT, Kind.NO_INSTANCE)
 
 
 def test_bulk_repeats_all_but_the_first_and_ends_with_the_view() -> None:
     asked = [Range((1, 1), False, ()), Range((1, 2, 1, 3), False, (1, 2, 2)), Range((1, 2, 2), False, ())]
-    found = TREE.answer(Pdu.GET_BULK, 1, 9, asked)
-    assert [each.name for each in found[:3]] == [(1, 1, 1, 0), (1, 2, 1, 3, 1), (1, 2, 2, 1, 0, 1)]
-    assert len(found) == 1 + 2 * 4
-    assert {each.kind for each in found[-2:]} == {Kind.END}
+    bindings = TREE.answer(Pdu.GET_BULK, 1, 9, asked)
+    assert [each.name for each in bindings[:3]] == [(1, 1, 1, 0), (1, 2, 1, 3, 1), (1, 2, 2, 1, 0, 1)]
+    assert len(bindings) == 1 + 2 * 4
+    assert {each.kind for each in bindings[-2:]} == {Kind.END}
 
 
 def test_an_empty_table_has_no_instance() -> None:

@@ -20,9 +20,9 @@ FIRST = FRAMES["advert-ah sequence 1 priority 101"]
 
 
 def received(data: bytes) -> Datagram:
-    found = packet.datagram4(data, ah.AH)
-    assert isinstance(found, Datagram)
-    return found
+    datagram = packet.datagram4(data, ah.AH)
+    assert isinstance(datagram, Datagram)
+    return datagram
 
 
 @pytest.mark.parametrize("name", FRAMES)

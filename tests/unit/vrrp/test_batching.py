@@ -16,12 +16,12 @@ STARTS = [1000 + number / 200.5 for number in range(200)]
 
 def times(start, routers, kind=SendAdvert):
     """When a master that begins at `start` has effects of this kind."""
-    (router, _effects), now, found = machine.step(create(SETTINGS), Resume(), start), start, [start]
+    (router, _effects), now, times = machine.step(create(SETTINGS), Resume(), start), start, [start]
     for _wake in range(8):
         now, ahead = batching.next_wake(router, now, routers)
         router, effects = machine.step(router, TimerExpired(), max(now, ahead))
-        found += [now for effect in effects if isinstance(effect, kind)]
-    return found
+        times += [now for effect in effects if isinstance(effect, kind)]
+    return times
 
 
 @pytest.mark.parametrize(("routers", "least", "most"), [(1, 1, 1.008), (200, 0.875, 1)])

@@ -13,7 +13,7 @@ from lvs_agent.vrrp import packet
 from lvs_agent.vrrp_process import status
 from lvs_agent.vrrp_process.instance import VirtualRouter
 
-from .test_plan_vrrp import planned, said
+from .test_plan_vrrp import findings_of, planned
 from .vectors import ip
 
 OTHER = (
@@ -123,7 +123,7 @@ def test_a_name_that_another_instance_has_is_not_taken() -> None:
 
 def test_a_name_that_the_kernel_would_refuse_is_refused_at_load() -> None:
     before = "global_defs {\n vmac_prefix much-too-long-x\n}"
-    assert [text.partition(":")[0] for level, text in said("use_vmac", before=before) if level == "error"] == [
+    assert [text.partition(":")[0] for level, text in findings_of("use_vmac", before=before) if level == "error"] == [
         "interface name much-too-long-x.51 has more than 15 characters"
     ]
 

@@ -16,16 +16,16 @@ ALONE = Settings("a", 3, 1, 100, 1.0, b"\n\0\0\1", ())
 SCRIPT = "script s"
 
 
-def told(members: dict[str, Router], *events: tuple[str, object]) -> tuple[list[str], list[str]]:
+def notices_of(members: dict[str, Router], *events: tuple[str, object]) -> tuple[list[str], list[str]]:
     """What members tell, and the states of the whole as it tells them."""
-    found, states = [], []
+    notices, states = [], []
     for name, event in events:
         before = group.state(members)
         members, done = group.step(members, name, event, 0.0)
-        found += [f"{who} {effect.notice.value}" for who, effect in done if isinstance(effect, Notify)]
+        notices += [f"{who} {effect.notice.value}" for who, effect in done if isinstance(effect, Notify)]
         if group.state(members) is not before:
             states.append(group.state(members).value)
-    return found, states
+    return notices, states
 
 
 def start(*faults: str) -> dict[str, Router]:
@@ -62,12 +62,12 @@ BOTH = (("a", Startup()), ("b", Startup()))
     ],
 )
 def test_first_faults(members: list[str], events: list, expected: tuple[list[str], list[str]]) -> None:
-    assert told(start(*members), *events) == expected
+    assert notices_of(start(*members), *events) == expected
 
 
 def test_a_running_group_tells_all_of_a_fault() -> None:
     members = start("", "")
     for event in BOTH:
         members, _ = group.step(members, *event, 0.0)
-    assert told(members, ("a", FaultRaised(SCRIPT))) == (["a FAULT", "b FAULT"], ["FAULT"])
+    assert notices_of(members, ("a", FaultRaised(SCRIPT))) == (["a FAULT", "b FAULT"], ["FAULT"])
     assert all(router.state is State.BACKUP for router in members.values())

@@ -39,10 +39,10 @@ class Host:
             "advert_int": 1.0,
             "source": b"\xc0\x00\x02\x01",
         }
-        self.at, self.told, self.due = 0.0, [], {}
+        self.at, self.outbox, self.due = 0.0, [], {}
         self.one = SimpleNamespace(router=create(Settings(**{**usual, "addresses": ("a",), **settings})))
         loop: Any = SimpleNamespace(now=lambda: self.at, wake=self.wake)
-        self.returning = Returning(loop, {"V": self.one}, self.give, self.told.append)  # type: ignore[dict-item]
+        self.returning = Returning(loop, {"V": self.one}, self.give, self.outbox.append)  # type: ignore[dict-item]
         self.returning.wait = 20.0
         self.serves = True
 
@@ -78,7 +78,7 @@ class Host:
 def test_it_takes_over_when_all_is_here() -> None:
     host = Host().start()
     assert host.run(10) is State.BACKUP
-    assert host.told.count(messages.Returning()) >= 9  # to one that began meanwhile too
+    assert host.outbox.count(messages.Returning()) >= 9  # to one that began meanwhile too
     host.returning.returned(switch=True)
     assert host.one.router.state is State.MASTER
     assert host.one.router.priority == 150
@@ -161,7 +161,7 @@ def test_without_a_link_nothing_is_held() -> None:
     host.returning.wait = 0.0
     host.start()
     assert host.one.router.priority == 150
-    assert not host.told
+    assert not host.outbox
 
 
 def test_to_give_way_and_back() -> None:
@@ -202,7 +202,7 @@ def test_the_peers_process_hears_of_a_preemption_before_it(preempt: bool) -> Non
     host.run(1)
     host.returning.heard_lower("V")
     assert host.run(3 if preempt else 10) is State.BACKUP
-    assert host.told == [messages.TakingOver()] * preempt
+    assert host.outbox == [messages.TakingOver()] * preempt
 
 
 @pytest.mark.parametrize(

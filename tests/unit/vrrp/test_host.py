@@ -20,7 +20,7 @@ from lvs_agent.vrrp.process import Pattern, ProcessState, Quorum, after_count
 from lvs_agent.vrrp.track import Tracked
 from lvs_agent.vrrp_process.interface import read_place
 
-from .test_plan_vrrp import one, planned, said
+from .test_plan_vrrp import findings_of, one, planned
 from .vectors import ip
 
 STATIC = """
@@ -372,7 +372,7 @@ def test_ttls_of_peers(peer: str, lines: str, ttls: dict) -> None:
 
 
 def test_an_instance_without_an_interface_needs_devices_for_its_addresses() -> None:
-    words = [text for level, text in said("", "10.0.0.100") if level == "error"]
+    words = [text for level, text in findings_of("", "10.0.0.100") if level == "error"]
     assert words == []
     text = UNICAST.format("", "vrf red")
     plan = planned(text, "10.0.0.100 dev eth1")

@@ -248,9 +248,9 @@ def test_frame_padding_is_no_part_of_the_message() -> None:  # R06
 
 def test_options_do_not_shift_the_message() -> None:  # R27
     header = bytes((0x46,)) + IP[1:2] + (len(IP) + 4).to_bytes(2, "big") + IP[4:20] + b"\x94\x04\0\0"
-    found = packet.datagram4(header + IP[20:])
-    assert isinstance(found, Datagram)
-    assert found.payload == IP[20:]
+    datagram = packet.datagram4(header + IP[20:])
+    assert isinstance(datagram, Datagram)
+    assert datagram.payload == IP[20:]
 
 
 @pytest.mark.parametrize(

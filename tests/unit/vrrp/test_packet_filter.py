@@ -16,19 +16,19 @@ GUARD = Guard(frozenset({object()}), "t", -1, False)
 def test_a_missing_nft_is_tried_again(monkeypatch, caplog):
     monkeypatch.setattr(Guard, "commands", lambda _self: "rules")
     jobs, verdicts, waits = [], [], []
-    made = Filter(jobs.append, lambda *words: verdicts.append(words[2]), lambda *words: waits.append(words))
-    made.configure(GUARD, presumed=False)
+    packet_filter = Filter(jobs.append, lambda *words: verdicts.append(words[2]), lambda *words: waits.append(words))
+    packet_filter.configure(GUARD, presumed=False)
     with caplog.at_level(logging.ERROR):
         for _time in range(3):
-            assert made.ended([(jobs[-1].ident, NOT_STARTED), ("other", 0)]) == [("other", 0)]
+            assert packet_filter.ended([(jobs[-1].ident, NOT_STARTED), ("other", 0)]) == [("other", 0)]
             waits[-1][1]()
     assert [seconds for seconds, _call in waits] == [1.0, 2.0, 4.0]
     assert (len(jobs), len(caplog.records), verdicts[-1]) == (4, 1, 0)
-    made.ended([(jobs[-1].ident, NOT_STARTED)])
-    made.configure(GUARD, presumed=True)
+    packet_filter.ended([(jobs[-1].ident, NOT_STARTED)])
+    packet_filter.configure(GUARD, presumed=True)
     assert len(jobs) == 5, "a reload tries at once"
-    made.ended([(jobs[-1].ident, 0)])
+    packet_filter.ended([(jobs[-1].ident, 0)])
     assert verdicts[-1] == 1
     waits[-1][1]()
-    made.configure(GUARD, presumed=True)
+    packet_filter.configure(GUARD, presumed=True)
     assert len(jobs) == 5, "the rules are there"

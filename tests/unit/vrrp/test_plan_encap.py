@@ -43,5 +43,5 @@ def test_bytes(words: str, kind: int, attributes: str) -> None:
     ],
 )
 def test_what_does_not_fit_is_refused(words: str, says: str) -> None:
-    (found,) = vrrp_limits.unsupported(read(FILE.format(words), "k.conf").document, "k.conf")
-    assert (found.level, says in found.message) == ("error", True), found.message
+    (finding,) = vrrp_limits.unsupported(read(FILE.format(words), "k.conf").document, "k.conf")
+    assert (finding.level, says in finding.message) == ("error", True), finding.message

@@ -160,8 +160,8 @@ def test_rules_without_a_preference_get_keepalived_s() -> None:
         after="vrrp_instance VI_2 {\n interface eth0\n virtual_router_id 52\n virtual_ipaddress {\n 192.0.2.7\n }\n"
         " virtual_rules {\n from 10.3.0.0/24 table 4\n from 10.4.0.0/24 table 5 preference 7\n }\n}",
     )
-    found = [*plan.static_objects, *plan.instances["VI_1"].master_objects, *plan.instances["VI_2"].master_objects]
-    assert [(rule.table, rule.priority) for rule in found if isinstance(rule, Rule)] == [
+    objects = [*plan.static_objects, *plan.instances["VI_1"].master_objects, *plan.instances["VI_2"].master_objects]
+    assert [(rule.table, rule.priority) for rule in objects if isinstance(rule, Rule)] == [
         (9, 16384),
         (1, 16383),
         (2, 16382),
@@ -289,7 +289,9 @@ def test_what_makes_it_another_virtual_router(lines: str, same: bool) -> None:
     assert (one(lines).identity == one().identity) is same
 
 
-def said(lines: str = "", addresses: str = "192.0.2.100", after: str = "", before: str = "") -> list[tuple[str, str]]:
+def findings_of(
+    lines: str = "", addresses: str = "192.0.2.100", after: str = "", before: str = ""
+) -> list[tuple[str, str]]:
     document = conf.read(BLOCK.format(lines=lines, addresses=addresses, after=after, before=before), "x.conf").document
     return [(f.level, f.message) for f in plan_vrrp.unsupported(document, "x.conf")]
 
@@ -312,20 +314,23 @@ def said(lines: str = "", addresses: str = "192.0.2.100", after: str = "", befor
     ],
 )
 def test_what_is_not_done_is_said(lines: str, level: str, words: str) -> None:
-    assert [(found, words in text) for found, text in said(lines) if words in text] == [(level, True)]
+    assert [(actual_level, words in text) for actual_level, text in findings_of(lines) if words in text] == [
+        (level, True)
+    ]
 
 
 def test_nothing_is_said_about_the_classic_file() -> None:
     assert (
-        said("state MASTER\npriority 101\nadvert_int 1\nauthentication {\n auth_type PASS\n auth_pass 1111\n }") == []
+        findings_of("state MASTER\npriority 101\nadvert_int 1\nauthentication {\n auth_type PASS\n auth_pass 1111\n }")
+        == []
     )
 
 
 def test_addresses_of_the_other_family_are_refused() -> None:
-    assert [level for level, text in said(addresses="192.0.2.100\n 2001:db8::1") if "another family" in text] == [
-        "error"
-    ]
+    assert [
+        level for level, text in findings_of(addresses="192.0.2.100\n 2001:db8::1") if "another family" in text
+    ] == ["error"]
 
 
 def test_an_ipv6_instance_without_a_link_local_address_is_supported() -> None:
-    assert not said("version 3", "2001:db8::1")
+    assert not findings_of("version 3", "2001:db8::1")

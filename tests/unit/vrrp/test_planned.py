@@ -151,9 +151,9 @@ def test_a_request_from_before_the_start(ask, priority) -> None:
     ],
 )
 def test_refusals(router: Router, ask, word: str) -> None:
-    said = planned.refusal(router, ask)
-    assert word in said
-    assert bool(said) is bool(word)
+    refusal = planned.refusal(router, ask)
+    assert word in refusal
+    assert bool(refusal) is bool(word)
 
 
 def test_the_end_without_a_request_is_nothing() -> None:

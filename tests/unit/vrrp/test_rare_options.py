@@ -108,8 +108,8 @@ def test_an_owner_ignores_version_3_adverts_only_if_the_file_says_so(line: str, 
     instance = instances(block("V", 51, f"version 3\npriority 255\n{line}"))["V"]
     expect = Expect(3, 51, OURS, 100, frozenset({VIP}), owner=owner, owner_ignores=instance.owner_ignores)
     message = packet.encode(Advert(3, 51, 100, 100, (VIP,)), PEER, packet.GROUP4)
-    found = packet.parse(Datagram(PEER, packet.GROUP4, 255, message), expect)
-    assert found is Discard.OWNER if discarded else isinstance(found, ValidAdvert)
+    result = packet.parse(Datagram(PEER, packet.GROUP4, 255, message), expect)
+    assert result is Discard.OWNER if discarded else isinstance(result, ValidAdvert)
 
 
 @pytest.mark.parametrize(
@@ -120,5 +120,5 @@ def test_an_owner_ignores_version_3_adverts_only_if_the_file_says_so(line: str, 
 def test_the_unicast_checksum_of_old_keepalived(summed_for: bytes, allowed: bool, accepted: bool) -> None:
     expect = Expect(3, 51, OURS, 100, frozenset({VIP}), peers=frozenset({PEER}), group_checksum=allowed)
     message = packet.encode(Advert(3, 51, 100, 100, (VIP,)), PEER, summed_for)
-    found = packet.parse(Datagram(PEER, OURS, 255, message), expect)
-    assert isinstance(found, ValidAdvert) if accepted else found is Discard.CHECKSUM
+    result = packet.parse(Datagram(PEER, OURS, 255, message), expect)
+    assert isinstance(result, ValidAdvert) if accepted else result is Discard.CHECKSUM

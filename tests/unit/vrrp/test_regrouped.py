@@ -36,8 +36,8 @@ def regrouped(members: dict[str, Router]) -> dict[str, str]:
     ],
 )
 def test_put_together(before: tuple[State, State], after: tuple[str, str]) -> None:
-    found = regrouped({name: router(name, state) for name, state in zip("ab", before)})
-    assert tuple(found.values()) == after
+    states = regrouped({name: router(name, state) for name, state in zip("ab", before)})
+    assert tuple(states.values()) == after
 
 
 def test_a_member_that_leaves_is_held_by_no_one_s_fault() -> None:

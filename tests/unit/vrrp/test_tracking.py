@@ -23,15 +23,15 @@ def script(program: str) -> TrackScript:
 
 def verdicts(tracking: Tracking, jobs: list[Job], *results: tuple) -> list:
     """S's verdict after each result (number of the job, status)."""
-    found = []
+    history = []
     for number, status in results:
         tracking.ended([(jobs[number].ident, status)])
-        found.append(tracking.verdicts.get(("script", "S")))
-    return found
+        history.append(tracking.verdicts.get(("script", "S")))
+    return history
 
 
 @pytest.mark.parametrize(
-    ("reloads", "started", "results", "told"),
+    ("reloads", "started", "results", "expected"),
     [
         pytest.param([], 1, [(0, 1)], [0], id="its own"),
         pytest.param([], 1, [(0, NOT_STARTED), (0, 1)], [1, 0], id="one that could not be started says nothing"),
@@ -42,10 +42,10 @@ def verdicts(tracking: Tracking, jobs: list[Job], *results: tuple) -> list:
         pytest.param([{"S": script("a")}], 1, [(0, 1)], [0], id="unchanged: the run goes on"),
     ],
 )
-def test_a_script_is_judged_by_its_own_runs(reloads: list, started: int, results: list, told: list) -> None:
+def test_a_script_is_judged_by_its_own_runs(reloads: list, started: int, results: list, expected: list) -> None:
     jobs: list[Job] = []
     tracking = Tracking(Loop(), jobs.append, lambda: None, lambda _states: None)
     for plans in [{"S": script("a")}, *reloads]:
         tracking.configure(Tracks(plans), presumed=True)
     assert len(jobs) == started
-    assert verdicts(tracking, jobs, *results) == told
+    assert verdicts(tracking, jobs, *results) == expected
