@@ -33,7 +33,7 @@ class Recent(logging.Handler):
         self.entries: deque[Entry] = deque(maxlen=MAX_EVENTS)
 
     def emit(self, record: logging.LogRecord) -> None:
-        """Keep a record if it is an event. A check that succeeds is told by its server's event."""
+        """Keep a record if it is an event. A check that succeeds is covered by its server's event."""
         event = record.msg
         if not isinstance(event, events.Event) or event in _LEFT_OUT:
             return

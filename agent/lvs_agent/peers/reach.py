@@ -18,7 +18,7 @@ STEADY = 3.0
 
 @dataclass(frozen=True)
 class Reach:
-    """Whether this director yields, and since when the comparison has said the opposite."""
+    """Whether this director yields, and since when the comparison has indicated the opposite."""
 
     gives_way: bool = False
     since: float | None = None

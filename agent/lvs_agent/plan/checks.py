@@ -118,7 +118,7 @@ def plan(
             by_name.setdefault(service_name(block, number), []).append(block)
     for name, blocks in by_name.items():
         previous = reusable.get(name) if len(blocks) == 1 else None
-        # with private services it is made again, because their marks depend on those already taken
+        # with private services the plan is rebuilt, because their marks depend on those already taken
         if previous is None or previous.service.block is not blocks[0] or previous.service.paths:
             own_checks: Checks = {}
             service = _service(document, blocks, name, own_checks if with_checks else None, script_user, marks)

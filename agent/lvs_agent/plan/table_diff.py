@@ -63,7 +63,7 @@ def changes(
 ) -> list[str]:
     """One line per change. Servers of the running configuration keep their state in the kernel, new ones count as up
     (as at a reload), those the document no longer names are removed. Services of other programs stay. planned: the
-    plan of the document, if it is made already. weights: those that the running agent has from `lvs-agent weight`.
+    plan of the document, if the caller has one. weights: those that the running agent has from `lvs-agent weight`.
     """
     overrides = {parse_server(row["server"]): row["weight"] for row in weights}
     planned = with_weights(planned or plan_checks.plan(document), overrides)

@@ -4,8 +4,8 @@
 """Says for each play of a change on which hosts it runs and what it does there, from the results so far; pure.
 
 The playbooks `site` and `rollback` hold no decisions. They register their results, and ask this file through the filter
-`change_plan`. The order of the plays is: look, settle, real servers (add), turns, settle, reverts, settle, real servers
-(remove), report.
+`change_plan`. The order of the plays is: inspect, settle, real servers (add), turns, settle, reverts, settle,
+real servers (remove), report.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# BIRD announces what the agent has found to be served. Its package has another name in each family of distributions.
+# BIRD announces the addresses that the agent serves. Its package has another name in each family of distributions.
 - name: Check whether BIRD is installed
   ansible.builtin.stat:
     path: "{{ item }}"

@@ -37,7 +37,7 @@ class Reader:
     def __init__(self, places: Positions, line_cache: Known | None = None, *, is_complete: bool = True) -> None:
         self.places, self.is_complete = places, is_complete
         self.written: dict[int, tuple[Node, Spec]] = {}
-        # all blocks made, also those that are in no document: while they are there, no other has the id of one
+        # every block that was built, even if no document has it: the reference keeps its id() from being reused
         self.kept: list[object] = []
         self.broken = self.extra_brace = False
         # (a block's nodes, an attribute) -> the line it is set in first, for those that are set again
