@@ -38,12 +38,12 @@ options:
 EXAMPLES = r"""
 - name: Read the settings of each host
   lvs.cluster.cluster_host_info:
-  register: found
+  register: result
   no_log: true
 
 - name: Describe the cluster
   lvs.cluster.cluster_adopt:
-    views: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['found', 'host']))) }}"
+    views: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['result', 'host']))) }}"
     dest: adopted
   run_once: true
 """

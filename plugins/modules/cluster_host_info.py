@@ -31,7 +31,7 @@ requirements:
 EXAMPLES = r"""
 - name: Read the settings of the host
   lvs.cluster.cluster_host_info:
-  register: found
+  register: result
   no_log: true
 """
 

@@ -33,11 +33,11 @@ options:
 EXAMPLES = r"""
 - name: Read the state of the director
   lvs.cluster.director_info:
-  register: found
+  register: result
 
 - name: Show which directors are master
   ansible.builtin.debug:
-    msg: "{{ inventory_hostname }} holds {{ found.director.holds | join(', ') }}"
+    msg: "{{ inventory_hostname }} holds {{ result.director.holds | join(', ') }}"
 """
 
 RETURN = r"""
