@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings about a segment from the views of its hosts. tests/lab/vrrp/test_segment.py has real frames."""
+"""Findings about a segment from the views of its hosts. test_segment_frames.py in the lab has real frames."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The watchers: each fault, injected into a segment with Debian's keepalived, is named with host and mend."""
+"""The watchers: each fault, injected into a segment with Debian's keepalived, is named with host and remedy."""
 
 from __future__ import annotations
 
