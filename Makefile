@@ -83,7 +83,7 @@ connections: setup     # a thousand downloads while directors fail and return, b
 announce: setup        # directors behind two routers: drained, killed, added, under load, with figures (5 minutes)
 	@tools/run-tests announce
 
-plays: setup           # site.yml for every method and engine, the manual's pages, and reboots, on lab hosts (25 minutes)
+plays: setup           # site.yml for every method and engine, the manual's pages, and reboots, on lab hosts (hours)
 	@tools/setup ldirectord cloudinit qemu
 	@tools/run-tests plays
 

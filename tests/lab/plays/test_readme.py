@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The commands of the README's first screen, as they stand, in a fresh clone on a fresh Debian 12 file system.
 
-The packages come from this machine's mirrors. `make test` is left to `.ci/run`.
+The packages come from this machine's mirrors.
 """
 
 from __future__ import annotations
@@ -110,3 +110,12 @@ def test_the_install_gives_the_collection_and_the_agent(root):
     assert "will not be picked up" not in output
     assert "Wrong:" in output
     assert output.count("playbook: ") == 2
+
+
+def test_make_test_passes(root):
+    """With Debian's own Python, the ansible-core that it allows, and no program that `tools/setup` does not bring."""
+    (command,) = [line for line in pages.commands(README) if line.startswith("make test")]
+    begin = time.monotonic()
+    output = run(root, command)
+    print(f"{output}\n{time.monotonic() - begin:.0f} s")
+    assert re.fullmatch(r"\d+ passed, 0 failed, 0 skipped", output.splitlines()[-1])
