@@ -22,12 +22,13 @@ attributes:
     support: none
 options:
   step:
-    description: What to decide.
+    description:
+      - V(verdict) decides whether the clusters serve. It does not fail because of its findings.
+      - V(preflight) decides whether a play may begin. It fails with all reasons against it.
+      - V(handover) decides where the addresses of this director go before its engine changes. It fails if no other can
+        serve.
     type: str
-    choices:
-      verdict: Whether the clusters serve. It does not fail because of its findings.
-      preflight: Whether a play may begin. It fails with all reasons against it.
-      handover: Where the addresses of this director go before its engine changes. It fails if no other can serve.
+    choices: [verdict, preflight, handover]
     default: verdict
   expected:
     description: The return value RV(lvs.cluster.cluster_check#module:expected).
