@@ -30,8 +30,6 @@ wheels = [wheel for name in ("jeepney", "h2", "hpack", "hyperframe") for wheel i
 for folder in (collections, ROOT / "agent", *wheels):
     if str(folder) not in sys.path:
         sys.path.insert(0, str(folder))
-if collections in ROOT.parents:  # ansible-test imports tests as packages, so they would not find the files beside them
-    sys.path += sorted({str(test.parent) for test in ROOT.glob("tests/unit/**/test_*.py")})
 os.environ["ANSIBLE_COLLECTIONS_PATH"] = str(collections)
 
 if __name__ == "__main__":

@@ -6,12 +6,23 @@ from __future__ import annotations
 
 import contextlib
 import socket
+import sys
+import zipimport
+from pathlib import Path
 
+import hypothesis
 import pytest
 
 from lvs_agent.parent import start
 from lvs_agent.peers import takeover_filter_io
 from lvs_agent.peers_process import sharing_io
+
+# ansible-test imports tests as packages, takes the wheels below the collection for folders, and ignores pyproject.toml.
+if __name__.startswith("ansible_collections."):
+    sys.path += sorted({str(test.parent) for test in Path(__file__).parent.rglob("test_*.py")})
+    sys.path_hooks.insert(0, zipimport.zipimporter)
+    sys.path_importer_cache.clear()
+    hypothesis.settings.load_profile("ci")
 
 
 @pytest.fixture(autouse=True)

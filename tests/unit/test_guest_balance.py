@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
-import runpy
+import importlib.util
 from pathlib import Path
 
 import pytest
 
-BALANCE = runpy.run_path(str(Path(__file__).parents[1] / "lab" / "uml" / "balance.py"))
+SPEC = importlib.util.spec_from_file_location("balance", Path(__file__).parents[1] / "lab" / "uml" / "balance.py")
+balance = importlib.util.module_from_spec(SPEC)
+SPEC.loader.exec_module(balance)
 
 
 @pytest.mark.parametrize(
@@ -23,4 +25,4 @@ BALANCE = runpy.run_path(str(Path(__file__).parents[1] / "lab" / "uml" / "balanc
     ],
 )
 def test_where_a_guest_on_processor_0_goes(idle, expected):
-    assert BALANCE["find_free_processor"](idle, 0) == expected
+    assert balance.find_free_processor(idle, 0) == expected

@@ -9,6 +9,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
@@ -29,8 +30,7 @@ def resource():
     time.sleep(0.5)
     open("released", "w").close()
 def test_it(resource):
-    with open("started", "w") as pipe:
-        pipe.write("yes")
+    open("started", "w").close()
     time.sleep(120)
     open("finished", "w").close()
 """
@@ -43,7 +43,7 @@ def make_checkout(folder, file, text):
     for environment in (".venv", ".venv39"):
         python = folder / environment / "bin" / "python"
         python.parent.mkdir(parents=True)
-        python.write_text(f'#!/bin/sh\nPYTEST_DISABLE_PLUGIN_AUTOLOAD=1 exec {sys.executable} "$@"\n')
+        python.write_text(f'#!/bin/sh\nPYTEST_PLUGINS= PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 exec {sys.executable} "$@"\n')
         python.chmod(0o755)
     (folder / "pytest.ini").touch()
     good = "def test_good(): pass\n"
@@ -74,7 +74,6 @@ def test_a_lab_test_that_passes_alone_is_green_and_named(tmp_path):
 def test_an_interrupt_waits_for_the_teardown_and_starts_nothing_more(tmp_path, thread):
     """Any thread may get a signal. Linux prefers the one whose ID was given."""
     make_checkout(tmp_path, "unit/test_d.py", WAITS)
-    os.mkfifo(tmp_path / "started")
     with subprocess.Popen(
         [sys.executable, "tools/run-tests", "unit", "lab"],
         cwd=tmp_path,
@@ -83,7 +82,9 @@ def test_an_interrupt_waits_for_the_teardown_and_starts_nothing_more(tmp_path, t
         text=True,
         preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),  # noqa: PLW1509 - a background job ignores it
     ) as runner:
-        assert (tmp_path / "started").read_text() == "yes"
+        while not (tmp_path / "started").exists():
+            assert runner.poll() is None, runner.stdout.read()
+            time.sleep(0.05)
         os.kill(int(os.listdir(f"/proc/{runner.pid}/task")[thread]), signal.SIGINT)
         status, is_released = runner.wait(), (tmp_path / "released").exists()
         output = runner.stdout.read()
