@@ -13,15 +13,15 @@ pytestmark = pytest.mark.hosts
 
 
 @pytest.fixture(scope="module")
-def case(tmp_path_factory):
+def case(tmp_path_factory, request):
     """(cluster, inventory, the hosts before anybody set them up), set up by the earlier version."""
     root = previous_release.checkout(tmp_path_factory.mktemp("earlier"), previous_release.COMMITS["format-1"])
     cluster = previous_release.up(tmp_path_factory.mktemp("kept") / "lab")
+    request.addfinalizer(cluster.down)  # noqa: PT021 - also if the earlier version fails
     before = {name: plays.state(cluster, name) for name in cluster.hosts}
     path = plays.inventory(tmp_path_factory.mktemp("inventory"), plays.description(previous_release.METHODS))
     previous_release.set_up(cluster, path, root)
-    yield cluster, path, before
-    cluster.down()
+    return cluster, path, before
 
 
 def drained(cluster):
