@@ -24,6 +24,7 @@ PING_INTERVAL = 0.5
 BASE_TTL = 100
 """Director N answers with the TTL BASE_TTL + N."""
 _VRRP, _ECHO_REQUEST, _ECHO_REPLY = 112, 8, 0
+_IP_PKTINFO = 8  # the module socket has it since Python 3.12
 
 
 @dataclass(frozen=True)
@@ -69,7 +70,7 @@ class Observer(threading.Thread):
         for client, source in enumerate(self._sources):
             body = struct.pack("!HHI", client, 0, number)
             head = struct.pack("!BBH", _ECHO_REQUEST, 0, checksum(bytes((_ECHO_REQUEST, 0, 0, 0)) + body))
-            origin = (socket.IPPROTO_IP, socket.IP_PKTINFO, bytes(4) + socket.inet_aton(source) + bytes(4))
+            origin = (socket.IPPROTO_IP, _IP_PKTINFO, bytes(4) + socket.inet_aton(source) + bytes(4))
             self._echo.sendmsg([head + body], [origin], 0, (VIP, 0))
 
     def _record(self, packet: bytes) -> None:
