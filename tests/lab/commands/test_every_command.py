@@ -29,7 +29,7 @@ from lvs_agent.system.signal_numbers import SIGNALS
 sys.path += [str(pages.ROOT / "tests"), str(pages.ROOT / "tests" / "unit")]
 
 from parity.rows import ROWS
-from plugin_utils.inventories import inventory
+from plugin_utils.inventories import inventory_of_pages
 
 pytestmark = pytest.mark.netns(limit=1500)
 PRIVATE = ("unshare", "-m", "sh", "-c", 'mount -t tmpfs tmp /tmp && mount -t tmpfs var /var && exec "$@"', "sh")
@@ -44,9 +44,8 @@ def list_examples() -> dict[str, str]:
         for number, block in enumerate(pages.blocks(path)):
             if block.language == "yaml" and re.search(r"^lvs_cluster:", block.text, re.MULTILINE):
                 text = block.text.replace("{{ vault_auth_pass }}", "secret").replace("{{ vault_peer_key }}", "k" * 32)
-                files[f"{path.stem}-{number}"] = check.check_all(inventory(yaml.safe_load(text)["lvs_cluster"])).texts[
-                    "d1"
-                ]
+                inventory = inventory_of_pages(yaml.safe_load(text)["lvs_cluster"])
+                files[f"{path.stem}-{number}"] = check.check_all(inventory).texts["d1"]
             elif re.search(r"^(vrrp_instance|virtual_server) .*\{$", block.text, re.MULTILINE):
                 files[f"{path.stem}-{number}"] = block.text
     return files
