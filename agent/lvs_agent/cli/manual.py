@@ -14,9 +14,14 @@ from ..paths import CONFIG_FILE, CONTROL_SOCKET
 from .commands import COMMANDS, is_available
 from .parser import parser
 
-_OPTIONS_OF_A_LINE = re.compile(r"^  (-\S.*?)(?:  |$)", re.MULTILINE)
+_OPTIONS_OF_A_LINE = re.compile(r"^(?: {2}| {6})(-\S.*?)(?:  |$)", re.MULTILINE)
 _OPTION = re.compile(r"(?:^|, )(--?\w[\w-]*)")
 _ACTIONS = re.compile(r"^  \{([\w,]+)\}", re.MULTILINE)
+_DESCRIPTION = """\
+lvs-agent is a replacement for keepalived. It reads keepalived.conf, moves virtual addresses between hosts by VRRP,
+checks real servers, and maintains the kernel's IPVS table.
+The command run starts it, as root; status shows its state and problems.
+Commands that only read a file, such as check and fmt, need neither root nor a running agent."""
 _FILES = {
     CONFIG_FILE: "the configuration, in keepalived's format",
     CONTROL_SOCKET: "the socket through which commands reach the running agent",
@@ -32,11 +37,12 @@ def command_help(name: str) -> str:
     return output.getvalue()
 
 
-def command_words(name: str) -> list[str]:
-    """The options and actions of a command."""
+def _format_case(name: str) -> str:
+    """The line of the completion script with the actions and options of a command."""
     text = command_help(name)
-    options = [option for line in _OPTIONS_OF_A_LINE.findall(text) for option in _OPTION.findall(line)]
-    return sorted({*options, *(action for choice in _ACTIONS.findall(text) for action in choice.split(","))})
+    options = sorted({option for line in _OPTIONS_OF_A_LINE.findall(text) for option in _OPTION.findall(line)})
+    actions = sorted({action for choice in _ACTIONS.findall(text) for action in choice.split(",")})
+    return f'      {name}) actions="{" ".join(actions)}" options="{" ".join(options)}" ;;\n'
 
 
 def man(arguments: list[str]) -> int:
@@ -44,7 +50,8 @@ def man(arguments: list[str]) -> int:
     parser("man", "Print the man page. To read it: lvs-agent man | man -l -").parse_args(arguments)
     lines = [f'.TH LVS-AGENT 8 "" "lvs-agent {__version__}"', ".SH NAME"]
     lines += [r"lvs-agent \- VRRP and health checks for Linux Virtual Server", ".SH SYNOPSIS"]
-    lines += [".B lvs-agent", ".I COMMAND", ".RI [ OPTION ...]", ".SH COMMANDS"]
+    lines += [".B lvs-agent", ".I COMMAND", ".RI [ OPTION ...]"]
+    lines += [".SH DESCRIPTION", _escape_roff(_DESCRIPTION), ".SH COMMANDS"]
     for name, command in COMMANDS.items():
         lines += [f".SS {name}", _escape_roff(command.text[0].upper() + command.text[1:])]
         if name != "keepalived":  # it has the options of `run`
@@ -61,15 +68,16 @@ def _escape_roff(text: str) -> str:
 
 
 def _bash_completion() -> str:
-    cases = "".join(f'      {name}) words="{" ".join(command_words(name))}" ;;\n' for name in COMMANDS)
+    cases = "".join(map(_format_case, COMMANDS))
     return f"""\
 _lvs_agent() {{
-  local words="{" ".join(COMMANDS)}"
+  local words="{" ".join(COMMANDS)}" actions= options=
   if [ "$COMP_CWORD" -gt 1 ]; then
     case ${{COMP_WORDS[1]}} in
-{cases}      *) words= ;;
-    esac
-    [ -n "${{COMP_WORDS[COMP_CWORD]}}" ] || words=
+{cases}    esac
+    words=
+    [ "$COMP_CWORD" -gt 2 ] || words=$actions
+    [ -z "${{COMP_WORDS[COMP_CWORD]}}" ] || words="$actions $options"
   fi
   COMPREPLY=($(compgen -W "$words" -- "${{COMP_WORDS[COMP_CWORD]}}"))
 }}

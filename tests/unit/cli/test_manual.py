@@ -28,6 +28,7 @@ def test_the_man_page_has_every_command_with_its_options(capsys):
     assert main.main(["man"]) == 0
     page = capsys.readouterr().out
     assert [line[4:] for line in page.splitlines() if line.startswith(".SS ")] == list(COMMANDS)
+    assert "keepalived" in page.partition(".SH DESCRIPTION")[2].partition(".SH ")[0]
     assert r"\-\-as\-start" in page.partition(".SS check")[2].partition(".SS ")[0]
 
 
@@ -38,7 +39,11 @@ def test_the_man_page_has_every_command_with_its_options(capsys):
         ("check --s", "--strict"),
         ("drain --cu", "--cut-after"),
         ("run --use", "--use-file"),
+        ("run --al", "--all"),
+        ("run --so", "--socket"),
         ("ipvs s", "save stats"),
+        ("completion ''", "bash zsh"),
+        ("ipvs restore ''", ""),
         ("check ''", ""),  # the shell offers files
     ],
 )
