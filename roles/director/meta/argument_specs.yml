@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: A director of an LVS cluster
+    version_added: 1.0.0
     description:
       - Installs the cluster's C(keepalived.conf) after checking it, loads the kernel modules and sysctls that it
         needs, and runs it with the bundled C(lvs-agent) or with the distribution's keepalived.

@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: A failover drill with a measured blackout
+    version_added: 1.0.0
     description:
       - Causes one failure in a healthy cluster, requests the virtual address from a client many times a second,
         repairs the cluster, and writes a report (JSON, JUnit, one HTML page).

@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: A real server of an LVS cluster
+    version_added: 1.0.0
     description:
       - For DR and TUN, gives the host the cluster's virtual addresses in such a way that it never answers ARP for
         them. For NAT, routes its answers back through the directors. Both also after each boot.
