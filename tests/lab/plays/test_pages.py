@@ -182,8 +182,17 @@ def test_what_serves_is_described_by_the_commands_for_moving(cluster, user):
 
 def test_the_commands_for_changes_work(cluster, user):
     for line in typed("change", "ansible-playbook"):
-        user.type(line)
-        assert serves(cluster, "192.0.2.80", NEAR), line  # wlc may choose one server for all
+        if "director_state=absent" not in line:
+            user.type(line)
+            assert serves(cluster, "192.0.2.80", NEAR), line  # wlc may choose one server for all
+    user.type(SITE)
+
+
+def test_the_command_that_removes_a_director_leaves_the_other_serving(cluster, user):
+    (line,) = typed("change", "director_state=absent")
+    user.type(line.replace("d3", "d2"))
+    assert cluster.ssh("d2", "systemctl is-active lvs-agent", check=False).stdout == "inactive\n"
+    assert serves(cluster, "192.0.2.80", NEAR)
     user.type(SITE)
 
 
