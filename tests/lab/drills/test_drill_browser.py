@@ -31,6 +31,12 @@ OFFLINE = "--host-resolver-rules=MAP * ~NOTFOUND"
 DARK = "--blink-settings=preferredColorScheme=0"
 
 
+def list_page_errors(log: str) -> list[str]:
+    """Console messages and network errors in Chromium's log, except those of its own user interface."""
+    lines = [line for line in log.splitlines() if "source: chrome://" not in line]
+    return [line for line in lines if re.search("CONSOLE|ERR_|net_error|Refused", line)]
+
+
 def browse(html: Path, *words: str) -> subprocess.CompletedProcess:
     command = [*BROWSER, OFFLINE, f"--user-data-dir={html.parent}/profile", *words, html.as_uri()]
     return subprocess.run(command, capture_output=True, text=True, check=True, timeout=300)
@@ -92,8 +98,14 @@ def report(tmp_path):
 def test_nothing_is_complained_of_and_nothing_is_fetched(report) -> None:
     done = browse(report[0], "--dump-dom")
     assert "</html>" in done.stdout
-    errors = [line for line in done.stderr.splitlines() if re.search("CONSOLE|ERR_|net_error|Refused", line)]
-    assert errors == []
+    assert list_page_errors(done.stderr) == []
+
+
+@pytest.mark.parametrize("mistake", ["<script>missing()</script>", "<script>console.warn('warning')</script>"])
+def test_an_error_of_a_page_is_noticed(tmp_path, mistake) -> None:
+    html = tmp_path / "wrong.html"
+    html.write_text(mistake)
+    assert len(list_page_errors(browse(html, "--dump-dom").stderr)) == 1
 
 
 @pytest.mark.parametrize(
@@ -139,7 +151,7 @@ def test_a_game_day_on_a_phone(tmp_path) -> None:
     game_day.enter(day, 0, drawn()[1], "../kill-1/report.html")
     html = tmp_path / "day.html"
     html.write_text(game_day.page(day))
-    assert not re.search("CONSOLE|ERR_|net_error|Refused", browse(html, "--dump-dom").stderr)
+    assert list_page_errors(browse(html, "--dump-dom").stderr) == []
     shot = html.with_suffix(".png")
     browse(html, "--window-size=500,900", f"--screenshot={shot}")
     rows = pixels(shot)

@@ -16,7 +16,7 @@ sys.path.insert(0, str(Path(__file__).parents[2] / "unit"))
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import page, report
 from incident.journals import BEGIN, SERVICE, Host
-from test_drill_browser import browse
+from test_drill_browser import browse, list_page_errors
 
 from lvs_agent.control import events
 
@@ -64,7 +64,7 @@ def inspect_page(folder: Path, text: str, width: int) -> dict:
         f' srcdoc="{html.escape(text)}"></iframe><script>frame.onload = () => {{{INSPECT_SCRIPT}}}</script>'
     )
     done = browse(around, "--dump-dom", f"--window-size={width + 50},1000")
-    assert [line for line in done.stderr.splitlines() if re.search("CONSOLE|ERR_|net_error|Refused", line)] == []
+    assert list_page_errors(done.stderr) == []
     match = re.search(r'<pre id="told">(.*?)</pre>', done.stdout, re.DOTALL)
     assert match
     seen = json.loads(html.unescape(match[1]))
