@@ -100,7 +100,7 @@ class Director(Host):
         """Start the host and its engine."""
         (self.folder / "boot-id").write_text(f"{uuid.uuid4()}\n")
         offset = int(float(Path("/proc/uptime").read_text().split()[0]) - up)
-        words = ["unshare", "--time", f"--monotonic=-{offset}", f"--boottime=-{offset}", "--mount", "--pid", "--fork"]
+        words = ["unshare", "--time", f"--monotonic={-offset}", f"--boottime={-offset}", "--mount", "--pid", "--fork"]
         script = BOOT.format(folder=self.folder, engine=self.engine)
         words += ["--kill-child", "--propagation", "private", "sh", "-c", script]
         self.program = self.start(*words, log=f"{self.folder}/console")
