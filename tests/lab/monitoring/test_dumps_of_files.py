@@ -37,7 +37,7 @@ sleep 0.2
 """
 FILES = {row.conf: row for row in sorted(ROWS.values(), key=lambda row: not row.differs)}
 """One row with each file; if there is a choice, one in which the agent does not differ on purpose."""
-AS_NEWER = {"script-bare-command", "script-bare-command-secure", "unicast-source-missing"}
+AS_NEWER = {"script-bare-command", "script-bare-command-secure"}
 """The two releases of keepalived differ, and the agent does what the newer one does."""
 EXPECTED = {"script-without-shebang": "keepalived.data, scripts:\n  keepalived {'chk': 'GOOD'}\n  agent      {}"}
 """The agent leaves out a script that it cannot run."""

@@ -213,8 +213,10 @@ def test_the_file_of_a_role_becomes_a_description(cluster, user):
     for name, priority in (("d1", "150"), ("d2", "100")):
         there = text.replace("{{ vrrp_priority }}", priority)
         cluster.ssh(name, f"cat >/etc/keepalived/keepalived.conf <<'X'\n{there}X")
-    convert, compare = typed("from-a-role")
-    assert "priority 150 is left out" in user.type(convert, check=False)
+    copy, convert, compare = typed("from-a-role")
+    user.type(copy)
+    user.type(convert)
+    assert "by_director" in (user.folder / "group_vars/directors.yml").read_text()
     output = user.type(compare)
     (user.folder / "group_vars/directors.yml").write_text(usual)
     assert "what the file means" in output
