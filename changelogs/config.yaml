@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: lvs.cluster
-changelog_filename_template: ../CHANGELOG.md
+changelog_filename_template: ../CHANGELOG.rst
 changelog_filename_version_depth: 0
 changes_file: changelog.yaml
 changes_format: combined
@@ -11,7 +11,7 @@ mention_ancestor: true
 new_plugins_after_name: removed_features
 notesdir: fragments
 output_formats:
-  - md
+  - rst
 prelude_section_name: release_summary
 prelude_section_title: Release Summary
 sanitize_changelog: true
