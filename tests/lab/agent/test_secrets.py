@@ -97,7 +97,9 @@ def agent():
     speaker.batch("address add 192.0.2.1/24 dev eth0")
     speaker.conf.write_text(CONFIG)
     words = ("run", "-n", "-l", "-D", "-f", str(speaker.conf))
-    speaker.program = speaker.start(*speaker.agent(*words), log=f"{speaker.folder}/log")
+    speaker.program = speaker.start(
+        "env", f"TMPDIR={speaker.folder}", *speaker.agent(*words), log=f"{speaker.folder}/log"
+    )
     assert wait(speaker.child, 60, 0.2), speaker.log()
     yield speaker
     speaker.down()
@@ -138,7 +140,8 @@ def test_a_file_that_is_refused_or_odd(agent, line) -> None:
 
 
 def test_what_signals_write(agent) -> None:
-    file = agent.folder / "status.json"
     agent.program.send_signal(signal.SIGUSR1)
-    assert wait(file.exists, 20, 0.2) is not None, list(agent.folder.iterdir())
-    assert not shows(file.read_bytes(), MARK)
+    for name in ("status.json", "keepalived.data", "keepalived_check.data", "keepalived_parent.data"):
+        file = agent.folder / name
+        assert wait(file.exists, 20, 0.2) is not None, list(agent.folder.iterdir())
+        assert not shows(file.read_bytes(), MARK), name
