@@ -262,7 +262,7 @@ def main() -> None:
     waits = options["deadline"] if options["state"] == "drained" and not module.check_mode else 0
     active = wait_for_connections(target, waits)
     if active and waits:
-        module.warn(f"{' and '.join(servers)} has {active} active connections left after {waits} s")
+        module.warn(f"{' and '.join(servers)}: {active} active connections left after {waits} s")
     module.exit_json(active=active, **result)
 
 

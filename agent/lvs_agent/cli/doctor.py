@@ -75,6 +75,7 @@ def examine_host(config: Config, socket_path: str) -> list[Finding]:
         )
     facts = facts_io.collect_facts(expected, host_io.read_links())
     findings = director_checks.check_director(expected, facts)
+    findings += director_checks.check_service_addresses(expected, facts.links, host_io.read_local_networks())
     findings += [
         Finding(ERROR, one.code, f"{one.file}:{one.line}: {one.message}", _FILE_REMEDIES[one.code])
         for one in config.findings

@@ -228,6 +228,7 @@ def drain(kind: str, arguments: list[str]) -> int:
     p = request_parser(kind, f"{text} For this director only: the playbook lvs.cluster.drain asks all of them.")
     p.add_argument("server", nargs="?" if kind == "drain" else None, help="ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT")
     if kind == "drain":
+        p.epilog = "exit status: 0 done, 1 connections remain after --wait, 2 refused, 3 the agent does not answer"
         p.add_argument(
             "--cut-after",
             "--deadline",
@@ -248,7 +249,8 @@ def drain(kind: str, arguments: list[str]) -> int:
             type=float,
             default=0.0,
             metavar="SECONDS",
-            help="wait this long at most for its connections to end; cuts nothing (default: 0)",
+            help="wait this long at most until the kernel has forgotten its connections, which takes two minutes"
+            " after the last has closed; cuts nothing (default: 0)",
         )
     options = p.parse_args(arguments)
     request: dict[str, object] = {"command": "drains"}

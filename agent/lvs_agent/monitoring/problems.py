@@ -147,3 +147,7 @@ def _of_service(service: Service) -> Iterator[Problem]:
         yield Problem("no-quorum", CRITICAL, name, f"{title}: no quorum{sorry}")
     elif backups and not any(backups):
         yield Problem("backup-pool-down", WARNING, name, f"{title}: every backup server is down")
+    used = [server for server in service["servers"] if server["alive"] and server["weight"]]
+    if used and all(any(check.get("ok") is False for check in server["checks"]) for server in used):
+        text = f"{title}: every server that gets clients failed its last check, and stays in only until its retries end"
+        yield Problem("checks-failing", WARNING, name, text)

@@ -58,6 +58,22 @@ def check_director(expected: Requirements, facts: Facts) -> list[Finding]:
     return list(dict.fromkeys(findings))
 
 
+def check_service_addresses(expected: Requirements, links: dict[str, Link], local: list[str]) -> Iterator[Finding]:
+    """Warnings about services on an address that this host neither has nor gets as master.
+
+    local: the networks that it accepts by a route. The verdict sees all directors, and has a check of its own.
+    """
+    if expected["routed"] or not expected["routers"]:
+        return
+    known = {*list_addresses(links), *(one["address"] for router in expected["routers"] for one in router["addresses"])}
+    networks = [ipaddress.ip_network(one, strict=False) for one in local]
+    for address in dict.fromkeys(service["address"] for service in expected["services"]):
+        if address and address not in known and not any(ipaddress.ip_address(address) in one for one in networks):
+            cause = f"{address} has a virtual_server, but is in no vrrp_instance and on no interface"
+            remedy = "correct the address or add it to virtual_ipaddress, unless something else sets it on the master"
+            yield Finding(WARNING, "no-holder", cause, remedy, address)
+
+
 def suggest_opening(table: str, protocol: str, port: int) -> str:
     """The command that opens a port in the firewall that owns this table."""
     if "firewalld" in table:

@@ -18,12 +18,14 @@ from . import director_checks, engine_state, facts_io, host_io, neighbours_io, r
 from .records import WARNING, Finding, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
-    from .records import DirectorReport, Instance, Link, Neighbours, Requirements
+    from .records import DirectorReport, Instance, Link, Neighbours, Requirements, Service
 
 LISTEN_TIME, NEW_ADDRESS_LISTEN_TIME, MAX_ADVERT_LISTEN_TIME = 0.1, 0.6, 5.0
 CONNECT_TIMEOUT, DOWN_CONNECT_TIMEOUT = 7.5, 0.3
 """Seconds for a server that gets clients (enough for three lost SYNs), and for one that is known to be down."""
 ELECTION_MARGIN, MAX_ELECTION_TIME, POLL_INTERVAL = 3.0, 30.0, 0.3
+REMOVAL_TIMEOUT = 15.0
+"""Seconds that the health checks get to take out a server that has just failed."""
 _ENGINES = {"lvs-agent": "agent", "keepalived": "keepalived"}
 
 
@@ -54,7 +56,13 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
             break
         time.sleep(POLL_INTERVAL)
     facts = facts_io.collect_facts(expected, links)
-    instances, findings, messages = _read_engine(engine, expected)
+    status = (ask_agent("status") or {}).get("status") if engine == "agent" else None
+    instances, findings = _read_engine(engine, expected, status)
+    table, reasons = (
+        _examine_servers(expected, table, engine_state.explain_servers(status or {})) if engine else (table, {})
+    )
+    if all(service["address"] in holds for service in expected["services"] if service["suspended"]):
+        findings += engine_state.check_first_results(status or {})
     findings += director_checks.check_director(expected, facts)
     findings += _check_ports(expected, options.ports, facts)
     revision, _space, confirmed = host_io.read_text(REVISION_FILE).partition(" ")
@@ -62,6 +70,10 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     if os.path.exists(UNDO_SCRIPT):
         cause = "a change is not confirmed, and will be reverted unless a play finishes it"
         findings.append(Finding(WARNING, "change-pending", cause, "run lvs.cluster.site"))
+    elif revision and not os.path.exists(options.path):
+        cause = f"{options.path} is missing, so the engine cannot reload or start"
+        findings.append(Finding(WARNING, "file-edited", cause, "run lvs.cluster.site, which writes it again"))
+        revision = ""
     elif revision and digest != confirmed:
         cause = f"{options.path} was changed after revision {revision}, and the next play will overwrite it"
         findings.append(Finding(WARNING, "file-edited", cause, "put the change into the description, or drop it"))
@@ -80,7 +92,8 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "announced": [row["dst"] for row in announced if row.get("type") == "blackhole"],
         "instances": instances,
         "table": table,
-        "reasons": _find_reasons(expected, table, messages) if engine else {},
+        "reasons": reasons,
+        "overrides": engine_state.list_overrides(status or {}),
         "neighbours": neighbours,
         "masquerades": facts.sysctls[director_checks.CONNTRACK] == "1"
         and any(ruleset.SNAT in one for one in postrouting),
@@ -144,19 +157,20 @@ def _is_settled(
     return all(any(table.get(service["name"], {}).values()) for service in expected["services"])
 
 
-def _read_engine(engine: str, expected: Requirements) -> tuple[dict[str, Instance], list[Finding], dict[str, str]]:
-    """(the virtual routers, findings about the engine, why servers get no clients, by their endpoints)."""
+def _read_engine(
+    engine: str, expected: Requirements, status: dict[str, Any] | None
+) -> tuple[dict[str, Instance], list[Finding]]:
+    """(the virtual routers, findings about the engine). status: the agent's, if it answers."""
     if engine == "keepalived" and expected["routers"]:
         run_id = (host_io.run("systemctl", "show", "--value", "--property=InvocationID", "keepalived") or "").strip()
         log = host_io.run("journalctl", "--output=cat", "--lines=5000", f"_SYSTEMD_INVOCATION_ID={run_id}")
         unusable = {name: path for name, path in expected["scripts"].items() if not os.access(path, os.X_OK)}
         findings = engine_state.check_scripts(expected["routers"], unusable)
-        return engine_state.parse_log(log or "", expected["routers"]), findings, {}
+        return engine_state.parse_log(log or "", expected["routers"]), findings
     if engine != "agent":
-        return {}, [], {}
-    status: dict[str, Any] | None = (ask_agent("status") or {}).get("status")
+        return {}, []
     instances = engine_state.parse_status(status or {}, expected["routers"])
-    return instances, engine_state.check_status(status), engine_state.explain_servers(status or {})
+    return instances, engine_state.check_status(status)
 
 
 def _check_ports(expected: Requirements, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
@@ -175,6 +189,26 @@ def _check_ports(expected: Requirements, ports: list[int], facts: director_check
     ]
 
 
+def _examine_servers(
+    expected: Requirements, table: dict[str, dict[str, int]], messages: dict[str, str]
+) -> tuple[dict[str, dict[str, int]], dict[str, str]]:
+    """(the weights, why servers fail). A failed server gets time to leave the table or to recover."""
+    deadline = time.monotonic() + REMOVAL_TIMEOUT
+    reasons = _find_reasons(expected, table, messages)
+    has_waited = False
+    while any(_is_partly_dead(one, table, reasons) for one in expected["services"]) and time.monotonic() < deadline:
+        time.sleep(POLL_INTERVAL)
+        table, has_waited = _read_weights(), True
+    return table, _find_reasons(expected, table, messages) if has_waited else reasons
+
+
+def _is_partly_dead(service: Service, table: dict[str, dict[str, int]], reasons: dict[str, str]) -> bool:
+    """Whether clients go both to servers that fail and to servers that work."""
+    used = (one for one in service["servers"] if server_checks.find_weight(table, service, one))
+    fails = [f"{service['name']} {format_endpoint(one['address'], one['port'])}" in reasons for one in used]
+    return any(fails) and not all(fails)
+
+
 def _find_reasons(expected: Requirements, table: dict[str, dict[str, int]], messages: dict[str, str]) -> dict[str, str]:
     """Why servers fail. A connection of our own also finds a server whose first health check is still to come."""
     servers = [
@@ -191,7 +225,8 @@ def _find_reasons(expected: Requirements, table: dict[str, dict[str, int]], mess
     for name, server, is_up in servers:
         error = errors.get((server["address"], server["check_port"]))
         endpoint = format_endpoint(server["address"], server["port"])
-        reason = f"port {server['check_port']}: {error}" if error else "" if is_up else messages.get(endpoint)
+        message = messages.get(endpoint) or messages.get(server["address"])  # the servers of a group have no port
+        reason = f"port {server['check_port']}: {error}" if error else "" if is_up else message
         if reason:
             reasons[f"{name} {endpoint}"] = reason
     return reasons

@@ -77,6 +77,29 @@ def check_status(status: Mapping[str, Any] | None) -> list[Finding]:
     ]
 
 
+def check_first_results(status: Mapping[str, Any]) -> list[Finding]:
+    """A finding if all servers of a service count as up only because their checks have not run yet."""
+    names = []
+    for service in (status.get("checker") or {}).get("services", ()):
+        checks = [server["checks"] for server in service["servers"] if server["alive"]]
+        if checks and all(any(not one["has_run"] and "ok" not in one for one in each) for each in checks):
+            names.append(service["name"])
+    if not names:
+        return []
+    more = f" and of {len(names) - 1} more" if names[1:] else ""
+    cause = f"the checks of {names[0]}{more} have not run yet, and may still take every server out"
+    return [Finding(WARNING, "checks-pending", cause, "run lvs.cluster.verify after delay_loop seconds (default 60)")]
+
+
+def list_overrides(status: Mapping[str, Any]) -> list[str] | None:
+    """The drains and run-time weights in words. None if the status has no checker."""
+    checker = status.get("checker")
+    if not checker:
+        return None
+    drains = [f"the drain of {printable(row['server'])}" for row in checker.get("drains") or ()]
+    return drains + [f"weight {row['weight']} of {row['server']}" for row in checker.get("weights") or ()]
+
+
 def check_scripts(routers: Sequence[Router], unusable: Mapping[str, str]) -> list[Finding]:
     """Findings about the scripts that keepalived has stopped tracking. unusable: their programs, by name."""
     remedy = "correct the path, or restore the file and reload keepalived; until then the script is not tracked"
@@ -95,7 +118,7 @@ def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
     for server in (server for service in checker.get("services", ()) for server in service["servers"]):
         bracketed, _protocol, port = server["name"].rsplit(":", 2)
         address = bracketed.strip("[]")
-        endpoint = format_endpoint(address, port)
+        endpoint = format_endpoint(address, int(port))
         failed = [f"{one['check']}: {one.get('text', 'not run yet')}" for one in server["checks"] if not one["up"]]
         if failed:
             reasons[endpoint] = printable(failed[0])

@@ -151,7 +151,7 @@ class DirectorReport(TypedDict):
 
     digest: that of its present file. configured: the virtual addresses that this file has. local: networks that it
     accepts by a route. table: the weights in the kernel, by service and server address. reasons: why a server fails, by
-    `service address`.
+    `service address`. overrides: the drains and run-time weights in words, None if no agent reports them.
     """
 
     engine: str
@@ -164,6 +164,7 @@ class DirectorReport(TypedDict):
     instances: dict[str, Instance]
     table: dict[str, dict[str, int]]
     reasons: dict[str, str]
+    overrides: list[str] | None
     neighbours: Neighbours
     masquerades: bool
     findings: list[Finding]

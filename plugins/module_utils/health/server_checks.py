@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ..host import tunnels
 from . import ruleset
 from .director_checks import RP_FILTER, suggest_opening
-from .records import ERROR, Finding, format_endpoint, list_addresses
+from .records import ERROR, WARNING, Finding, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
     from .records import Link, Server, Service
@@ -85,7 +85,21 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
             for one in check_port(host, address, protocol, first, ingress)
             if one.code != "no-listener" or not is_optional
         ]
+        if protocol == "udp" and address != server["address"]:
+            findings += _check_reply_source(host, address, first)
     return findings
+
+
+def _check_reply_source(host: Host, address: str, port: int) -> Iterator[Finding]:
+    """A UDP socket on all addresses answers from the host's own, unless the program chooses one (IP_PKTINFO)."""
+    bound = {one for one, number in host.listeners.get("udp", ()) if number == port}
+    if address not in bound and bound & {"::", "::" if ":" in address else "0.0.0.0"}:
+        cause = f"port {port}/udp is bound to all addresses, so answers may not come from {address}, as clients require"
+        remedy = (
+            f"bind the service to {address} and to the host's own address; if clients do get answers, or need none,"
+            " add udp-wildcard to lvs_ignore_findings"
+        )
+        yield Finding(WARNING, "udp-wildcard", cause, remedy)
 
 
 def check_port(host: Host, address: str, protocol: str, port: int, ingress: str) -> Iterator[Finding]:

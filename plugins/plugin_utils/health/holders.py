@@ -42,8 +42,8 @@ def judge_address(survey: Survey, address: str, routers: Mapping[str, Router], *
     if holders:
         text = f"held by {' and '.join(holders + absent)}"
         if len(holders + absent) > 1 and not router["shared"]:
-            cause = f"{' and '.join(holders + absent)} all hold {address}: they do not receive each other's adverts"
-            remedy = f"ansible-playbook lvs.cluster.segment -e segment_address={address}"
+            cause = f"{' and '.join(holders + absent)} each hold {address}: they do not receive each other's adverts"
+            remedy = f"ansible-playbook -i INVENTORY lvs.cluster.segment -e segment_address={address}"
             problems.append(Problem("", Finding(ERROR, "two-holders", cause, remedy)))
     elif (others and not problems) or (survey.missing and not was_asked):
         text = f"held by {' and '.join(others) or ' or '.join(survey.missing)}, which was not examined"

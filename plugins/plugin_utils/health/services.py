@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
@@ -80,6 +80,7 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
         remedy = _suggest_repair(survey, [paths[key][1] for one in down if (key := (service["name"], one)) in paths])
         return Result(text, [Problem(director, Finding(ERROR, "no-server", cause, remedy)), *latent], [])
     problems, results = _judge_paths(survey, service, up, serving, paths)
+    problems += [one for host in serving for one in _list_dead_servers(survey, host, service, failures[host])]
     # A server of the other pool has no clients yet, so its faults are warnings.
     faults, _results = _judge_paths(survey, service, waiting, serving, paths)
     latent += [Problem(host, one._replace(level=WARNING)) for host, one in faults]
@@ -90,6 +91,17 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
         *(f"{words} {join_names(each)}" for words, each in results if each),
     ]
     return Result("; ".join(filter(None, parts)), problems + latent, results[-1][1])
+
+
+def _list_dead_servers(survey: Survey, director: str, service: Service, down: Mapping[str, str]) -> Iterator[Problem]:
+    """Servers that accept no connection and still get clients. Only on the clients' port is their failure certain."""
+    for server in service["servers"]:
+        name = _name_server(server)
+        if name in down and find_weight(survey.directors[director]["table"], service, server):
+            level = ERROR if (service["protocol"], server["port"]) == ("TCP", server["check_port"]) else WARNING
+            cause = f"{service['name']} still sends clients to {name} ({down[name]})"
+            remedy = "start or drain that server; with a shorter delay_loop its check takes it out sooner"
+            yield Problem(director, Finding(level, "dead-server", cause, remedy))
 
 
 def _suggest_repair(survey: Survey, reports: Sequence[Path]) -> str:
@@ -130,7 +142,8 @@ def _list_failures(survey: Survey, director: str, service: Service, paths: Paths
         lacks_weight = endpoint in needs_weight and not find_weight(report["table"], service, server)
         if not server["sorry"] and (reason or lacks_weight):
             known = paths.get((service["name"], endpoint))
-            causes = [finding.cause for finding in survey.list_findings(known[1]["findings"] if known else ())]
+            findings = survey.list_findings(known[1]["findings"] if known else ())
+            causes = [finding.cause for finding in findings if finding.level == ERROR]
             unexplained = "drained, weight 0, or its check fails" if report["engine"] else f"{director} runs no engine"
             failures[endpoint] = next(iter(causes), reason or unexplained)
     return failures
@@ -156,7 +169,8 @@ def _judge_paths(
             way_back = _check_way_back(survey, host, path, server, serving)
             is_known, findings = way_back is not None, findings + survey.list_findings(way_back or ())
         problems += [Problem(host, one._replace(cause=f"{service['name']}: {one.cause}")) for one in findings]
-        (broken if findings else good if is_known else unchecked).append(host)
+        is_broken = any(one.level == ERROR for one in findings)
+        (broken if is_broken else good if is_known and not findings else unchecked).append(host)
     results = [("clients' path BROKEN on", broken), ("clients' path OK on", good), ("path not checked on", unchecked)]
     return problems, results
 

@@ -59,6 +59,7 @@ def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
     problems += [problem for _receivers, result in results.values() for problem in result.problems]
     unchecked = list(dict.fromkeys(name for _receivers, result in results.values() for name in result.unchecked))
     problems += [*_list_director_problems(survey, serving), *_compare_revisions(survey), *_compare_files(survey)]
+    problems += _compare_overrides(survey)
     problems = [problem for problem in dict.fromkeys(problems) if problem.finding.code not in survey.ignored]
     serves = not any(problem.finding.level == ERROR for problem in problems)
     lines += [f"not examined: {', '.join(survey.missing)}"] if survey.missing else []
@@ -95,6 +96,17 @@ def _compare_revisions(survey: Survey) -> Iterator[Problem]:
         listed = ", ".join(f"{host} {revision}" for host, revision in revisions.items())
         cause = f"the directors run different revisions: {listed}"
         yield Problem("", Finding(WARNING, "revisions-differ", cause, "run lvs.cluster.site for all directors"))
+
+
+def _compare_overrides(survey: Survey) -> Iterator[Problem]:
+    """Each agent stores its own drains and run-time weights, so one that was added or reinstalled has none."""
+    stored = {host: report["overrides"] for host, report in survey.directors.items() if report["overrides"] is not None}
+    every = {override for overrides in stored.values() for override in overrides}
+    for host, overrides in stored.items():
+        if missing := sorted(every.difference(overrides)):
+            cause = f"it lacks what is set on another director: {services.join_names(missing)}"
+            remedy = "run lvs.cluster.drain or lvs.cluster.weight for that server again, on all directors"
+            yield Problem(host, Finding(WARNING, "overrides-differ", cause, remedy))
 
 
 def _compare_files(survey: Survey) -> Iterator[Problem]:

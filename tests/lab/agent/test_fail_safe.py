@@ -11,6 +11,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state
 from plain_directors import SERVICE, VIP, Segment, instance
 
 pytestmark = pytest.mark.netns(limit=300)
@@ -253,3 +254,27 @@ def test_what_needs_md5_says_so_at_its_line(segment, check, line) -> None:
     (finding,) = (each for each in output.splitlines() if "needs MD5" in each)
     assert finding.startswith(f"{director.conf}:{line}:")
     assert "bug" not in output
+
+
+def test_servers_that_stay_in_only_for_their_retries_are_a_problem(segment) -> None:
+    director = segment.add()
+    healthy = director.folder / "healthy"
+    check = 'MISC_CHECK {{\n misc_path "/usr/bin/test -e {}"\n user root\n retry 1000\n delay_before_retry 0.2\n }}'
+    healthy.touch()
+    director.up(instance(150) + service(check.format(healthy), check.format(healthy)))
+    director.expect(lambda: all(server["checks"][0]["has_run"] for server in servers(director)), 30)
+    healthy.unlink()
+    director.expect(lambda: "checks-failing" in director.problems(), 30)
+    assert all(server["alive"] for server in servers(director))
+    assert engine_state.check_first_results(director.status()) == []
+    healthy.touch()
+    director.expect(lambda: "checks-failing" not in director.problems(), 30)
+
+
+def test_the_verdict_learns_of_pending_checks_and_drains(segment) -> None:
+    director = segment.add()
+    late = "TCP_CHECK {\n warmup 1000000\n }"
+    director.up(instance(150) + service(late, late))
+    assert [one.code for one in engine_state.check_first_results(director.status())] == ["checks-pending"]
+    assert director.ask("drain", server="10.9.0.50:1000")["ok"]
+    assert engine_state.list_overrides(director.status()) == ["the drain of 10.9.0.50:1000"]

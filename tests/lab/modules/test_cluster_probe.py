@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import socket
 import sys
 
 import pytest
@@ -67,8 +68,8 @@ def describe(text):
     return {"directors": {"d1": expectations.derive(conf.read(text, "f").document)}, "addresses": {"d1": [CLIENT[4]]}}
 
 
-def examine_server(server, family, method="DR"):
-    text = f"virtual_server {VIP[family]} 80 {{\nprotocol TCP\nlvs_method {method}\nreal_server {OWN[family]} 80 {{\n}}\n}}"
+def examine_server(server, family, method="DR", protocol="TCP"):
+    text = f"virtual_server {VIP[family]} 80 {{\nprotocol {protocol}\nlvs_method {method}\nreal_server {OWN[family]} 80 {{\n}}\n}}"
     with server:
         (path,) = server_io.examine_paths({"default": describe(text)}, host_io.read_links())["default"]
     return path
@@ -123,6 +124,24 @@ def test_the_way_back_follows_the_rules_for_the_service_s_port(hosts, family, pr
     assert examine_server(server, family, "NAT")["gateway"] == f"{prefix}2"
 
 
+@pytest.mark.parametrize(("family", "bound"), [(4, "0.0.0.0"), (4, VIP[4]), (6, "::"), (6, VIP[6])])
+def test_a_udp_server_that_answers_from_another_address_gets_a_warning(hosts, family, bound):
+    domain = socket.AF_INET6 if family == 6 else socket.AF_INET
+    with hosts[0]:
+        client = socket.socket(domain, socket.SOCK_DGRAM)
+    with hosts[1]:
+        server = socket.socket(domain, socket.SOCK_DGRAM)
+    with client, server:
+        client.settimeout(20)
+        server.settimeout(20)
+        server.bind((bound, 80))
+        client.sendto(b"query", (VIP[family], 80))
+        server.sendto(*server.recvfrom(100))
+        source = client.recvfrom(100)[1][0]
+        codes = [one.code for one in examine_server(hosts[1], family, protocol="UDP")["findings"]]
+    assert (source, codes) == ((bound, []) if bound == VIP[family] else (OWN[family], ["udp-wildcard"]))
+
+
 def router(address, interface="eth0"):
     return f"vrrp_instance V {{\ninterface {interface}\nvirtual_router_id 51\nvirtual_ipaddress {{\n{address}\n}}\n}}\n"
 
@@ -157,6 +176,10 @@ def test_a_file_that_was_edited_by_hand_is_no_revision(hosts, tmp_path, monkeypa
         _links, director = director_io.examine_director(describe(text)["directors"]["d1"], options)
     assert director["revision"] == revision
     assert ("file-edited" in [one.code for one in director["findings"]]) == bool(edit)
+    file.unlink()
+    with hosts[0]:
+        _links, director = director_io.examine_director(describe(text)["directors"]["d1"], options)
+    assert any(one.cause.startswith(f"{file} is missing") for one in director["findings"])
 
 
 def test_doctor_runs_from_the_agent_s_archive_and_changes_nothing(hosts, tmp_path):

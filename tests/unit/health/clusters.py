@@ -68,6 +68,7 @@ class Cluster:
                 for one in services
             },
             "neighbours": {"answers": answers, "adverts": []}, "masquerades": False, "revision": "r", "findings": [],
+            "overrides": [],
         }  # fmt: skip
         return report
 

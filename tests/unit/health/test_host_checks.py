@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.health import (
     director_io,
@@ -19,6 +21,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
     FORWARDING,
     Facts,
     check_director,
+    check_service_addresses,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table
 
@@ -183,4 +186,32 @@ def test_the_verdict_gets_the_reason_of_a_fault_and_what_cannot_be_checked():
 def test_a_script_that_keepalived_cannot_run_is_reported(monkeypatch, program, tracking, codes):
     monkeypatch.setattr(host_io, "run", lambda *_command: "")
     expected = expect(SCRIPT.replace("/bin/true", program) + router(tracking))
-    assert [one.code for one in director_io._read_engine("keepalived", expected)[1]] == codes
+    assert [one.code for one in director_io._read_engine("keepalived", expected, None)[1]] == codes
+
+
+@pytest.mark.parametrize(
+    ("text", "local", "codes"),
+    [
+        (DR, [], []),
+        (MARK, [], []),
+        (service(), [], []),
+        (router() + service(head="192.0.2.1 80"), [], []),
+        (router() + service(head="192.0.2.81 80"), ["192.0.2.80/30"], []),
+        (router() + service(head="192.0.2.81 80"), ["2001:db8::/64"], ["no-holder"]),
+    ],
+)
+def test_a_service_needs_an_address_that_the_director_can_get(text, local, codes):
+    assert [one.code for one in check_service_addresses(expect(text), HEALTHY.links, local)] == codes
+
+
+@pytest.mark.parametrize(("polls", "weight"), [(3, 0), (1000, 1)], ids=["prompt check", "slow check"])
+def test_the_probe_gives_a_failed_server_a_limited_time_to_leave_the_table(monkeypatch, polls, weight):
+    def read_weights():
+        return {WEB: {"192.0.2.11:80": 1, "192.0.2.12:80": int(len(pauses) < polls)}}
+
+    pauses = []
+    monkeypatch.setattr(director_io, "time", SimpleNamespace(sleep=pauses.append, monotonic=lambda: sum(pauses)))
+    monkeypatch.setattr(director_io, "_read_weights", read_weights)
+    monkeypatch.setattr(director_io.neighbours_io, "find_unreachable", lambda _ports: {("192.0.2.12", 80): "refused"})
+    table, reasons = director_io._examine_servers(expect(DR), read_weights(), {})
+    assert (table[WEB]["192.0.2.12:80"], reasons) == (weight, {f"{WEB} 192.0.2.12:80": "port 80: refused"})

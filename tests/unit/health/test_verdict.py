@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 
 from .clusters import ADDRESSES, MACS, SCRIPT, STRANGER, TRACKING, VIP, WEB, Cluster, router, service
@@ -37,6 +37,7 @@ def test_a_director_that_missed_a_play_is_named(revision, problems):
 def test_one_server_down_is_named_and_no_failure():
     cluster = Cluster()
     cluster.director("d1")["reasons"][f"{WEB} 192.0.2.12:80"] = "port 80: connection refused"
+    del cluster.director("d1")["table"][WEB]["192.0.2.12:80"]
     assert judge(cluster) == (True, [])
     assert "1 of 2 servers up; down: r2 (port 80: connection refused)" in judge_cluster(cluster.survey()).lines[2]
 
@@ -185,3 +186,33 @@ def test_a_server_that_was_not_examined_is_named():
     verdict = judge_cluster(Cluster().survey(without=["r2"]))
     assert (verdict.serves, verdict.unchecked) == (True, ["192.0.2.12:80"])
     assert verdict.lines[2].endswith("clients' path OK on r1; path not checked on 192.0.2.12:80")
+
+
+@pytest.mark.parametrize(
+    ("host", "port", "result"),
+    [
+        ("d1", 80, (False, ["d1 error dead-server"])),
+        ("d1", 81, (True, ["d1 warning dead-server"])),
+        ("d2", 80, (True, [])),
+    ],
+)
+def test_a_dead_server_that_still_gets_clients(host, port, result):
+    cluster = Cluster(router() + service().replace("TCP_CHECK {", f"TCP_CHECK {{\nconnect_port {port}"))
+    cluster.director(host)["reasons"][f"{WEB} 192.0.2.12:80"] = f"port {port}: connection refused"
+    assert judge(cluster) == result
+
+
+def test_a_doubtful_path_is_neither_ok_nor_broken():
+    cluster = Cluster()
+    cluster.path("r2")["findings"] = [Finding(WARNING, "udp-wildcard", "bound to all addresses", "bind")]
+    assert judge(cluster) == (True, ["r2 warning udp-wildcard"])
+    assert judge_cluster(cluster.survey()).lines[2].endswith("path OK on r1; path not checked on r2")
+
+
+@pytest.mark.parametrize(
+    ("stored", "problems"), [([], ["d2 warning overrides-differ"]), (["the drain of r2"], []), (None, [])]
+)
+def test_a_director_that_lacks_a_drain_is_named(stored, problems):
+    cluster = Cluster()
+    cluster.director("d1")["overrides"], cluster.director("d2")["overrides"] = ["the drain of r2"], stored
+    assert judge(cluster) == (True, problems)
