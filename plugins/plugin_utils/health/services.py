@@ -109,7 +109,7 @@ def _suggest_repair(survey: Survey, reports: Sequence[Path]) -> str:
     for finding in (one for report in reports for one in survey.list_findings(report["findings"])):
         if finding.code == "port-closed":
             return f"set lvs_open_ports: true; or on the real servers: {finding.remedy}"
-    return "start the service on the real servers, and let the directors and the clients reach its port"
+    return "start the service on the real servers and let directors and clients reach its port, or correct its check"
 
 
 def _find_serving_pool(survey: Survey, director: str, service: Service) -> list[Server]:
