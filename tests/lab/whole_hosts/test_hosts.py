@@ -1,9 +1,15 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whole hosts: real systemd, sshd and ip_vs; a power cut loses memory and keeps the disk."""
+"""Whole hosts: real systemd, sshd and ip_vs, a power cut, and the units that the modules install.
+
+The tests share one cluster. Those of the lab itself come first; then h1 becomes a real server, and h2 gets a
+director's firewall.
+"""
 
 from __future__ import annotations
 
+import base64
+import json
 import os
 import subprocess
 import sys
@@ -16,6 +22,7 @@ from topology import HostSpec, Topology
 
 pytestmark = pytest.mark.hosts
 
+ROOT = Path(__file__).parents[3]
 TWO = Topology(
     hosts=(
         HostSpec("h1", (("lan", "10.7.0.1/24"), ("back", "10.8.0.1/24"))),
@@ -31,6 +38,32 @@ from cluster import Cluster
 from topology import HostSpec, Topology
 cluster = Cluster.up(Path(sys.argv[2]), Topology(hosts=(HostSpec("h3", (("lan", "10.7.0.3/24"),)),), client=(("lan", "10.7.0.9/24"),)))
 """
+SERVICES = [
+    {"virtual_ipaddress": ["10.7.0.80"]},
+    {"lvs_method": "TUN", "virtual_ipaddress": ["10.7.0.82"], "address": "10.7.0.1"},
+    {"lvs_method": "NAT", "address": "10.7.0.1", "port": 80, "gateway": "10.7.0.254"},
+]
+IS_PREPARED = (
+    "ip -br address | grep -c '^lo .*10.7.0.80/\\|^tunl0.*10.7.0.82/' | grep 2 && "
+    "grep 1 /proc/sys/net/ipv4/conf/all/arp_ignore && iptables-legacy -t mangle -S | grep 'set-mss 1440' && "
+    "ip route get 198.51.100.1 from 10.7.0.1 ipproto tcp sport 80 | grep 'via 10.7.0.254 dev eth0'"
+)
+# NetworkManager leaves the lab's devices alone; eth0 carries the test's ssh.
+MANAGER = (
+    "printf '[keyfile]\\nunmanaged-devices=interface-name:eth*\\n' >/etc/NetworkManager/conf.d/lab.conf; "
+    "systemctl unmask NetworkManager; systemctl start NetworkManager"
+)
+NEEDS = {"peers": ["10.7.0.1"], "routers": [{"interface": "eth0", "family": 4, "peers": [], "ah": False}], "sync": None}
+NFT = """#!/bin/sh
+case "$*" in
+"list table inet lvs_director") cat /run/table ;;
+"delete table inet lvs_director") rm /run/table ;;
+"-f /etc/lvs-cluster/director.nft") cp /etc/lvs-cluster/director.nft /run/table ;;
+"list chains") ;; # no ruleset of the operator
+*) rm -f /run/table ;; # nftables.service: flush ruleset
+esac
+"""
+FILES = "find /etc/systemd /etc/lvs-cluster /var/lib/lvs-cluster 2>/dev/null | sort"
 
 
 @pytest.fixture(scope="module")
@@ -83,17 +116,8 @@ def test_client_asks_a_web_server(cluster):
 
 
 def test_real_ipvs(cluster):
-    cluster.ssh("h1", "modprobe -a ip_vs ip_vs_wrr && ipvsadm -A -t 10.7.0.100:80 -s wrr")
-    assert cluster.ssh("h1", "ipvsadm -Sn").stdout == "-A -t 10.7.0.100:80 -s wrr\n"
-
-
-def test_power_cut_and_boot(cluster):
-    cluster.ssh("h1", "echo kept > /root/file && sync && echo lost > /run/file")
-    cluster.kill("h1")
-    assert len(guests(cluster.folder / "h1")) == 0
-    assert cluster.run(["ping", "-c", "1", "-W", "1", "10.7.0.1"], check=False).returncode == 1
-    cluster.boot("h1")
-    assert cluster.ssh("h1", "cat /root/file; ls /run/file", check=False).stdout == "kept\n"
+    cluster.ssh("h2", "modprobe -a ip_vs ip_vs_wrr && ipvsadm -A -t 10.7.0.100:80 -s wrr")
+    assert cluster.ssh("h2", "ipvsadm -Sn").stdout == "-A -t 10.7.0.100:80 -s wrr\n"
 
 
 def test_wrong_names_are_said(cluster):
@@ -113,3 +137,71 @@ def test_nothing_is_left_when_its_owner_dies(tmp_path):
     assert done.stdout, done.stderr
     assert (tmp_path / "lab" / "h3" / "disk.cow").exists()
     assert wait(lambda: not guests(tmp_path / "lab"), 5) is not None
+
+
+def run_module(cluster, name, module, **options):
+    """Whether the module changed the host. A failure or a warning fails the test."""
+    words = [sys.executable, "-m", "ansible", "adhoc", name, "-i", f"{cluster.folder}/inventory.ini", "-T", "120"]
+    words += ["-m", f"lvs.cluster.{module}", "-a", json.dumps(options)]
+    environment = dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_PIPELINING="1")
+    done = subprocess.run(cluster.inside(words), cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
+    assert (done.returncode, "[WARNING]" in done.stderr) == (0, False), done.stdout + done.stderr
+    return "CHANGED" in done.stdout
+
+
+def is_soon_prepared(cluster):
+    return wait(lambda: cluster.ssh("h1", IS_PREPARED, check=False).returncode == 0, 30, 1) is not None
+
+
+@pytest.fixture(scope="module")
+def real_server(cluster):
+    assert run_module(cluster, "h1", "real_server", clusters=[{"services": SERVICES}])
+    assert is_soon_prepared(cluster)
+
+
+def test_the_settings_of_a_real_server_come_back(cluster, real_server):
+    for damage in (
+        "ip address del 10.7.0.80/32 dev lo; rmmod ipip; echo 0 >/proc/sys/net/ipv4/conf/all/arp_ignore",
+        f"{MANAGER}; nmcli networking off; nmcli networking on; systemctl mask --now NetworkManager",
+    ):
+        cluster.ssh("h1", damage)
+        assert is_soon_prepared(cluster), damage
+
+
+def test_a_power_cut_keeps_the_disk_and_absent_then_leaves_no_unit(cluster, real_server):
+    cluster.ssh("h1", "echo kept > /root/file && sync && echo lost > /run/file")
+    cluster.kill("h1")
+    assert len(guests(cluster.folder / "h1")) == 0
+    assert cluster.run(["ping", "-c", "1", "-W", "1", "10.7.0.1"], check=False).returncode == 1
+    cluster.boot("h1")
+    assert cluster.ssh("h1", "cat /root/file; ls /run/file", check=False).stdout == "kept\n"
+    assert is_soon_prepared(cluster)
+    assert run_module(cluster, "h1", "real_server", clusters=[], state="absent")
+    left = "systemctl list-units --all --no-legend 'lvs*'; find /etc /var/lib -name '*lvs*'; ip -br address | grep 7.0.8; :"
+    assert cluster.ssh("h1", left).stdout == ""
+
+
+def test_the_table_outlives_whatever_becomes_of_nftables(cluster):
+    """director_firewall's own unit beside Debian's nftables.service, without a boot in between.
+
+    A guest's kernel has no family inet, so a script stands for nft and keeps the one table as a file; what a kernel
+    makes of the table is in test_director_firewall.py.
+    """
+
+    def changes(**options):
+        return run_module(cluster, "h2", "director_firewall", needs=NEEDS, **options)
+
+    program = base64.b64encode(NFT.encode()).decode()
+    cluster.ssh("h2", f"echo {program} | base64 -d >/usr/sbin/nft; systemctl start nftables")
+    before = cluster.ssh("h2", FILES).stdout
+    assert changes(backend="nftables")
+    assert not changes(backend="nftables")
+    for order in ("reload", "restart", "stop", "start"):
+        cluster.ssh("h2", f"systemctl {order} nftables")
+        there = wait(lambda: cluster.ssh("h2", "test -e /run/table", check=False).returncode == 0, 5, 0.2) is not None
+        assert there == (order != "stop"), f"after systemctl {order} nftables"
+    assert not changes(backend="nftables"), "the unit is active again too"
+    assert changes(state="absent")
+    assert cluster.ssh("h2", FILES).stdout == before
+    assert cluster.ssh("h2", "systemctl is-active lvs-firewall; test -e /run/table", check=False).returncode
+    assert not changes(state="absent")
