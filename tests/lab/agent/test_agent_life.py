@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The whole agent on two directors before two real servers (DR), on a real kernel: start, reload, deaths, stop."""
+"""The whole agent on two directors before two real servers (DR), on a real kernel: start, reload, stop, death."""
 
 from __future__ import annotations
 
@@ -12,11 +12,12 @@ from pathlib import Path
 import pytest
 from agent_cluster import SERVERS, VIP, Cluster
 from netns import Poller, wait
+from switching import holds
 
 pytestmark = pytest.mark.uml(limit=300)
 
 INTERVAL = 4
-"""Seconds between adverts. The peer waits for three; a busy guest needs seven seconds to start a killed VRRP process."""
+"""Seconds between adverts: long enough to tell the skew time from the down timer in a busy guest."""
 
 
 @pytest.fixture(scope="module")
@@ -41,7 +42,9 @@ def settled(cluster):
         if director.program not in director.programs:
             director.write()
             director.up()
-    assert wait(cluster.settled, 60, 0.1) is not None, cluster.d1.log()[-3000:] + cluster.d2.log()[-3000:]
+    # `holds` comes first because it starts no program
+    took = wait(lambda: holds(cluster.d1) and cluster.settled(), 60, 0.1)
+    assert took is not None, cluster.d1.log()[-3000:] + cluster.d2.log()[-3000:]
 
 
 def test_the_vip_is_served_by_both_servers(cluster) -> None:
@@ -98,36 +101,22 @@ def test_diff_shows_what_a_file_would_change(cluster) -> None:
     assert "nothing would change" in d1.run(*d1.agent("diff", d1.conf))
 
 
-@pytest.mark.parametrize("name", ["vrrp", "checker"])
-def test_a_killed_child_is_back_and_nobody_else_holds_the_vip(cluster, name: str) -> None:
-    d1, d2 = cluster.d1, cluster.d2
-    poller = Poller(cluster.client, VIP, timeout=5)
-    pid = d1.child(name)
-    assert pid > 0
-    table = d1.ipvs()
-    d2.await_adverts(1)  # the peer's down timer has just started
-    os.kill(pid, signal.SIGKILL)
-    back = wait(lambda: d1.child(name) not in (None, pid), 5)
-    assert back is not None
-    assert wait(lambda: f"{name} child died (killed by SIGKILL); starting it again at once" in d1.log(), 10) is not None
-    seen = []
-    for _ in range(18 * INTERVAL):  # longer than the peer's active-down interval
-        seen.append((d1.has(VIP), d2.has(VIP), d1.ipvs() == table))
-        time.sleep(0.2)
-    poller.stop()
-    assert set(seen) == {(True, False, True)}
-    assert poller.failed(0) == 0
-    status = d1.status()
-    assert status["vrrp"]["instances"]["VI_1"]["state"] == "MASTER"
-    assert status["processes"][name]["deaths"] >= 1
+def test_a_dead_server_leaves_and_comes_back(cluster) -> None:
+    d1, server = cluster.d1, cluster.servers[0]
+    server.kill()
+    gone = wait(lambda: d1.real_servers() == ["192.168.140.139:80"], 15)
+    assert gone is not None, d1.ipvs()
+    assert set(cluster.answers(6)) == {"rs2"}
+    server.web()
+    assert wait(lambda: len(d1.real_servers()) == 2, 15) is not None
 
 
 def test_a_stop_hands_over_within_the_skew_time(cluster) -> None:
     d1, d2 = cluster.d1, cluster.d2
     poller, start = Poller(cluster.client, VIP), time.monotonic()
     assert d1.stop(d1.program) == 0
-    assert not d1.has(VIP)
-    took = wait(lambda: d2.has(VIP), 5)
+    assert not holds(d1)
+    took = wait(lambda: holds(d2), 5)
     assert took is not None
     assert took < 2 * INTERVAL, "the down timer ran out"
     assert wait(lambda: poller.log and poller.log[-1][2] in SERVERS, 5) is not None
@@ -141,19 +130,9 @@ def test_a_killed_parent_without_a_successor_leaves_nothing_behind(cluster) -> N
     os.kill(d1.program.pid, signal.SIGKILL)
     d1.program.wait()
     time.sleep(2)
-    assert (d1.has(VIP), d2.has(VIP)) == (True, False)
-    assert wait(lambda: not d1.has(VIP), 12) is not None
+    assert (holds(d1), holds(d2)) == (True, False)
+    assert wait(lambda: not holds(d1), 12) is not None
     assert wait(lambda: d1.ipvs() == {}, 3) is not None, "another process, which comes after the one with priority"
-    assert wait(lambda: d2.has(VIP), 6) is not None
+    assert wait(lambda: holds(d2), 6) is not None
     assert wait(lambda: d1.child("vrrp") is None, 5) is not None
     d1.programs.remove(d1.program)
-
-
-def test_a_dead_server_leaves_and_comes_back(cluster) -> None:
-    d1, server = cluster.d1, cluster.servers[0]
-    server.kill()
-    gone = wait(lambda: d1.real_servers() == ["192.168.140.139:80"], 15)
-    assert gone is not None, d1.ipvs()
-    assert set(cluster.answers(6)) == {"rs2"}
-    server.web()
-    assert wait(lambda: len(d1.real_servers()) == 2, 15) is not None

@@ -16,6 +16,7 @@ import pytest
 from agent_cluster import VIP, Cluster, Load
 from netns import becomes, wait
 
+from lvs_agent.control import unix
 from lvs_agent.ipc import handover_file
 
 pytestmark = pytest.mark.uml(limit=400)
@@ -66,6 +67,14 @@ def cluster():
 def holds(director) -> bool:
     """The VIP is local; without starting a program."""
     return f"-- {VIP}\n" in director.read("/proc/thread-self/net/fib_trie")
+
+
+def is_master(director) -> bool:
+    """Its present VRRP process says so."""
+    vrrp = unix.ask({"command": "status"}, director.socket, 30)["status"].get("vrrp")
+    if not vrrp or vrrp["process"]["pid"] != director.child("vrrp"):
+        return False
+    return vrrp["instances"]["VI_1"]["state"] == "MASTER"
 
 
 def settled(cluster: Cluster) -> bool:
@@ -135,10 +144,10 @@ def test_no_request_fails(cluster, way: str) -> None:
 
     becomes(replaced, new, 60)
     assert wait(d1.serves, 60, 0.1) is not None
-    if way in ("reloaded", "checker killed"):
-        time.sleep(1.5)
-    else:
-        cluster.d2.await_adverts(2)  # the second one shows that the timer of the new process runs
+    assert wait(lambda: is_master(d1), 60, 0.1) is not None
+    time.sleep(1.5)
+    if way != "reloaded":
+        cluster.d2.await_adverts(1)  # a new master's first advert is past, so this one shows that its timer runs
     figures, odd = load.stop(), watch.stop()
     print(f"{way}: {figures}")
     assert (figures["failed"], odd) == ({}, []), f"{d1.log()[-1500:]}\n--- d2\n{cluster.d2.log()[-700:]}"
@@ -147,6 +156,10 @@ def test_no_request_fails(cluster, way: str) -> None:
     assert status["vrrp"]["instances"]["VI_1"]["state"] == "MASTER"
     assert (d1.program.pid == parent) is (way != "parent killed")
     assert replaced() == new
+    if way in ("checker killed", "vrrp killed"):
+        name = way.removesuffix(" killed")
+        assert f"{name} child died (killed by SIGKILL); starting it again at once" in d1.log()
+        assert status["processes"][name]["deaths"] >= 1
 
 
 def test_what_the_old_file_had_goes_with_a_restart_under_a_new_file(cluster) -> None:

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 import pytest
-from checker_directors import PLAIN, SERVERS, both, run, virtual
+from checker_directors import PLAIN, SERVERS, TCP, both, run, virtual
 from netns import seen_during, wait
 
 from lvs_agent.control import unix
@@ -184,26 +184,32 @@ def test_servers_that_are_all_new_serve_at_once_after_an_agents_death(directors)
     assert all(seen), seen
 
 
-def test_the_next_checker_knows_who_is_drained_and_which_quorum_is_kept(directors) -> None:
-    """Both of these services would get their sorry server if it took what the table lacks for failures."""
+def test_the_next_checker_knows_who_is_up_or_drained_and_which_quorum_is_kept(directors) -> None:
+    """Two of these services would get their sorry server if it took what the table lacks for failures. The one with
+    alpha would be empty during its warmup if it did not adopt the table.
+    """
     ended(directors)
     ours = directors[0]
     drained = slow(virtual("192.0.2.1 80", *DR, "quorum 2", "sorry_server 10.0.0.3 81"))
     words = ("quorum 2", "hysteresis 1", "sorry_server 10.0.0.1 81")
     servers = tuple((f"10.0.0.{number} 80", "") for number in (2, 3, 9))
-    run((ours,), drained + virtual("192.0.2.2 80", *DR, *words, servers=servers))
-    assert wait(lambda: ours.saved().count("-r") == 5, 10, 0.1) is not None
+    unshared = TCP.replace("connect_timeout 1", "connect_timeout 2")
+    alpha = virtual("192.0.2.3 80", *DR, "alpha", servers=servers[:2], check=unshared).replace("warmup 0", "warmup 1")
+    run((ours,), drained + virtual("192.0.2.2 80", *DR, *words, servers=servers) + alpha)
+    assert wait(lambda: ours.saved().count("-r") == 7, 20, 0.1) is not None
     for address in ("10.0.0.3", "10.0.0.9"):
         ours.kill_web(address)
     socket = f"{ours.folder}/control.sock"
     answer = unix.ask({"command": "drain", "server": "10.0.0.1:80", "deadline": 1}, socket, 10)
     assert answer["ok"], answer
-    assert wait(lambda: ours.saved().count("-r 10.0.0.2:80") == ours.saved().count("-r") == 2, 15, 0.1) is not None
+    assert wait(lambda: ours.saved().count("-r 10.0.0.2:80") == ours.saved().count("-r") == 3, 20, 0.1) is not None
     saved, killed, seen = ours.saved(), ours.checker(), set()
     os.kill(killed, signal.SIGKILL)
     wait(lambda: seen.add(ours.saved()) or ours.checker() not in (0, killed), 10)
-    seen |= seen_during(3, ours.saved)
+    seen |= seen_during(4, ours.saved)
     assert seen == {saved}
     assert ours.checker() not in (0, killed)
     assert unix.ask({"command": "undrain", "server": "10.0.0.1:80"}, socket, 10)["ok"]
     assert wait(lambda: "-a -t 192.0.2.1:80 -r 10.0.0.1:80" in ours.saved(), 10, 0.1) is not None
+    ours.revive_web("10.0.0.3")
+    assert wait(lambda: "-a -t 192.0.2.3:80 -r 10.0.0.3:80" in ours.saved(), 20, 0.1) is not None

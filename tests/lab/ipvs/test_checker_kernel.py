@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checker on a real kernel: servers gone and back, reload, what others change, a killed checker, scripts, pipes.
+"""The checker on a real kernel: servers gone and back, reload, what others change, scripts, pipes.
 Where keepalived does the same, it does it beside ours and must come to the same table.
 """
 
@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 from checker_directors import PLAIN, both, checked, equal, run, virtual
-from netns import becomes, seen_during, wait
+from netns import becomes, wait
 
 from lvs_agent.control import unix
 
@@ -172,23 +172,6 @@ def test_what_others_change_is_repaired_and_what_is_theirs_is_left(directors):
     ours.run("ipvsadm", "-C")
 
 
-def test_a_killed_checker_leaves_the_table_and_its_successor_adopts_it(directors):
-    ours = directors[0]
-    # alpha and a long warmup: without adoption the table would be empty for a while.
-    text = virtual("192.0.2.1 80", *PLAIN, "lvs_method DR", "alpha").replace("warmup 0", "warmup 1")
-    run((ours,), text)
-    assert wait(lambda: ours.saved().count("-r") == 2, 20) is not None
-    ours.kill_web("10.0.0.2")
-    assert wait(lambda: ours.saved().count("-r") == 1, 20) is not None
-    saved, seen, killed = ours.saved(), set(), ours.checker()
-    os.kill(killed, signal.SIGKILL)
-    wait(lambda: seen.add(ours.saved()) or ours.checker() not in (0, killed), 10)
-    seen |= seen_during(4, ours.saved)
-    assert seen == {saved}
-    ours.revive_web("10.0.0.2")
-    assert wait(lambda: ours.saved().count("-r") == 2, 20) is not None
-
-
 @pytest.mark.parametrize("scheduler", ["sh", "mh"])
 def test_the_clients_of_a_drained_server_get_another(directors, scheduler):
     """A hash gives each client one server, also when that has no weight."""
@@ -247,12 +230,8 @@ def test_pipes_hear_of_servers_and_quorums(directors):
         reader = director.folder / "reader"
         reader.write_text(f'#!/bin/sh\nexec cat "$1" > {log_file}\n')
         reader.chmod(0o755)
-        words = f"global_defs {{\n script_user root\n lvs_notify_fifo {pipe}\n lvs_notify_fifo_script {reader}\n}}\n"
-        run((director,), text)
-        assert wait(director.ipvs, 20) is not None
-        Path(director.conf).write_text(words + text)
-        director.stop(director.daemon)
-        director.up()
+        words = f"global_defs {{\n lvs_notify_fifo {pipe}\n lvs_notify_fifo_script {reader}\n}}\n"
+        run((director,), words + text)
         heard[director] = log_file
     checked(directors)
     assert (
@@ -304,10 +283,7 @@ def test_who_runs_a_script(directors, tmp_path):
         virtual(f"192.0.2.{number} 80", *PLAIN, "lvs_method DR", servers=(("10.0.0.1 80", ""),), check=check)
         for number, check in enumerate(checks.values(), 1)
     )
-    run((ours,), text)
-    Path(ours.conf).write_text("global_defs {\n script_user root\n enable_script_security\n}\n" + text)
-    ours.stop(ours.daemon)
-    ours.up()
+    run((ours,), "global_defs {\n enable_script_security\n}\n" + text)
     checked(directors)
     services = ours.status()["services"]
     up = {name: service["servers"][0]["alive"] for name, service in zip(checks, services)}

@@ -300,15 +300,8 @@ def test_a_reload_changes_priority_and_addresses_of_a_master(segment: Segment) -
     ours.program.send_signal(signal.SIGHUP)
     assert wait(lambda: not ours.has("10.1.51.102"), 3) is not None
     assert segment.master_is(ours, theirs)
-
-
-def test_a_killed_parent_leaves_nothing_behind(segment: Segment) -> None:
-    ours, theirs = segment.ours, segment.theirs
-    os.kill(ours.program.pid, signal.SIGKILL)
-    ours.program.wait(5)
-    ours.programs.remove(ours.program)
-    settle(segment, theirs, ours, 14, "the parent killed, and no other came")
     theirs.down()
+    ours.down()
 
 
 def test_the_matrix_is_full(segment: Segment) -> None:
