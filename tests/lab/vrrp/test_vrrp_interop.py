@@ -227,6 +227,7 @@ def test_equal_priorities_leave_one_master(segment: Segment) -> None:
     segment.theirs.write(100)
     segment.ours.up()
     segment.theirs.up()
+    assert wait(segment.ours.child, 10, 0.2) is not None
     time.sleep(5)
     settle(segment, segment.theirs, segment.ours, 8, "equal priority, the higher address")
     segment.theirs.down()
