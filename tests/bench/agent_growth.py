@@ -27,7 +27,9 @@ import ipvs_scale
 import stage
 from stage import Director, Timing, Witness
 
-TIMING = Timing(3, 0.1)
+PRIORITY = 200
+ROUTER = stage.configuration(Timing(3, 0.1), PRIORITY, extra="script_user root\n @lvs_agent ipvs_optional")
+"""Without ipvs_optional, a director that lacks ip_vs keeps offering its VIP to others."""
 LOAD = """import gc, sys, time
 from lvs_agent.config import load
 from lvs_agent.plan import checks
@@ -39,8 +41,7 @@ print(time.perf_counter() - begun)"""
 
 def text(servers: int, weight: int = 1) -> str:
     """ipvs_scale's file with a virtual router in it."""
-    vrrp = stage.configuration(TIMING, 200).partition("}\n")[2]
-    return ipvs_scale.configuration(servers, weight) + vrrp
+    return ROUTER + ipvs_scale.configuration(servers, weight).partition("}\n")[2]
 
 
 def timed(work: Callable[[], object]) -> float:
@@ -63,7 +64,10 @@ def asked(path: str) -> bytes:
 
 def gaps(witness: Witness, source: str) -> list[float]:
     """Milliseconds between adverts since the last time."""
-    times = [seen.at for seen in witness.take() if seen.kind == "advert" and seen.who == source]
+    adverts = [seen for seen in witness.take() if seen.kind == "advert" and seen.who == source]
+    if any(advert.priority != PRIORITY for advert in adverts):
+        raise RuntimeError("the director is impaired, so these are not the advert intervals of a healthy master")
+    times = [advert.at for advert in adverts]
     return [(after - before) * 1000 for before, after in zip(times, times[1:])]
 
 

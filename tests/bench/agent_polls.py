@@ -25,9 +25,8 @@ from pathlib import Path
 import agent_growth
 import ipvs_scale
 import stage
-from stage import Director, Timing, Witness
+from stage import Director, Witness
 
-TIMING = Timing(3, 0.1)
 AGENT_PORT = 3333
 ASKED = " @lvs_agent agent_check 3333\n @lvs_agent agent_interval 2\n"
 KINDS = {"TCP_CHECK every hour": (3600, ""), "TCP_CHECK every 2 s": (2, ""), "agent_check every 2 s": (3600, ASKED)}
@@ -37,7 +36,7 @@ def text(servers: int, delay: int, lines: str) -> str:
     """ipvs_scale's servers with a weight that can be reduced, and a virtual router."""
     checked = ipvs_scale.configuration(servers, delay=delay).partition("}\n")[2].replace(" 81 {", " 80 {")
     checked = checked.replace("delay_loop 1\n", f"delay_loop {delay}\n").replace("  weight 1\n", "  weight 100\n")
-    return stage.configuration(TIMING, 200) + checked.replace(" lvs_sched wrr\n", f" lvs_sched wrr\n{lines}")
+    return agent_growth.ROUTER + checked.replace(" lvs_sched wrr\n", f" lvs_sched wrr\n{lines}")
 
 
 def answer(director: Director) -> None:

@@ -23,9 +23,8 @@ from pathlib import Path
 import agent_growth
 import ipvs_scale
 import stage
-from stage import Director, Timing, Witness
+from stage import Director, Witness
 
-TIMING = Timing(3, 0.1)
 LIMIT = 120.0
 """Seconds in which every verdict has to be there."""
 
@@ -34,7 +33,6 @@ def text(servers: int, hanging: int) -> str:
     """ipvs_scale's servers, checked every other second, a tenth of them with a notify_down that hangs; and as many
     virtual servers as scripts hang.
     """
-    vrrp = stage.configuration(TIMING, 200)
     checked = ipvs_scale.configuration(servers, delay=2).partition("}\n")[2].replace(" 81 {", " 80 {")
     lines = checked.replace("{\n  weight 1\n", '{\n  weight 1\n  notify_down "/bin/sleep 100"\n').split("\n")
     seen, kept = 0, []
@@ -50,7 +48,7 @@ def text(servers: int, hanging: int) -> str:
         '  MISC_CHECK {\n   misc_path "/bin/sleep 100"\n   misc_timeout 3\n  }\n }\n}\n'
         for number in range(hanging)
     )
-    return vrrp.replace("}\n", " script_user root\n}\n", 1) + "\n".join(kept) + scripts
+    return agent_growth.ROUTER + "\n".join(kept) + scripts
 
 
 def counted(path: str) -> dict[str, int]:
