@@ -1,13 +1,13 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# `make demo` and `make test` set up all they need by themselves (Debian 12, as root).
+# `make demo` and `make test` set up all they need by themselves. tests/tiers.yml says which tests each target runs.
 
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
-PACKAGES = -p lvs_agent -p ansible_collections.lvs.cluster.plugins
-SCRIPTS = tools/run-tests tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
+PACKAGES = -p lvs_agent -p testrun -p ansible_collections.lvs.cluster.plugins
+SCRIPTS = tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
 KERNEL_TESTS = $(patsubst %,tests/lab/%.py,ipvs/test_ipvs_kernel ipvs/test_ipvs_sync vrrp/test_vrrp_features vrrp/test_vrrp_vmac vrrp/test_vrrp_devices)
 
-.PHONY: help demo test test-all unit coverage lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo probe test test-all unit coverage lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
 
 help:                  # this list
 	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
@@ -16,21 +16,22 @@ demo:                  # a cluster of four virtual machines: set it up, kill a d
 	@tools/setup demo
 	@.venv-demo/bin/python tests/lab/demo.py
 
-test: setup            # all but the long tests below; the last line is `N passed, 0 failed, 0 skipped`
-	@tools/run-tests
+probe:                 # what this machine lacks for the tests; changes nothing
+	@tools/probe hosts realtime history | sed '1i This machine cannot run every test:' | sed '2,$$s/^/  /'
 
-test-all: setup        # make test and every long part (hours)
-	@tools/setup chromium ldirectord cloudinit qemu firewalls firewalld2 newkernel programs frr promtool trixie
-	@tools/run-tests --all
-	@python -m pytest -q tests/lab/monitoring tests/lab/interop
+test: probe            # every subsystem in about five minutes; the last line is `N passed, 0 failed, 0 skipped`
+	@tools/run-tests --tier quick
 
-unit:                  # the tests that need neither root nor virtual machines
-	@tools/setup venv venv39
-	@tools/run-tests unit unit39
+test-all: probe        # every test (hours); continues an interrupted or failed run on the same sources
+	@tools/run-tests --tier all --resume
 
-coverage: setup        # lines and branches that tests reach, in build/coverage; PARTS="unit vrrp" for some parts of make test
+unit:                  # the tests of make test that need no namespaces or virtual machines
+	@tools/run-tests --tier quick unit scenarios
+
+coverage:              # lines and branches that the tests of CI reach, in build/coverage; PARTS="unit vrrp" for some parts
+	@tools/setup venv
 	@rm -rf .cache/coverage && mkdir -p .cache/coverage
-	-@COVERAGE_FILE=$(CURDIR)/.cache/coverage/.coverage COVERAGE_PROCESS_START=$(CURDIR)/pyproject.toml tools/run-tests $(PARTS)
+	-@COVERAGE_FILE=$(CURDIR)/.cache/coverage/.coverage COVERAGE_PROCESS_START=$(CURDIR)/pyproject.toml tools/run-tests --tier ci $(PARTS)
 	@export COVERAGE_FILE=.cache/coverage/.coverage; coverage combine -q && coverage html -q -d build/coverage && coverage report
 
 lint: mypy             # ruff, ansible-lint and the types
@@ -40,10 +41,11 @@ lint: mypy             # ruff, ansible-lint and the types
 
 mypy:                  # the types, strictly
 	@tools/setup venv
-	MYPYPATH=agent:.ansible/collections mypy --strict $(PACKAGES)
+	MYPYPATH=agent:tools:.ansible/collections mypy --strict $(PACKAGES)
 
 sanity:                # ansible-test on a copy below ansible_collections/
 	@tools/setup venv
+	@command -v shellcheck >/dev/null || tools/setup sanity
 	tools/ansible-test.sh sanity
 
 conformance: setup     # VRRP row by row: the agent, Debian's keepalived and FRR (docs/conformance.md)
@@ -69,46 +71,42 @@ fuzz: setup            # a million mutated keepalived.conf: no traceback, nothin
 storm: setup           # 10,000 checks fail at once, scripts hang, the log's disk is full: how late adverts get (1 minute)
 	@python tests/bench/check_storm.py
 
-drills: setup          # every drill of playbooks/drill.yml on lab hosts, beside tcpdump; its page in a browser (an hour)
-	@tools/setup chromium
+drills:                # every drill of playbooks/drill.yml on lab hosts, beside tcpdump; its page in a browser (an hour)
 	@tools/run-tests drills
 
-monitoring: setup      # metrics and alert rules by promtool, dumps compared with keepalived's, the status page in a browser
-	@tools/setup promtool trixie chromium
-	@python -m pytest -q tests/lab/monitoring
+monitoring:            # metrics and alert rules by promtool, dumps compared with keepalived's, the status page in a browser
+	@tools/run-tests monitoring
 
-connections: setup     # a thousand downloads while directors fail and return, by every method, beside keepalived (15 minutes)
+connections:           # a thousand downloads while directors fail and return, by every method, beside keepalived (15 minutes)
 	@tools/run-tests connections
 
-announce: setup        # directors behind two routers: drained, killed, added, under load, with figures (5 minutes)
+announce:              # directors behind two routers: drained, killed, added, under load, with figures (5 minutes)
 	@tools/run-tests announce
 
-plays: setup           # site.yml for every method and engine, the manual's pages, and reboots, on lab hosts (hours)
-	@tools/setup ldirectord cloudinit qemu
-	@tools/run-tests plays
+plays:                 # site.yml for every method and engine, the manual's pages, and reboots, on lab hosts (hours)
+	@tools/run-tests hosts plays readme
 
-pools: setup           # a storm of failing checks, drains, alerts, each kind of reload beside keepalived, in guests (6 minutes)
+pools:                 # a storm of failing checks, drains, alerts, each kind of reload beside keepalived, in guests (6 minutes)
 	@tools/run-tests pools
 
-safe: setup            # bad changes, upgrades, rollbacks and undoing on lab hosts under load, with figures (30 minutes)
+safe:                  # bad changes, upgrades, rollbacks and undoing on lab hosts under load, with figures (30 minutes)
 	@tools/run-tests safe
 
-floating: setup        # a floating address on lab hosts: HAProxy, PostgreSQL, an adopted pair (half an hour)
+floating:              # a floating address on lab hosts: HAProxy, PostgreSQL, an adopted pair (half an hour)
 	@tools/run-tests floating
 
-firewalls: setup       # NAT, DR and TUN behind real firewalld and ufw; builds a kernel first (an hour)
-	@tools/setup firewalls firewalld2 newkernel
+firewalls:             # NAT, DR and TUN behind real firewalld and ufw; builds a kernel first (an hour)
 	@tools/run-tests firewalls
 
 # Left out: no_accept on Debian's User Mode Linux 5.10, which is built without the nftables family inet.
 versions: setup        # nft 0.9.8, BIRD 3, and tests of VRRP and IPVS on Linux 5.10 and the newest of Debian's backports
-	@tools/setup programs oldkernel newkernel
+	@tools/setup oldkernel newkernel
 	@tools/run-tests versions
 	@LVS_LAB_KERNEL=old python -m pytest -q $(KERNEL_TESTS) tests/lab/ipvs/test_ipvs_commands.py \
 	  -k 'not no_accept_drops'
 	@LVS_LAB_KERNEL=new python -m pytest -q $(KERNEL_TESTS) tests/lab/ipvs/test_simulate.py tests/lab/vrrp/test_vrrp_vrf.py
 
-chaos: setup           # random faults on real directors in guests, judged by clients and the wire; CHAOS_SEED=1 CHAOS_ROUNDS=5
+chaos:                 # random faults on real directors in guests, judged by clients and the wire; CHAOS_SEED=1 CHAOS_ROUNDS=5
 	@tools/run-tests chaos
 
 release-check: setup   # all that a release has to pass, with times: sanity on three cores, importer, molecule, ...

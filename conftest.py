@@ -27,10 +27,11 @@ def link() -> pathlib.Path:
 
 collections = link()
 wheels = [wheel for name in ("jeepney", "h2", "hpack", "hyperframe") for wheel in ROOT.glob(f"agent/{name}-*.whl")]
-for folder in (collections, ROOT / "agent", *wheels):
+for folder in (collections, ROOT / "agent", ROOT / "tools", *wheels):
     if str(folder) not in sys.path:
         sys.path.insert(0, str(folder))
 os.environ["ANSIBLE_COLLECTIONS_PATH"] = str(collections)
+pytest_plugins = ["testrun.plugin"]
 
 if __name__ == "__main__":
     print(collections)

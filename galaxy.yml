@@ -40,12 +40,15 @@ build_ignore:
   - Makefile
   - pyproject.toml
   - requirements-dev.txt
+  - requirements-test.txt
   - REUSE.toml
   - tests/bench
   - tests/conformance
   - tests/lab
   - tests/output
+  - tests/runner
   - tests/scenarios
+  - tests/tiers.yml
   - tests/unit
   - tests/vectors
   - tools

@@ -20,6 +20,8 @@ from speaker import ENVIRONMENT
 
 from lvs_agent.control import unix
 
+pytestmark = pytest.mark.needs("root")
+
 GROUP, USER = "games", "nobody"
 
 

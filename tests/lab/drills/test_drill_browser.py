@@ -7,17 +7,18 @@ from __future__ import annotations
 import re
 import struct
 import subprocess
+import sys
 import zlib
 from collections import Counter
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
+
+sys.path.insert(0, str(Path(__file__).parents[2] / "unit"))
+
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import game_day, picture
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import page
-from drill_reports import NAMES, drawn
-
-if TYPE_CHECKING:
-    from pathlib import Path
+from drill.reports import NAMES, drawn
 
 BROWSER = (
     "chromium",

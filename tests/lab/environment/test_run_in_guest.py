@@ -11,6 +11,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.needs("uml")
+
 CONFTEST = Path(__file__).parents[1] / "conftest.py"
 HEAD = """
 import os, signal, time

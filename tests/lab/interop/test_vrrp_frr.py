@@ -12,6 +12,7 @@ import itertools
 import os
 import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Callable
@@ -96,17 +97,22 @@ def family(request: pytest.FixtureRequest) -> int:
     return int(request.param)
 
 
+@pytest.fixture
+def directory():
+    """One that FRR's user may enter, unlike pytest's own."""
+    with tempfile.TemporaryDirectory(prefix="frr") as name:
+        os.chmod(name, 0o755)
+        yield Path(name)
+
+
 @pytest.mark.parametrize("ours_is_stronger", [True, False], ids=["ours-is-stronger", "frr-is-stronger"])
-def test_one_life_of_a_pair(family: int, ours_is_stronger: bool, tmp_path: Path) -> None:
-    tmp_path.chmod(0o755)
-    for folder in tmp_path.parents[:2]:
-        folder.chmod(0o755)
+def test_one_life_of_a_pair(family: int, ours_is_stronger: bool, directory: Path) -> None:
     usual = Facts(family=family, interval=INTERVAL)
     ours = usual.but(priority=101 if ours_is_stronger else 100, host=31)
     theirs = usual.but(priority=100 if ours_is_stronger else 101, host=32)
     down, back = usual.down() + SLACK, usual.down() + 5.0  # starting takes either of them a while
     strong = ours_is_stronger
-    with Stage(Agent(), ours, tmp_path, itertools.count(family * 10 + strong)) as stage:
+    with Stage(Agent(), ours, directory, itertools.count(family * 10 + strong)) as stage:
         pair = Pair(stage, ours, theirs)
         try:
             cells = [pair.master(strong, back, lambda: None)]

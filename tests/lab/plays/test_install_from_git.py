@@ -10,7 +10,7 @@ from cluster import Cluster
 from netns import SLOWER, wait
 from topology import DEMO
 
-pytestmark = pytest.mark.hosts
+pytestmark = [pytest.mark.hosts, pytest.mark.needs("git")]
 
 QUICK_START = pages.SITE / "quickstart.md"
 

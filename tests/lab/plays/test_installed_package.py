@@ -65,7 +65,11 @@ def install(source, folder):
     return "env", "-i", "-C", str(folder), "PATH=/usr/sbin:/usr/bin", str(folder / "venv/bin/lvs-agent")
 
 
-@pytest.mark.parametrize("source", [pages.ROOT, f"git+file://{pages.ROOT}"], ids=["checkout", "git"])
+@pytest.mark.parametrize(
+    "source",
+    [pages.ROOT, pytest.param(f"git+file://{pages.ROOT}", marks=pytest.mark.needs("git"))],
+    ids=["checkout", "git"],
+)
 def test_it_checks_a_file_and_serves_its_address(hosts, tmp_path, source):
     director, client = hosts
     agent = install(source, tmp_path)

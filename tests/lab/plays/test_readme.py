@@ -1,9 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of the README's first screen, as they stand, in a fresh clone on a fresh Debian 12 file system.
-
-The packages come from this machine's mirrors.
-"""
+"""The commands of the README's first screen, as they stand, in a fresh clone on a fresh Debian 12 and 13."""
 
 from __future__ import annotations
 
@@ -25,17 +22,14 @@ mkdir -p old; pivot_root . old; umount -l /old; cd /srv/checkout; exec bash -ec 
 MIRROR_SETTINGS = ("/etc/resolv.conf", "/etc/hosts", "/etc/ssl/certs/ca-certificates.crt")
 
 
-@pytest.fixture(scope="module")
-def root(tmp_path_factory):
+@pytest.fixture(scope="module", params=["bookworm", "trixie"])
+def root(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("debian") / "root"
-    sources = next(
-        path for path in ("/etc/apt/sources.list.d/debian.sources", "/etc/apt/sources.list") if os.path.exists(path)
-    )
     dump = ["apt-config", "dump", "--format", '%f "%v";%n', "Acquire::http", "Acquire::https"]
     proxies = folder.with_name("apt.conf")
     proxies.write_bytes(subprocess.run(dump, capture_output=True, check=True).stdout)
     build = ["mmdebstrap", "--quiet", "--variant=minbase", "--include=ca-certificates", f"--aptopt={proxies}"]
-    subprocess.run(["unshare", "--mount", "--propagation", "private", *build, "bookworm", folder, sources], check=True)
+    subprocess.run(["unshare", "--mount", "--propagation", "private", *build, request.param, folder], check=True)
     for path in MIRROR_SETTINGS:
         shutil.copy(path, folder / path[1:])
     subprocess.run(["git", "clone", "-q", pages.ROOT, folder / "srv" / "checkout"], check=True)
@@ -95,7 +89,7 @@ def test_the_tests_install_no_server_and_enable_no_service(root):
     before, enabled = packages(root), services(root)
     run(root, "tools/setup packages servers")
     assert before | {"keepalived"} <= packages(root)
-    assert not {"exim4-base", "nginx", "postgresql-15", "haproxy"} & packages(root)
+    assert not {"exim4-base", "nginx", "postgresql-common", "haproxy"} & packages(root)
     assert (root / "var/cache/lvs-lab/servers/tree/usr/sbin/exim4").exists()
     assert services(root) == enabled
     assert not (root / "usr/sbin/policy-rc.d").exists()

@@ -15,7 +15,7 @@ from netns import SLOWER, wait
 from topology import DEMO
 from transactions import SETTLED, Site
 
-pytestmark = pytest.mark.hosts
+pytestmark = [pytest.mark.hosts, pytest.mark.needs("history")]
 
 
 @pytest.fixture(scope="module", params=previous_release.COMMITS.values(), ids=previous_release.COMMITS)

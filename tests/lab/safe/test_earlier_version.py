@@ -9,7 +9,7 @@ import previous_release
 import pytest
 from netns import wait
 
-pytestmark = pytest.mark.hosts
+pytestmark = [pytest.mark.hosts, pytest.mark.needs("history")]
 
 
 @pytest.fixture(scope="module")

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """playbooks/site.yml over ssh on the demo's hosts: real systemd, real ip_vs. The tests follow one another.
 
-d1 and r1 have Debian 12, d2 and r2 Debian 13. `make plays` also runs those that are marked `long`.
+d1 and r1 have Debian 12, d2 and r2 Debian 13.
 """
 
 from __future__ import annotations
@@ -149,7 +149,6 @@ def test_the_second_play_changes_nothing(cluster):
     assert f"{VIP}: held by d1; backup: d2" in play.output, "the verdict uses the reports of the preflight"
 
 
-@pytest.mark.long
 def test_a_mistake_keeps_the_cluster_as_it_is(cluster):
     present = {name: state(cluster, name) for name in cluster.hosts}
     play = Play(cluster, director_config=CONFIG.replace("weight 1", "weight many"))
@@ -186,7 +185,6 @@ def test_a_change_is_reloaded_not_restarted(cluster):
     assert masters(cluster) == ["d1"]
 
 
-@pytest.mark.long
 def test_a_play_that_ended_before_the_reload_is_made_good(cluster):
     cluster.ssh("d1", "sed -i 's/persistence_timeout 77/persistence_timeout 78/' /etc/keepalived/keepalived.conf")
     play = Play(cluster, "--limit", "d1", persistence_timeout=78)
@@ -195,7 +193,6 @@ def test_a_play_that_ended_before_the_reload_is_made_good(cluster):
     assert wait(lambda: "-p 78" in table(cluster, "d1"), SETTLED, 0.2) is not None
 
 
-@pytest.mark.long
 def test_who_holds_the_address_now_is_changed_last(cluster):
     cluster.ssh("d2", "lvs-agent takeover --for 300")
     assert wait(lambda: masters(cluster) == ["d2"], SETTLED, 0.2) is not None
@@ -208,7 +205,6 @@ def test_who_holds_the_address_now_is_changed_last(cluster):
     assert Play(cluster, persistence_timeout=78).good
 
 
-@pytest.mark.long
 def test_another_engine_runs_the_same_file(cluster):
     play = Play(cluster, "--limit", "d2", director_engine="keepalived", persistence_timeout=78)
     assert play.good, play.output
@@ -258,7 +254,6 @@ def user(cluster, tmp_path_factory):
     return user
 
 
-@pytest.mark.long
 def test_the_quick_start_as_it_is_written_makes_a_cluster_that_serves(cluster, before, user):
     files = {block.caption: block.text for block in pages.blocks(QUICK_START) if block.caption}
     assert files == {block.caption: block.text for block in pages.blocks(README) if block.caption}
@@ -276,13 +271,13 @@ def test_the_quick_start_as_it_is_written_makes_a_cluster_that_serves(cluster, b
             user.type(line)
 
 
-@pytest.mark.long
 def test_the_quick_start_s_last_words_put_every_host_back(cluster, before, user):
     (words,) = re.findall(r"`(-e director_state=.*?)`", QUICK_START.read_text())
     user.type(f"ansible-playbook -i inventory.yml lvs.cluster.site {words}")
     assert wait(lambda: differences(cluster, before) == {}, SETTLED, 1) is not None, differences(cluster, before)
 
 
+@pytest.mark.needs("git")
 def test_a_git_repository_installs_as_well(cluster, user, tmp_path):
     other = pages.User(cluster, tmp_path / "other")
     other.install(QUICK_START, f"git+file://{ROOT}")

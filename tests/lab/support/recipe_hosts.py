@@ -19,7 +19,7 @@ from netns import wait
 from pages import blocks, installed
 from recipe_clients import time_failover
 from recipes import ACCESS_RULES, ADDRESSES, DATABASE_SETTINGS, PAGE, PROXY, description, render_file
-from service_servers import AS_POSTGRES, PGBIN
+from service_servers import AS_POSTGRES, PGBIN, POSTGRESQL
 
 PROXY_UNIT_FILE = "/etc/systemd/system/haproxy.service"
 PROXY_UNIT = "[Service]\nType=notify\nExecStart=/usr/sbin/haproxy -Ws -f /etc/haproxy.cfg\n"
@@ -89,7 +89,7 @@ def install_databases(cluster):
         )
         shared = (
             *(f"{PGBIN}/../lib/{one}.so" for one in ("plpgsql", "libpqwalreceiver")),
-            "/usr/share/postgresql/15/timezonesets",
+            f"/usr/share/postgresql/{POSTGRESQL}/timezonesets",
         )
         copy_programs(cluster, [f"{PGBIN}/postgres", f"{PGBIN}/psql"], *map(os.path.normpath, shared), data)
     for host in cluster.hosts:

@@ -42,7 +42,7 @@ mount -t sysfs sys /sys; ip link set lo up; "$@" || exit $? """
 
 def place(item: pytest.Item) -> pytest.Mark | None:
     """The mark that sends a test elsewhere, or None when its place is here."""
-    if "LAB" in os.environ:
+    if "LAB" in os.environ or item.get_closest_marker("skip"):
         return None
     return item.get_closest_marker("uml") or item.get_closest_marker("netns")
 
@@ -169,13 +169,11 @@ class Elsewhere:
         mark = place(item)
         if mark is None:
             return None
-        if os.geteuid() != 0:
-            raise pytest.UsageError("tests marked uml or netns make namespaces: run them as root")
         item.session._setupstate.teardown_exact(nextitem)  # what the test before left set up for this one
         key = (item.path, mark.name)
         if key not in self.runs:
-            near = [other for other in item.session.items if other.path == item.path]
-            self.runs[key] = Run(mark, [other for other in near if (place(other) or mark).name == mark.name])
+            near = [other for other in item.session.items if other.path == item.path and place(other)]
+            self.runs[key] = Run(mark, [other for other in near if place(other).name == mark.name])
         item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
         for report in self.runs[key].take(item):
             item.ihook.pytest_runtest_logreport(report=report)

@@ -177,7 +177,8 @@ CREATE ROLE hashed LOGIN PASSWORD 'secret';
 """
 POSTGRES_RULES = "host all hashed all md5\nhost all clear all password\nhost all all all scram-sha-256\n"
 AS_POSTGRES = ("setpriv", "--reuid", "postgres", "--regid", "postgres", "--clear-groups")
-PGBIN = "/usr/lib/postgresql/15/bin"
+POSTGRESQL = 15 if Path("/usr/lib/postgresql/15").exists() else 17  # Debian 12 or 13
+PGBIN = f"/usr/lib/postgresql/{POSTGRESQL}/bin"
 
 
 class Server:

@@ -40,6 +40,6 @@ def mount() -> None:
     if os.geteuid() or (FOLDER / "layers/usr").exists() or not (FOLDER / "packages").exists():
         return
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS):
-        raise OSError(ctypes.get_errno(), "unshare")
+        return  # without namespaces no lab test runs, and tools/probe gives the reason
     (FOLDER / "layers").mkdir(exist_ok=True)
     subprocess.run(["sh", "-ec", OVERLAY + CONFIGURE, FOLDER, CHECKOUT], check=True)

@@ -205,10 +205,10 @@ def run_sequence(seed):
     return site.seen
 
 
-@pytest.mark.parametrize("first", range(0, 10_000, 2500))
-def test_every_sequence_ends_on_one_revision_that_serves(first):
+@pytest.mark.parametrize(("first", "end"), [(0, 500), (500, 2500), (2500, 10_000)])
+def test_every_sequence_ends_on_one_revision_that_serves(first, end):
     seen = Counter()
-    for seed in range(first, first + 2500):
+    for seed in range(first, end):
         try:
             seen += run_sequence(seed)
         except Exception as error:

@@ -130,6 +130,7 @@ def outcome_of(check):
         (flood, True, False, "the answer does not end within 2"),
     ],
 )
+@pytest.mark.needs("openssl")
 def test_the_end_of_a_page(context, monkeypatch, behave, secured: bool, ok: bool, text: str) -> None:
     monkeypatch.setattr(stream_io, "MAX_TIMEOUTS", 2)  # and one more
     with server(behave, context if secured else None) as port:
@@ -139,6 +140,7 @@ def test_the_end_of_a_page(context, monkeypatch, behave, secured: bool, ok: bool
     assert text in outcome.text
 
 
+@pytest.mark.needs("openssl")
 def test_genhash_takes_what_came_before_a_reset(context, capsys) -> None:
     with server(reset, context) as port:
         assert genhash(["-s", "127.0.0.1", "-p", str(port), "-u", "/", "-S"]) == 0

@@ -22,6 +22,7 @@ def key_and_certificate(tmp_path_factory):
 
 
 @pytest.mark.parametrize("cipher", ["AES128-GCM-SHA256", "ECDHE-RSA-AES128-SHA"])
+@pytest.mark.needs("openssl")
 def test_a_server_with_one_old_cipher_is_reached(key_and_certificate, cipher) -> None:
     theirs = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     theirs.load_cert_chain(key_and_certificate)

@@ -9,11 +9,14 @@ import ssl
 import subprocess
 from types import SimpleNamespace
 
+import pytest
+
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.tls_io import TlsConversation
 from lvs_agent.checks.tls_settings import Tls
 
 
+@pytest.mark.needs("openssl")
 def test_the_expiry_is_still_told(tmp_path):
     key, certificate = tmp_path / "key", tmp_path / "certificate"
     words = "openssl req -x509 -newkey rsa:2048 -nodes -days 3 -subj /CN=lab"

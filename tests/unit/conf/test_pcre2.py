@@ -172,7 +172,11 @@ def test_a_search_that_goes_back_far_is_not_a_runaway(text: bytes) -> None:
     [
         ("a(", (), "missing closing parenthesis, at character 2"),
         ("a**", ("caseless", "nonsense"), "PCRE2 has no option 'nonsense'"),
-        ("a\\Cb", ("utf",), "PCRE2 makes no machine code of it: no more memory"),
+        (
+            "a\\Cb",
+            ("utf",),
+            "PCRE2 makes no machine code of it: (no more memory|feature is not supported by the JIT compiler)",
+        ),
         ("\ud800", (), "'utf-8' codec can't encode character.*"),
         ("(" * 1000, (), "parentheses are too deeply nested, at character .*"),
     ],

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import os
 import pwd
+import tempfile
+from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, model, read
@@ -72,19 +74,23 @@ def test_users_who_do_not_exist_run_nothing(folder, monkeypatch):
     assert asked(folder / "ok", None, secure=True).startswith("enable_script_security forbids root")
 
 
-def test_another_user_needs_the_right(folder):
-    while folder != folder.parent:
-        os.chmod(folder, 0o755)
-        if folder.parent.name.startswith("pytest-of"):
-            break
-        folder = folder.parent
-    assert asked("/bin/true", NOBODY) == ("/bin/true", "-x")
-    secret = folder / "mine"
-    secret.write_text("#!/bin/sh\n")
-    secret.chmod(0o700)
-    assert asked(secret, NOBODY) == f"user nobody may not run {secret}"
+@pytest.mark.needs("root")
+def test_another_user_needs_the_right():
+    with tempfile.TemporaryDirectory(dir="/tmp") as directory:  # pytest's own directories are closed to others
+        script = Path(directory, "script")
+        script.write_text("#!/bin/sh\n")
+        refusal = f"user nobody may not run {script}"
+        for directory_mode, mode, expected in (
+            (0o755, 0o755, (str(script), "-x")),
+            (0o755, 0o700, refusal),
+            (0o700, 0o755, refusal),
+        ):
+            os.chmod(directory, directory_mode)
+            script.chmod(mode)
+            assert asked(script, NOBODY) == expected
 
 
+@pytest.mark.needs("root")
 def test_root_runs_nothing_that_others_may_write(folder):
     assert asked(folder / "open") == (f"{folder}/open", "-x")
     assert "everybody may write" in asked(folder / "open", secure=True)

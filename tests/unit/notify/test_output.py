@@ -40,7 +40,12 @@ def run(scripts, code, **options):
         (r"printf '\033[2J\377\0 \303\244'", {}, (0, r"\x1b[2J\xff\x00 ä")),
         ("yes ä | head -n 100000 | tr -d '\\n'; printf x", {}, (0, "..." + "ä" * 127 + "x")),
         ("echo waiting; sleep 600", {"timeout": 2}, (TIMED_OUT, "waiting")),
-        ("true", {"user": "no-such-user"}, (NOT_STARTED, "\"getpwnam(): name not found: 'no-such-user'\"")),
+        pytest.param(
+            "true",
+            {"user": "no-such-user"},
+            (NOT_STARTED, "\"getpwnam(): name not found: 'no-such-user'\""),
+            marks=pytest.mark.needs("root"),
+        ),
     ],
 )
 def test_the_end_of_the_output_is_kept_as_text(scripts, code, options, expected):

@@ -44,10 +44,7 @@ def test_statuses_come_back(scripts: Scripts) -> None:
     scripts.start(Job(("/bin/sh", "-c", "exit 7"), ident="bad"))
     scripts.start(Job(("/bin/sh", "-c", "kill -9 $$"), ident="killed"))
     scripts.start(Job(("/nowhere/at/all",), ident="missing"))
-    scripts.start(Job(("/bin/true",), user="no-such-user", ident="nobody"))
-    assert results(scripts, 5) == [
-        ("bad", 7), ("good", 0), ("killed", -9), ("missing", NOT_STARTED), ("nobody", NOT_STARTED),
-    ]  # fmt: skip
+    assert results(scripts, 4) == [("bad", 7), ("good", 0), ("killed", -9), ("missing", NOT_STARTED)]
 
 
 def test_what_is_started_before_the_helper_waits_for_it() -> None:
@@ -99,14 +96,13 @@ def test_the_helper_outlives_the_signals_that_end_its_owner(scripts: Scripts) ->
         assert results(scripts, 1) == [(number.name, 0)]
 
 
-def test_a_script_runs_as_its_user(scripts: Scripts, tmp_path: pathlib.Path) -> None:
-    tmp_path.chmod(0o777)
-    for parent in list(tmp_path.parents)[:3]:
-        parent.chmod(0o755)
-    out = tmp_path / "who"
-    scripts.start(Job(("/bin/sh", "-c", f"id -u > {out}"), user="nobody", ident="x"))
-    assert results(scripts, 1) == [("x", 0)]
-    assert int(out.read_text()) == pwd.getpwnam("nobody").pw_uid
+@pytest.mark.needs("root")
+def test_a_script_runs_as_its_user(scripts: Scripts) -> None:
+    is_nobody = ("/bin/sh", "-c", f'test "$(id -u)" = {pwd.getpwnam("nobody").pw_uid}')
+    scripts.start(Job(is_nobody, user="nobody", ident="nobody"))
+    scripts.start(Job(is_nobody, user="root", ident="root"))
+    scripts.start(Job(("/bin/true",), user="no-such-user", ident="unknown"))
+    assert results(scripts, 3) == [("nobody", 0), ("root", 1), ("unknown", NOT_STARTED)]
 
 
 def test_what_was_asked_for_is_started_although_the_owner_leaves_at_once(tmp_path: pathlib.Path) -> None:
@@ -163,6 +159,7 @@ def test_a_dead_helper_is_noticed_and_replaced(scripts: Scripts) -> None:
         (0o755, 0o755, (9, 0), "belongs to user 9"),
     ],
 )
+@pytest.mark.needs("root")
 def test_script_security(tmp_path, folder_mode: int, file_mode: int, owner: tuple, reason: str) -> None:
     script = tmp_path / "script"
     script.write_text("#!/bin/sh\n")
@@ -173,6 +170,7 @@ def test_script_security(tmp_path, folder_mode: int, file_mode: int, owner: tupl
     assert reason in (refusal or "") if reason else refusal is None, refusal
 
 
+@pytest.mark.needs("root")
 def test_script_security_looks_behind_symbolic_links(tmp_path: pathlib.Path) -> None:
     target = tmp_path / "target"
     target.write_text("#!/bin/sh\n")
@@ -184,6 +182,7 @@ def test_script_security_looks_behind_symbolic_links(tmp_path: pathlib.Path) -> 
     assert "No such file" in (insecure(str(tmp_path / "gone")) or "")
 
 
+@pytest.mark.needs("root")
 def test_an_insecure_script_is_not_run_as_root(scripts: Scripts, tmp_path: pathlib.Path) -> None:
     script = tmp_path / "script"
     script.write_text("#!/bin/sh\n")
@@ -193,6 +192,7 @@ def test_an_insecure_script_is_not_run_as_root(scripts: Scripts, tmp_path: pathl
     assert results(scripts, 2) == [("refused", NOT_STARTED), ("run", 0)]
 
 
+@pytest.mark.needs("root")
 def test_without_a_user_for_scripts_none_is_run_as_root_where_that_is_secured(scripts: Scripts) -> None:
     with pytest.raises(KeyError):
         pwd.getpwnam("keepalived_script")  # a host that has this user cannot show it

@@ -69,6 +69,7 @@ def in_a_child(*steps: plan_process.Process) -> list:
         (("checker_no_swap",), {"locked": True}),
     ],
 )
+@pytest.mark.needs("realtime")
 def test_it_is_what_the_file_says(lines, expected) -> None:
     (there, back) = in_a_child(process_plan(*lines), process_plan())
     assert {key: there[key] for key in expected} == expected

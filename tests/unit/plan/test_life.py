@@ -60,6 +60,7 @@ def test_what_the_file_says() -> None:
     assert planned("reload_file", "instance d1").reload_file == "/run/keepalived/d1_keepalived.reload"
 
 
+@pytest.mark.needs("root")
 def test_a_script_is_ended_after_its_time_with_what_it_started(tmp_path, caplog) -> None:
     mark = tmp_path / "mark"
     script = conf.model.Script(("/bin/sh", "-c", f"(sleep 30; touch {mark}) & touch {tmp_path}/ran; wait"), "root")

@@ -129,6 +129,7 @@ def test_each_url_is_proven_by_itself_and_once(proofs):
         ({"script_user": model.UserGroup("root")}, 0o755, "absent", "does not exist"),
     ],
 )
+@pytest.mark.needs("root")
 def test_a_script_is_not_run_as_root_where_the_daemon_does_not(tmp_path, monkeypatch, words, mode, path, why):
     monkeypatch.setattr("pwd.getpwnam", lambda _name: pwd.getpwuid(0))
     monkeypatch.setattr("os.geteuid", lambda: 0)

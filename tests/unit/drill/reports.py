@@ -4,14 +4,10 @@
 
 from __future__ import annotations
 
-import sys
-from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).parents[2] / "unit"))
-
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds, report
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import timeline
-from drill.logs import NEW, OLD, log
+
+from .logs import NEW, OLD, log
 
 NAMES = {OLD: "dir1", NEW: "dir2", "192.0.2.1": "dir1", "192.0.2.2": "dir2"}
 

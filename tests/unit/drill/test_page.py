@@ -10,7 +10,8 @@ import re
 import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import compare, picture
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import page
-from drill_reports import NAMES, drawn
+
+from .reports import NAMES, drawn
 
 VOID = {"meta", "br", "hr", "img", "input", "link"}
 

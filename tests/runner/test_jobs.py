@@ -1,0 +1,69 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The jobs that tests/tiers.yml gives, and which of them run at the same time."""
+
+from __future__ import annotations
+
+import pytest
+
+from testrun import ROOT
+from testrun.jobs import Job, choose_next, plan_jobs
+from testrun.tiers import Part, Suite, is_within, read_suite
+
+FILES = sorted(str(path.relative_to(ROOT)) for path in ROOT.glob("tests/**/test_*.py"))
+
+
+@pytest.mark.parametrize(
+    ("file", "test", "tier"),
+    [
+        ("tests/unit/test_a.py", "test_seed[1]", "quick"),
+        ("tests/laboratory/test_a.py", "test_other", "quick"),
+        ("tests/lab/test_a.py", "test_other", "ci"),
+        ("tests/lab/test_a.py", "test_seeds", "ci"),
+        ("tests/lab/test_a.py", "test_seed[10]", "all"),
+        ("tests/lab/test_a.py", "test_seed[1]", "quick"),
+    ],
+)
+def test_the_longest_path_and_the_last_pattern_decide(file, test, tier):
+    suite = Suite({}, {"tests/lab/test_a.py": {"test_seed": "all", "test_seed[?]": "quick"}, "tests/lab": {"*": "ci"}})
+    assert suite.find_tier(file, test) == tier
+
+
+def test_the_last_tier_runs_every_test_once():
+    suite = read_suite()
+    jobs = [job for job in plan_jobs(suite, FILES, "all", []) if job.environment == ".venv"]
+    for file in FILES:
+        tiers = []
+        for job in jobs:
+            if is_within(file, job.path) and not any(is_within(file, path) for path in job.excluded):
+                tiers += job.tiers
+        assert {tiers.count(tier) for tier in suite.list_tiers(file)} == {1}, file
+
+
+def test_a_file_of_no_part_is_refused():
+    with pytest.raises(ValueError, match=r"tests/new/test_a\.py belongs to no part"):
+        plan_jobs(read_suite(), [*FILES, "tests/new/test_a.py"], "quick", [])
+
+
+def test_the_quick_tier_sets_up_no_servers_and_no_second_python():
+    assert {step for job in plan_jobs(read_suite(), FILES, "quick", []) for step in job.setup} == {"packages", "image"}
+
+
+@pytest.mark.parametrize(
+    ("waiting", "running", "expected"),
+    [
+        ("timed pure", "hosts", "pure"),
+        ("hosts", "timed", None),
+        ("hosts timed", "hosts hosts", None),
+        ("timed", "timed pure background", "timed"),
+        ("alone", "background", None),
+        ("pure", "alone", None),
+        ("alone", "", "alone"),
+    ],
+)
+def test_which_lanes_run_together(waiting, running, expected):
+    def make_jobs(lanes):
+        return [Job(lane, ("quick",), ".venv", Part("", [], lane)) for lane in lanes.split()]
+
+    job = choose_next(make_jobs(waiting), make_jobs(running))
+    assert (job and job.path) == expected

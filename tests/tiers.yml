@@ -1,0 +1,232 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# How the tests run, and which command runs which of them. tools/run-tests reads this file.
+
+# A file belongs to the part with the longest path that contains it. Jobs start in the order of the parts.
+#
+#   lane                 pure; background: in virtual time, at a low priority; hosts: whole hosts;
+#                        timed: with protocol timers, never beside whole hosts; alone: beside nothing
+#   needs                names of tools/probe. Every lab test also needs `netns`, and what its marks say
+#   setup                steps of tools/setup. Every lab test also gets `packages`, and `servers` above the quick tier
+#   environment          the virtual environment, if not .venv
+#   runs                 by the tier of a run, the tier up to which it runs this part, if that is not the same
+#   prints_measurements  the output of passed tests is printed too
+#   downloads            it installs packages, so it keeps the machine's network
+parts:
+  unit:
+    title: unit tests, plays on localhost, packages, the test runner
+    # Each path is a job. The slowest directories are listed so that they run beside the rest.
+    paths: [tests/unit, tests/unit/conf, tests/unit/checks, tests/unit/parent, tests/unit/peers, tests/playbooks, tests/packaging, tests/runner]
+    lane: pure
+  scenarios: {title: simulations, paths: [tests/scenarios], lane: background}
+  unit39:
+    title: unit tests and simulations on Python 3.9
+    paths: [tests/unit, tests/scenarios]
+    lane: pure
+    needs: [python3.9]
+    setup: [venv39]
+    environment: .venv39
+    runs: {ci: quick, all: all}
+
+  hosts: {title: site.yml on whole hosts, paths: [tests/lab/site], lane: hosts, needs: [hosts], setup: [image]}
+  change: {title: a change as one transaction, paths: [tests/lab/transaction], lane: hosts, needs: [hosts], setup: [image]}
+  ufw: {title: every method through ufw in QEMU, paths: [tests/lab/ufw], lane: hosts, needs: [hosts], setup: [image, qemu, firewalls]}
+  boots: {title: whole hosts and their systemd units, paths: [tests/lab/whole_hosts], lane: hosts, needs: [hosts], setup: [image]}
+
+  ipvs: {title: the kernel's IPVS table and its connections, paths: [tests/lab/ipvs], lane: timed}
+  lab: {title: the agent's processes and the lab itself, paths: [tests/lab], lane: timed}
+  checks: {title: health checks on real kernels, paths: [tests/lab/checks], lane: timed}
+  beside: {title: the agent beside keepalived, paths: [tests/lab/beside_keepalived], lane: timed}
+  vrrp: {title: several routers on a segment, paths: [tests/lab/vrrp], lane: timed}
+  modules: {title: modules on real kernels, paths: [tests/lab/modules], lane: timed}
+
+  announce:
+    title: directors behind routers
+    paths: [tests/lab/announce]
+    lane: alone
+    needs: [hosts]
+    setup: [image]
+    prints_measurements: true
+  chaos: {title: random faults on real directors, paths: [tests/lab/chaos], lane: alone, prints_measurements: true}
+  commands: {title: every command with every example file, paths: [tests/lab/commands], lane: alone}
+  connections:
+    title: a thousand connections while directors fail and return
+    paths: [tests/lab/downloads]
+    lane: alone
+    prints_measurements: true
+  drills: {title: drills and incidents, paths: [tests/lab/drills], lane: alone, needs: [hosts], setup: [image, chromium]}
+  firewalls:
+    title: every method behind firewalld and ufw
+    paths: [tests/lab/firewalls]
+    lane: alone
+    needs: [hosts]
+    setup: [image, firewalls, firewalld2, newkernel]
+  floating:
+    title: a floating IP on whole hosts
+    paths: [tests/lab/floating]
+    lane: alone
+    needs: [hosts]
+    setup: [image]
+    prints_measurements: true
+  interop: {title: VRRP together with FRR, paths: [tests/lab/interop], lane: alone, setup: [frr]}
+  monitoring:
+    title: metrics and alerts by promtool, dumps, the status page in a browser
+    paths: [tests/lab/monitoring]
+    lane: alone
+    setup: [promtool, trixie, chromium]
+  plays:
+    title: every method and the manual's pages on whole hosts
+    paths: [tests/lab/plays]
+    lane: alone
+    needs: [hosts]
+    setup: [venv, image, ldirectord, cloudinit, qemu]
+  pools: {title: "a storm of failing checks, every limit, drains, alerts", paths: [tests/lab/pools], lane: alone}
+  readme:
+    title: the README's commands on a fresh Debian 12 and 13
+    paths: [tests/lab/plays/test_readme.py]
+    lane: alone
+    needs: [hosts, git]
+    prints_measurements: true
+    downloads: true
+  safe:
+    title: bad changes, upgrades and rollbacks on whole hosts
+    paths: [tests/lab/safe]
+    lane: alone
+    needs: [hosts]
+    setup: [image]
+    prints_measurements: true
+  versions: {title: an older nft and a newer BIRD, paths: [tests/lab/versions], lane: alone, setup: [programs]}
+
+# The first tier that runs a test:
+#
+#   quick  make test      about 5 minutes: every subsystem, with the tests that show the most for their time
+#   ci     .ci/run        about 30 minutes: those most likely to catch a regression
+#   all    make test-all  hours: more seeds, whole matrices, limits, and the long scenarios on whole hosts
+#
+# An entry is a directory or a file with its tier, or a file with a tier for each pattern of a test's name (* and ?).
+# The longest path decides, and in it the last pattern that matches. An entry that matches nothing fails the run.
+# Where the tests of a lab file build on one another, a test's tier must not be below the tier of those that it builds on.
+tiers:
+  tests/unit: quick
+  tests/unit/change/test_sequences.py:
+    test_every_sequence_ends_on_one_revision_that_serves: all
+    test_every_sequence_ends_on_one_revision_that_serves[0-*]: quick
+    test_every_sequence_ends_on_one_revision_that_serves[500-*]: ci
+  tests/unit/checks/test_answers.py:
+    test_the_end_of_a_page[drip-*]: ci
+    test_the_end_of_a_page[flood-*]: ci
+  tests/unit/cli/test_exit_statuses.py: {test_a_closed_pipe_is_silent: ci}
+  tests/unit/cli/test_file_commands.py: {test_a_full_disk_is_reported_in_one_line: ci}
+  tests/unit/cli/test_findings.py: {test_check_a_reload_and_the_roles_give_one_verdict: ci}
+  tests/unit/conf/test_cache.py: {test_mistakes_behind_and_before_other_blocks: ci}
+  tests/unit/conf/test_explain.py: {test_the_bad_example_is_bad_and_the_good_one_is_good: ci}
+  tests/unit/conf/test_ignored.py: ci
+  tests/unit/conf/test_mutations.py: ci
+  tests/unit/conf/test_odd_words.py: ci
+  tests/unit/conf/test_planned.py: {test_documents_made_at_random_are_planned: ci}
+  tests/unit/conf/test_round_trip.py: {test_every_declared_field_alone: ci}
+  tests/unit/conf/test_rule_help.py: ci
+  tests/unit/conf/test_syntax.py: {test_a_file_may_grow_to_many_lines: ci, test_nothing_runs_away: ci}
+  tests/unit/convert/test_proof.py: {test_each_director_keeps_its_meaning_or_the_difference_is_reported: ci}
+  tests/unit/docs/test_bench_page.py: ci
+  tests/unit/incident/test_incident_page.py: {test_a_hundred_thousand_events: all}
+  tests/unit/prove/test_prove.py: {"*": ci, test_the_command: quick}
+  tests/unit/test_earlier_programs.py: ci
+  tests/unit/test_laws.py: {test_no_*_in_a_circle: ci}
+
+  tests/scenarios: quick
+  tests/scenarios/test_cluster.py:
+    "*": ci
+    test_a_schedule_that_revealed_a_fault: quick
+    test_no_guarantee_is_broken: all
+    test_no_guarantee_is_broken[?]: quick
+    test_no_guarantee_is_broken[??]: ci
+    test_the_shortcuts_change_no_result: all
+  tests/scenarios/test_linked_directors.py: {test_random_faults: ci}
+  tests/scenarios/test_random_faults.py: ci
+
+  tests/packaging: ci
+  tests/packaging/test_archive.py: quick
+  tests/playbooks: ci
+  tests/playbooks/test_older_ansible.py: quick
+  tests/playbooks/test_orders.py: {test_site_changes_last_who_holds_addresses_and_else_who_will: quick}
+  tests/playbooks/test_play_answers.py: quick
+  tests/runner: ci
+  tests/runner/test_jobs.py: quick
+
+  tests/lab: ci
+  tests/lab/agent/test_control_socket.py: quick
+  tests/lab/agent/test_fail_safe.py:
+    test_a_stuck_vrrp_process_is_replaced_and_one_director_has_the_address: quick
+    test_a_restart_with_a_changed_file_moves_nothing: quick
+  tests/lab/agent/test_mastership.py: all
+  tests/lab/agent/test_one_engine.py: {"*": all, test_a_second_agent_is_refused_and_harms_nobody: ci}
+  tests/lab/agent/test_reload_any_file.py: all
+  tests/lab/agent/test_repeated_signals.py: all
+  tests/lab/agent/test_restart_adverts.py: all
+
+  tests/lab/beside_keepalived/test_parity.py: all
+
+  tests/lab/checks/test_checker_follows.py: all
+  tests/lab/checks/test_checker_starts.py: all
+  tests/lab/checks/test_checker_times.py: all
+  tests/lab/checks/test_checks_real.py: all
+  tests/lab/checks/test_equal_checks_served.py: all
+  tests/lab/checks/test_keepalived_checkers.py: all
+  tests/lab/checks/test_prepared_table_kernel.py: all
+  tests/lab/checks/test_served_by_checks.py: quick
+
+  tests/lab/environment/test_run_in_guest.py: {"*": all, test_outcomes_are_those_of_the_inner_run: ci}
+  tests/lab/environment/test_uml.py: all
+
+  tests/lab/ipvs/test_connections_kept.py: {"*": all, test_nobody_is_lost: quick}
+  tests/lab/ipvs/test_convert_table.py: all
+  tests/lab/ipvs/test_ipvs_commands.py: all
+  tests/lab/ipvs/test_sharing_connections.py: all
+  tests/lab/ipvs/test_simulate.py: all
+  tests/lab/ipvs/test_sync_daemon.py: all
+  tests/lab/ipvs/test_sync_daemon_mishaps.py: all
+  tests/lab/ipvs/test_tables_of_files.py: all
+
+  tests/lab/modules/test_cluster_probe.py: quick
+  tests/lab/modules/test_director_announce.py: all
+  tests/lab/modules/test_drill_fault.py: quick
+  tests/lab/modules/test_drill_proof.py: all
+  tests/lab/modules/test_keepalived_config.py:
+    "*": all
+    test_a_file_that_was_there_before_comes_back: ci
+    test_no_secret_is_in_what_is_shown: ci
+  tests/lab/modules/test_real_server.py:
+    "*": all
+    test_what_it_does_it_undoes_to_the_byte: ci
+    test_the_address_never_answers_arp: ci
+    test_only_the_answers_of_nat_go_by_the_gateway: ci
+  tests/lab/modules/test_real_server_tunnel.py: all
+  tests/lab/modules/test_service_rules.py: quick
+  tests/lab/modules/test_uploads.py: all
+
+  tests/lab/site/test_site_play.py:
+    "*": all
+    test_the_first_play_makes_a_cluster_that_serves: quick
+    test_the_second_play_changes_nothing: quick
+  tests/lab/transaction/test_transaction.py: {test_a_rerun_after_an_interruption_ends_on_one_revision: all}
+
+  tests/lab/vrrp/test_vrrp_devices.py: all
+  tests/lab/vrrp/test_vrrp_link.py: quick
+  tests/lab/vrrp/test_vrrp_tracking.py: quick
+  tests/lab/vrrp/test_vrrp_vrf.py: all
+
+  tests/lab/announce: all
+  tests/lab/chaos: all
+  tests/lab/commands: all
+  tests/lab/downloads: all
+  tests/lab/drills: all
+  tests/lab/firewalls: all
+  tests/lab/floating: all
+  tests/lab/interop: all
+  tests/lab/monitoring: all
+  tests/lab/plays: all
+  tests/lab/pools: all
+  tests/lab/safe: all
+  tests/lab/ufw: all
+  tests/lab/versions: all

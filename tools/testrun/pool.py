@@ -1,0 +1,112 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs jobs as processes, as many at a time as their lanes allow."""
+
+from __future__ import annotations
+
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from . import OUTPUT, ROOT
+from .jobs import Job, choose_next
+from .needs import list_unmet
+from .results import FAILED, MACHINE, Result, Results, is_green, read_results, summarize
+
+POLL_SECONDS = 0.05
+
+
+class RunningJob:
+    """A job's process, its temporary directory and its output files."""
+
+    def __init__(self, job: Job, suffix: str) -> None:
+        self.job = job
+        self.log = OUTPUT / f"{job.stem}{suffix}.log"
+        self.junit = self.log.with_suffix(".xml")
+        self.differences = self.log.with_suffix(".differences")
+        self.junit.unlink(missing_ok=True)
+        self.differences.write_text("the machine was not compared, because the sandbox died")
+        self.temporary = tempfile.TemporaryDirectory(prefix="lvs-")
+        self.is_isolated = not list_unmet(["namespaces"])
+        self.started = time.monotonic()
+        with open(self.log, "wb") as log:
+            # Linux may divide CPU time by sessions first. In one session, all jobs would get less than one guest.
+            self.process = subprocess.Popen(
+                [*self._make_sandbox_command(), *self._make_pytest_command()],
+                cwd=ROOT / "tools",
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+            )
+
+    def _make_sandbox_command(self) -> list[str]:
+        command = [sys.executable, "-m", "testrun.sandbox"]
+        if self.is_isolated:
+            command += ["--isolate", "files" if self.job.part.downloads else "network"]
+        command += [self.temporary.name, str(self.differences)]
+        if self.job.part.lane == "background":
+            command.append(str(ROOT / "tools" / "low-priority"))
+        return command
+
+    def _make_pytest_command(self) -> list[str]:
+        python = str(ROOT / self.job.environment / "bin" / "python")
+        options = ["-q", f"--junitxml={self.junit}", "-o", "junit_family=xunit1", f"--tiers={','.join(self.job.tiers)}"]
+        options += [f"--ignore={path}" for path in self.job.excluded]
+        if self.is_isolated:  # tests find their processes by a path, which must not be the same in another job's /tmp
+            options.append(f"--basetemp=/tmp/{Path(self.temporary.name).name}")
+        if self.job.part.prints_measurements:
+            options.append("-raP")
+        if unmet := list_unmet(self.job.needs):
+            python = sys.executable  # the job's own environment may be what is missing
+            options.append(f"--unmet={unmet[0]}")
+        return [python, "-m", "pytest", *options, self.job.path]
+
+    def finish(self) -> Results:
+        """Clean up after the process has exited, and print how the job went."""
+        self.temporary.cleanup()
+        results = read_results(self.junit, self.process.returncode)
+        if differences := self.differences.read_text():
+            results[MACHINE] = Result(FAILED, differences)
+        if self.job.part.prints_measurements or not is_green(results):
+            print(self.log.read_text(errors="replace"), differences, sep="")
+        print(f"{time.monotonic() - self.started:4.0f} s  {self.job.title}: {summarize(results.values())}")
+        return results
+
+
+def run_jobs(jobs: Sequence[Job], record: Callable[[Job, Results], None], suffix: str = "") -> None:
+    """Run the jobs, and call `record` as each one finishes. suffix: for the names of the output files.
+
+    After an interrupt or an error, wait until the running jobs have stopped their guests.
+    """
+    waiting = list(jobs)
+    running: list[RunningJob] = []
+    try:
+        while waiting or running:
+            while job := choose_next(waiting, [run.job for run in running]):
+                waiting.remove(job)
+                running.append(RunningJob(job, suffix))
+            time.sleep(POLL_SECONDS)
+            for run in list(running):
+                if run.process.poll() is not None:
+                    record(run.job, run.finish())
+                    running.remove(run)
+    finally:
+        for run in running:
+            run.process.send_signal(signal.SIGINT)
+        for run in running:
+            _wait_for_exit(run.process)
+            run.temporary.cleanup()
+
+
+def _wait_for_exit(process: subprocess.Popen[bytes]) -> None:
+    """A further interrupt cuts the teardown of the job's tests short, but not the cleanup."""
+    while process.poll() is None:
+        try:
+            process.wait()
+        except KeyboardInterrupt:
+            process.send_signal(signal.SIGINT)
