@@ -142,7 +142,7 @@ def test_no_request_fails(cluster, way: str) -> None:
     def replaced() -> tuple:
         return tuple(d1.child(name) not in (None, pid) for name, pid in zip(("checker", "vrrp"), children))
 
-    becomes(replaced, new, 60)
+    becomes(replaced, new, 5 if way in ("checker killed", "vrrp killed") else 60)
     assert wait(d1.serves, 60, 0.1) is not None
     assert wait(lambda: is_master(d1), 60, 0.1) is not None
     time.sleep(1.5)

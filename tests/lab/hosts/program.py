@@ -53,7 +53,7 @@ class Program:
             return
         family = [self, *self.below()]
         os.kill(self.pid, signal.SIGKILL)
-        deadline = time.monotonic() + 5
+        deadline = time.monotonic() + 60
         while time.monotonic() < deadline and any(program.runs() for program in family):
             time.sleep(0.002)
         if self.popen is not None:

@@ -94,8 +94,16 @@ def test_an_interface_that_is_not_there_is_left_out(index) -> None:
     assert netlink_io.batch([Address(ip("10.0.0.1"), 32, "gone")], {"va": index}).messages == ()
 
 
+def flatten_encap(fields: dict) -> dict:
+    """Debian 13's ip gives a tunnel's fields an object of their own; Debian 12's mixes them with the route's."""
+    tunnel = fields.get("encap")
+    if isinstance(tunnel, dict):
+        return {**fields, **tunnel, "encap": tunnel["encap_type"]}
+    return fields
+
+
 def routes(family: str, table: str) -> list[dict]:
-    return json.loads(iproute2("-j", family, "route", "show", "table", table, "proto", "18"))
+    return json.loads(iproute2("-j", family, "route", "show", "table", table, "proto", "18"), object_hook=flatten_encap)
 
 
 VIA = Hop(ip("10.0.0.254"), "va")
