@@ -7,7 +7,7 @@
 #   lane                 pure; background: in virtual time, at a low priority; hosts: whole hosts;
 #                        timed: with protocol timers, never beside whole hosts; alone: beside nothing
 #   needs                names of tools/probe. Every lab test also needs `netns`, and what its marks say
-#   setup                steps of tools/setup. Every lab test also gets `packages`, and `servers` above the quick tier
+#   setup                steps of tools/setup. Every lab test also gets `packages`, and `servers` after the quick tier
 #   environment          the virtual environment, if not .venv
 #   runs                 by the tier of a run, the tier up to which it runs this part, if that is not the same
 #   prints_measurements  the output of passed tests is printed too
@@ -66,7 +66,7 @@ parts:
     paths: [tests/lab/floating]
     lane: alone
     needs: [hosts]
-    setup: [image]
+    setup: [venv, image, deb]
     prints_measurements: true
   interop: {title: VRRP together with FRR, paths: [tests/lab/interop], lane: alone, setup: [frr]}
   monitoring:
@@ -93,7 +93,7 @@ parts:
     paths: [tests/lab/safe]
     lane: alone
     needs: [hosts]
-    setup: [image]
+    setup: [image, deb]
     prints_measurements: true
   versions: {title: an older nft and a newer BIRD, paths: [tests/lab/versions], lane: alone, setup: [programs]}
 
@@ -168,7 +168,7 @@ tiers:
   tests/lab/beside_keepalived/test_parity.py: all
 
   tests/lab/checks/test_checker_follows.py: all
-  tests/lab/checks/test_checker_starts.py: all
+  tests/lab/checks/test_checker_starts.py: {"*": all, test_the_next_checker_knows_*: ci}
   tests/lab/checks/test_checker_times.py: all
   tests/lab/checks/test_checks_real.py: all
   tests/lab/checks/test_equal_checks_served.py: all

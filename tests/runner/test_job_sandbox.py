@@ -24,7 +24,6 @@ def test_temporary_files_are_removed(checkout):
 
 def test_a_changed_mode_is_reported(checkout):
     assert run_script(checkout, "chmod 755 ~/..") == RED
-    assert "with mode 1777" in checkout.output.partition("gone: ")[2]
     assert "with mode 0755" in checkout.output.partition("new: ")[2]
 
 

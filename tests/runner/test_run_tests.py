@@ -33,12 +33,16 @@ def test_it(resource):
 NEEDS_ROOT = "import pytest\n@pytest.mark.needs('root')\ndef test_it(): assert False"
 
 
+def wait_for_file(checkout, runner, name):
+    while not (checkout.root / ".cache" / name).exists():
+        assert runner.poll() is None, runner.stdout.read()
+        time.sleep(0.05)
+
+
 def interrupt(checkout, number, *words):
     """Signal a run while WAITS_ONCE waits. Return its output."""
     with checkout.start(*words) as runner:
-        while not (checkout.root / ".cache/started").exists():
-            assert runner.poll() is None, runner.stdout.read()
-            time.sleep(0.05)
+        wait_for_file(checkout, runner, "started")
         runner.send_signal(number)
         assert runner.wait() == 130
         assert (checkout.root / ".cache/released").exists()
@@ -59,6 +63,31 @@ def test_an_interrupt_waits_for_the_teardown_and_starts_nothing_more(checkout, n
     assert not (checkout.root / ".cache/finished").exists()
     assert list(checkout.root.glob(".cache/tests/lab-*")) == []
     assert list(checkout.temporary.iterdir()) == []
+
+
+def test_a_second_interrupt_kills_a_job_that_ignores_the_first(checkout):
+    ignores = "import signal\nsignal.signal(signal.SIGINT, lambda *_: open('.cache/ignored', 'w').close())"
+    checkout.write("tests/unit/test_d.py", ignores + WAITS_ONCE)
+    with checkout.start("unit") as runner:
+        wait_for_file(checkout, runner, "started")
+        runner.send_signal(signal.SIGINT)
+        wait_for_file(checkout, runner, "ignored")
+        assert any(line.startswith("waiting for tests/unit") for line in runner.stdout)
+        runner.send_signal(signal.SIGINT)
+        assert runner.wait() == 130
+    assert not (checkout.root / ".cache/finished").exists()
+
+
+def test_the_jobs_of_a_killed_runner_clean_up(checkout):
+    checkout.write("tests/unit/test_d.py", WAITS_ONCE)
+    with checkout.start("unit") as runner:
+        wait_for_file(checkout, runner, "started")
+        runner.kill()
+    deadline = time.monotonic() + 60
+    while list(checkout.temporary.iterdir()):
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+    assert (checkout.root / ".cache/released").exists()
 
 
 @pytest.mark.needs("git")
@@ -114,8 +143,22 @@ def test_simulations_run_at_a_low_priority(checkout):
         ("lab", "def test_it(): assert False", "1 passed, 1 failed, 0 skipped"),
         ("lab", "import pytest\ndef test_it(): pytest.skip()", "1 passed, 0 failed, 1 skipped"),
         ("lab", "import os\ndef test_it(): os._exit(0)", "1 passed, 1 failed, 0 skipped"),
+        ("lab", "import pytest\ndef test_it(): pytest.exit('', 0)", "2 passed, 1 failed, 0 skipped"),
+        (
+            "lab",
+            "def test_before(): assert not os.path.exists('.cache/ran')" + FAILS_ONCE,
+            "2 passed, 1 failed, 0 skipped",
+        ),
     ],
-    ids=["a pure test gets no second try", "in the background", "fails twice", "skipped", "pytest dies"],
+    ids=[
+        "a pure test gets no second try",
+        "in the background",
+        "fails twice",
+        "skipped",
+        "pytest dies",
+        "pytest.exit",
+        "each attempt fails",
+    ],
 )
 def test_what_is_red(checkout, part, text, last):
     checkout.write(f"tests/{part}/test_d.py", text)
@@ -147,10 +190,11 @@ def test_what_the_machine_cannot_run_is_named_and_not_set_up(checkout):
     assert checkout.run("unit", "lab", LACKS="ptrace") == (0, "1 passed, 0 failed, 1 skipped")
     assert "NOT RUN on this machine:\n  needs ptrace: it is missing\n        1 of: real kernels\n" in checkout.output
     assert "setup: packages" not in checkout.output
+    assert checkout.run("lab", LACKS="ptrace") == (1, "0 passed, 0 failed, 1 skipped")
 
 
 @pytest.mark.parametrize(("part", "need"), [("lab", "ptrace"), ("unit", "root")])
 def test_the_strict_switch_makes_an_unmet_need_a_failure(checkout, part, need):
     checkout.write("tests/unit/test_d.py", NEEDS_ROOT)
-    assert checkout.run(part, LACKS=need, LVS_TESTS_STRICT="1")[0] == 1
+    assert checkout.run("scenarios", part, LACKS=need, LVS_TESTS_STRICT="1")[0] == 1
     assert f"needs {need}: it is missing" in checkout.output

@@ -3,7 +3,7 @@
 """Sets up and runs the tests of tests/tiers.yml. The last line counts them; the logs are in .cache/tests.
 
 Tests that this machine cannot run are left out and listed, with the reason. With LVS_TESTS_STRICT=1 they fail the run.
-Any other skip fails it too, and so does a test that leaves the machine changed.
+A run also fails if no test could run, if a test is skipped for another reason, or if one leaves the machine changed.
 A lab file with a failed test runs once more, alone. A test that passes then is reported as flaky, and the run is green.
 """
 
@@ -23,7 +23,7 @@ from .needs import STRICT, is_strict, list_unmet
 from .pool import run_jobs
 from .progress import Progress
 from .report import format_report
-from .results import Results, deserves_rerun, is_green, merge_rerun
+from .results import NOT_RUN, Results, deserves_rerun, is_green, merge_rerun
 from .tiers import TIERS, Suite, read_suite
 
 MOST_RERUNS = 8
@@ -53,7 +53,7 @@ def set_up(jobs: Sequence[Job]) -> None:
     """Install what the jobs need that this machine can run."""
     unmet = list_unmet(need for job in jobs for need in job.needs)
     if unmet and is_strict():
-        sys.exit("\n  ".join([f"run-tests: {STRICT} is 1, and some tests cannot run here:", *unmet]))
+        sys.exit("\n  ".join([f"run-tests: {STRICT} is set, and some tests cannot run here:", *unmet]))
     steps = dict.fromkeys(step for job in jobs if not list_unmet(job.needs) for step in job.setup)
     if steps and subprocess.call([ROOT / "tools" / "setup", *steps]):
         sys.exit("run-tests: the set-up failed")
@@ -84,6 +84,8 @@ def run_tests(jobs: Sequence[Job], *, resume: bool) -> bool:
     print(f"=== {time.monotonic() - started:.0f} s without the set-up", *format_report(finished), sep="\n")
     if not all(map(is_green, finished.values())):
         return False
+    if all(result.outcome == NOT_RUN for results in finished.values() for result in results.values()):
+        return False
     if resume:  # nothing is left to continue, so the next run starts anew
         for job in jobs:
             progress.forget(job)
@@ -96,7 +98,7 @@ def main() -> int:
     try:
         suite = read_suite()
         options = parse_options(suite)
-        jobs = plan_jobs(suite, files, options.tier, [os.path.normpath(name) for name in options.names])
+        jobs = plan_jobs(suite, files, options.tier, [os.path.relpath(ROOT / name, ROOT) for name in options.names])
     except ValueError as error:
         sys.exit(f"run-tests: {error}")
     if options.list:

@@ -19,7 +19,7 @@ UNMET = "not run, "
 
 def is_strict() -> bool:
     """True if an unmet need is a failure."""
-    return os.environ.get(STRICT) == "1"
+    return os.environ.get(STRICT, "") not in ("", "0")
 
 
 @functools.cache

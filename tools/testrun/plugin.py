@@ -39,6 +39,12 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             item.add_marker(pytest.mark.skip(reason=UNMET + unmet[0]))
 
 
+def pytest_keyboard_interrupt(excinfo: pytest.ExceptionInfo[BaseException]) -> None:
+    """`pytest.exit` with status 0 would hide the tests that come after it."""
+    if isinstance(excinfo.value, pytest.exit.Exception) and excinfo.value.returncode == 0:
+        raise pytest.UsageError("a test has ended the run with pytest.exit")
+
+
 def _list_needs(item: pytest.Item) -> list[str]:
     needs: list[str] = []
     for mark in item.iter_markers():

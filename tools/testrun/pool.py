@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
 import signal
 import subprocess
 import sys
@@ -25,7 +27,8 @@ class RunningJob:
 
     def __init__(self, job: Job, suffix: str) -> None:
         self.job = job
-        self.log = OUTPUT / f"{job.stem}{suffix}.log"
+        self.name = f"{job.stem}{suffix}"
+        self.log = OUTPUT / f"{self.name}-{os.getpid()}.log"  # another run may have the same job
         self.junit = self.log.with_suffix(".xml")
         self.differences = self.log.with_suffix(".differences")
         self.junit.unlink(missing_ok=True)
@@ -67,8 +70,7 @@ class RunningJob:
         return [python, "-m", "pytest", *options, self.job.path]
 
     def finish(self) -> Results:
-        """Clean up after the process has exited, and print how the job went."""
-        self.temporary.cleanup()
+        """Read the results after the process has exited, and print how the job went."""
         results = read_results(self.junit, self.process.returncode)
         if differences := self.differences.read_text():
             results[MACHINE] = Result(FAILED, differences)
@@ -76,6 +78,14 @@ class RunningJob:
             print(self.log.read_text(errors="replace"), differences, sep="")
         print(f"{time.monotonic() - self.started:4.0f} s  {self.job.title}: {summarize(results.values())}")
         return results
+
+    def close(self) -> None:
+        """Remove the temporary directory, and give the output files their final names."""
+        self.temporary.cleanup()
+        self.differences.unlink(missing_ok=True)
+        for path in (self.log, self.junit):
+            if path.exists():
+                path.replace(OUTPUT / f"{self.name}{path.suffix}")
 
 
 def run_jobs(jobs: Sequence[Job], record: Callable[[Job, Results], None], suffix: str = "") -> None:
@@ -94,19 +104,22 @@ def run_jobs(jobs: Sequence[Job], record: Callable[[Job, Results], None], suffix
             for run in list(running):
                 if run.process.poll() is not None:
                     record(run.job, run.finish())
+                    run.close()
                     running.remove(run)
     finally:
         for run in running:
             run.process.send_signal(signal.SIGINT)
         for run in running:
-            _wait_for_exit(run.process)
-            run.temporary.cleanup()
+            _wait_for_exit(run)
+            run.close()
 
 
-def _wait_for_exit(process: subprocess.Popen[bytes]) -> None:
-    """A further interrupt cuts the teardown of the job's tests short, but not the cleanup."""
-    while process.poll() is None:
+def _wait_for_exit(run: RunningJob) -> None:
+    """A further interrupt makes the sandbox kill the job, but does not prevent the cleanup."""
+    while run.process.poll() is None:
         try:
-            process.wait()
+            with contextlib.suppress(OSError):  # the terminal or the pipe may be gone
+                print(f"waiting for {run.job.title}; another interrupt kills it")
+            run.process.wait()
         except KeyboardInterrupt:
-            process.send_signal(signal.SIGINT)
+            run.process.send_signal(signal.SIGINT)

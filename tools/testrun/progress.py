@@ -19,7 +19,10 @@ if TYPE_CHECKING:
 
     from .jobs import Job
 
-SETTINGS = ("LVS_LAB_", "CHAOS_", "PYTEST_ADDOPTS", "RESTARTS", "ROUTED")
+SETTINGS = (
+    *("LVS_LAB_", "LVS_SEED", "LVS_HOURS", "CHAOS_", "LEDGER_", "LDIRECTORD_FILES"),
+    *("BUSY_PROCESSES", "CASES", "RESTARTS", "ROUTED", "PYTEST_ADDOPTS"),
+)
 """The variables that change what tests do begin with these."""
 
 
@@ -58,11 +61,10 @@ class Progress:
 
     def save(self, job: Job, results: Results) -> None:
         """Save the results if every test has passed, and the sources are still the same."""
+        self.forget(job)
         has_passed = all(result.outcome in (PASSED, FLAKY) for result in results.values())
         if has_passed and self.sources and self.sources == identify_sources():
             _locate(job).write_text(json.dumps([self.sources, results]))
-        else:
-            self.forget(job)
 
     def forget(self, job: Job) -> None:
         """Make the next run repeat the job."""

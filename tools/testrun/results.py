@@ -74,12 +74,11 @@ def deserves_rerun(results: Results) -> bool:
 
 
 def merge_rerun(first: Results, second: Results) -> Results:
-    """Return the results of two attempts. A test that passed once and failed once is flaky."""
-    results = dict(first)
-    for name, after in second.items():
-        before = results.setdefault(name, after)
-        if {before.outcome, after.outcome} == {PASSED, FAILED}:
-            results[name] = Result(FLAKY, before.log or after.log)
+    """Return the results of the second attempt. A test that failed first and passed then is flaky."""
+    results = {**first, **second}
+    for name, before in first.items():
+        if (before.outcome, results[name].outcome) == (FAILED, PASSED):
+            results[name] = Result(FLAKY, before.log)
     return results
 
 

@@ -14,6 +14,7 @@ import contextlib
 import ctypes
 import fcntl
 import os
+import shutil
 import signal
 import socket
 import struct
@@ -45,6 +46,8 @@ def mount(*words: str | Path) -> None:
 
 def isolate_files(temporary: Path) -> None:
     """Enter a mount namespace with `temporary` as /tmp, which also catches fixed names such as keepalived's dumps."""
+    temporary.mkdir()
+    temporary.chmod(0o1777)
     call_libc("unshare", CLONE_NEWNS)
     mount("--make-rprivate", "/")
     for name in (ROOT, sys.base_prefix, sys.prefix, os.environ.get("LVS_LAB_CACHE", ROOT)):
@@ -66,11 +69,13 @@ def isolate_network() -> None:
 
 
 def run_command(command: list[str]) -> int:
-    """Run a command, pass interrupts on, and reap orphans as init would. Return its exit status."""
+    """Run a command and reap orphans as init would; return its status. A second interrupt kills the command."""
     child = os.posix_spawn(command[0], command, os.environ, setsigmask=(), setsigdef=(signal.SIGINT, signal.SIGPIPE))
+    stop_signal = signal.SIGINT
     while True:
         if signal.sigwait({signal.SIGINT, signal.SIGCHLD}) == signal.SIGINT:
-            os.kill(child, signal.SIGINT)
+            os.kill(child, stop_signal)
+            stop_signal = signal.SIGKILL
         statuses = reap_children()
         if child in statuses:
             return os.waitstatus_to_exitcode(statuses[child])
@@ -101,33 +106,29 @@ def kill_leftovers() -> list[str]:
     return lines
 
 
-def main() -> int:
-    """Run the job and write the report. Return the job's exit status."""
-    signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGCHLD})
-    call_libc("prctl", PR_SET_PDEATHSIG, signal.SIGINT)
-    call_libc("prctl", PR_SET_CHILD_SUBREAPER, 1)
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--isolate", choices=("files", "network"), help="network includes files")
-    parser.add_argument("temporary", type=Path, help="an empty directory, which the caller removes")
-    parser.add_argument("report", type=Path, help="gets a line for each difference")
-    parser.add_argument("command", nargs=argparse.REMAINDER)
-    options = parser.parse_args()
-
-    temporary = options.temporary
-    temporary.chmod(0o1777)
-    os.environ["TMPDIR"] = str(temporary)
-    if options.isolate:
-        isolate_files(temporary)
-        temporary = Path("/tmp")
-        del os.environ["TMPDIR"]
-    if options.isolate == "network":
-        isolate_network()
-    directories = [*machine.SYSTEM_DIRECTORIES, *map(str, (temporary, temporary.parent, Path.home(), ROOT))]
-    (temporary / "home").mkdir(exist_ok=True)
-    os.environ["HOME"] = str(temporary / "home")
+def set_environment(home: Path) -> None:
+    """Give the job a new home, and the same locale and umask for every user."""
+    os.environ.setdefault("GIT_CONFIG_GLOBAL", os.path.expanduser("~/.gitconfig"))  # for safe.directory
+    home.mkdir(exist_ok=True)
+    os.environ["HOME"] = str(home)
     os.environ["LC_ALL"] = "C.UTF-8"
     os.umask(0o022)
     os.chdir(ROOT)
+
+
+def run_job(options: argparse.Namespace) -> int:
+    """Run the job and write the report. Return the job's exit status."""
+    if options.isolate:
+        isolate_files(options.temporary / "tmp")
+        temporary = Path("/tmp")
+        os.environ.pop("TMPDIR", None)
+    else:
+        temporary = options.temporary
+        os.environ["TMPDIR"] = str(temporary)
+    if options.isolate == "network":
+        isolate_network()
+    directories = [*machine.SYSTEM_DIRECTORIES, *map(str, (temporary, temporary.parent, os.path.expanduser("~"), ROOT))]
+    set_environment(temporary / "home")
 
     def read_facts() -> set[str]:
         facts = machine.read_modes(directories)
@@ -139,6 +140,27 @@ def main() -> int:
     status = run_command(options.command)
     differences = kill_leftovers() + machine.describe_differences(before, read_facts())
     options.report.write_text("\n".join(differences))
+    return status
+
+
+def main() -> int:
+    """Return the job's exit status."""
+    runner = os.getppid()
+    signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGCHLD})
+    call_libc("prctl", PR_SET_PDEATHSIG, signal.SIGINT)
+    call_libc("prctl", PR_SET_CHILD_SUBREAPER, 1)
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--isolate", choices=("files", "network"), help="network includes files")
+    parser.add_argument("temporary", type=Path, help="an empty directory; the caller removes it, unless it is killed")
+    parser.add_argument("report", type=Path, help="gets a line for each difference")
+    parser.add_argument("command", nargs=argparse.REMAINDER)
+    options = parser.parse_args()
+    mounts = os.open("/proc/self/ns/mnt", os.O_RDONLY) if options.isolate else None
+    status = run_job(options)
+    if os.getppid() != runner:
+        if mounts is not None:  # back to where no checkout is mounted below the directory
+            call_libc("setns", mounts, CLONE_NEWNS)
+        shutil.rmtree(options.temporary, ignore_errors=True)
     return status
 
 

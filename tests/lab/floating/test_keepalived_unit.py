@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias, commands
 from cluster import Cluster
-from director_plays import ROOT, STATE, engine
+from director_plays import KEEPALIVED_PACKAGE, ROOT, STATE, engine
 from netns import wait
 from topology import HostSpec, Topology
 
@@ -107,9 +107,9 @@ def test_drop_ins_and_dependencies_hold(host):
 
 
 def test_the_package_is_upgraded_removed_and_installed_beside_the_running_agent(host):
-    subprocess.run(["apt-get", "-q", "download", "keepalived"], cwd=host.folder, check=True, capture_output=True)
-    (package,) = host.folder.glob("keepalived_*.deb")
-    subprocess.run(["scp", "-q", "-F", f"{host.cluster.folder}/ssh_config", package, "d1:/root/k.deb"], check=True)
+    subprocess.run(
+        ["scp", "-q", "-F", f"{host.cluster.folder}/ssh_config", KEEPALIVED_PACKAGE, "d1:/root/k.deb"], check=True
+    )
     first = host.pid()
     for command in ("dpkg -i /root/k.deb", "dpkg --remove keepalived", "dpkg -i /root/k.deb"):
         host.sh(command)

@@ -19,6 +19,8 @@ from pathlib import Path
 from topology import HostSpec, Topology
 
 ROOT = Path(__file__).parents[3]
+KEEPALIVED_PACKAGE = ROOT / ".cache" / "deb" / "keepalived.deb"
+"""Downloaded by `tools/setup deb`."""
 INVENTORY = Path(__file__).parents[1] / "demo" / "inventory.yml"
 LOAD = Path(__file__).parents[1] / "hosts" / "load"
 VIP = "192.168.140.140"
@@ -146,11 +148,10 @@ def serve(cluster, name, address="0.0.0.0"):
 
 def without_keepalived(cluster, names, folder):
     """Take the package away, and have it in a repository of the host's own, of which it has no list as yet."""
-    subprocess.run(["apt-get", "-q", "download", "keepalived"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
-    (package,) = folder.glob("keepalived_*.deb")
+    package = folder / "keepalived.deb"
+    package.write_bytes(KEEPALIVED_PACKAGE.read_bytes())
     about = subprocess.run(["dpkg-deb", "--field", package], check=True, stdout=subprocess.PIPE, text=True).stdout
     digest = hashlib.sha256(package.read_bytes()).hexdigest()
-    (folder / "keepalived.deb").hardlink_to(package)
     (folder / "Packages").write_text(
         f"{about.strip()}\nFilename: ./keepalived.deb\nSize: {package.stat().st_size}\nSHA256: {digest}\n"
     )
