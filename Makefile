@@ -43,10 +43,11 @@ mypy:                  # the types, strictly
 	@tools/setup venv
 	MYPYPATH=agent:tools:.ansible/collections mypy --strict $(PACKAGES)
 
-sanity:                # ansible-test on a copy below ansible_collections/
+sanity:                # ansible-test with the newest and the oldest Python; release-check also takes those between
 	@tools/setup venv
 	@command -v shellcheck >/dev/null || tools/setup sanity
-	tools/ansible-test.sh sanity
+	tools/ansible-test.sh sanity --python $$(python -c 'import sysconfig; print(sysconfig.get_python_version())')
+	if tools/probe python3.9; then tools/ansible-test.sh sanity --python 3.9 --test compile --test import; fi
 
 conformance: setup     # VRRP row by row: the agent, Debian's keepalived and FRR (docs/conformance.md)
 	@tools/setup frr

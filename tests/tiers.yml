@@ -40,6 +40,10 @@ parts:
   vrrp: {title: several routers on a segment, paths: [tests/lab/vrrp], lane: timed}
   modules: {title: modules on real kernels, paths: [tests/lab/modules], lane: timed}
 
+  restarts:  # A new parent has 10 s to adopt the children, and a guest that shares its CPU needs longer to start one.
+    title: restarts and drains while clients send requests
+    paths: [tests/lab/agent/test_agent_restart.py, tests/lab/checks/test_drain_kernel.py]
+    lane: alone
   announce:
     title: directors behind routers
     paths: [tests/lab/announce]
@@ -140,7 +144,9 @@ tiers:
     test_a_schedule_that_revealed_a_fault: quick
     test_no_guarantee_is_broken: all
     test_no_guarantee_is_broken[?]: quick
-    test_no_guarantee_is_broken[??]: ci
+    test_no_guarantee_is_broken[1?]: ci
+    test_no_guarantee_is_broken[2?]: ci
+    test_no_guarantee_is_broken[3?]: ci
     test_the_shortcuts_change_no_result: all
   tests/scenarios/test_linked_directors.py: {test_random_faults: ci}
   tests/scenarios/test_random_faults.py: ci

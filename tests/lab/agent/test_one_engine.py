@@ -46,6 +46,7 @@ class Director(Host):
         plug(self, "eth0", "br0", f"192.168.140.{last}/24")
         self.conf = f"/run/{name}.conf"
         Path(self.conf).write_text(CONF.format(vip=VIP, vrid=51))
+        Path(f"/run/{name}.log").touch()
 
     def agent(self, *words: str) -> tuple:
         return ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", *words)
