@@ -77,7 +77,7 @@ class Link:
         self._count = itertools.count()
 
     def run(self, until: float, jitter: float = 1.0) -> None:
-        while True:
+        for _step in range(100_000):
             wakes = [(session.wake_at(s), name) for name, s in self.sessions.items() if name in self.alive]
             moments = [(max(at, self.now), name) for at, name in wakes if at is not None]
             arrival = self._queue[0][0] if self._queue else float("inf")
@@ -92,6 +92,7 @@ class Link:
             else:
                 self.now = at
                 self._took(name, session.on_timer(self.sessions[name], self.now, jitter))
+        raise AssertionError(f"a session keeps waking up at {self.now}")
 
     def _took(self, name: str, step: session.Step) -> None:
         before, (self.sessions[name], packets) = self.sessions[name], step
