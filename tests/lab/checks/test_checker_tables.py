@@ -107,8 +107,14 @@ def tables(directors):
     """What both make of all files at once, and what is left when they have stopped."""
     run(directors, "".join(numbered(name) for name in FILES))
     checked(directors)
-    wait(lambda: directors[0].saved() == directors[1].saved(), 20, 0.5)
-    full = [director.saved() for director in directors]
+    full = []
+
+    def read_and_compare() -> bool:
+        """Keep this reading: in a busy guest, a check can time out before the next one."""
+        full[:] = [director.saved() for director in directors]
+        return full[0] == full[1]
+
+    wait(read_and_compare, 20, 0.5)
     for director in directors:
         director.stop(director.daemon)
         director.daemon = None
