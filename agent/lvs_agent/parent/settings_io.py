@@ -140,9 +140,12 @@ class Timetable:
         self._plan = parent.ParentSettings()
         self._file_version: tuple[int, int] | None = None
         self._due: parent.Due | None = None
+        self._polled_at = 0.0
 
     def configure(self, planned: parent.ParentSettings) -> None:
         """Use this plan from now on."""
+        if planned.timetable != self._plan.timetable:
+            self._polled_at = time.time()
         self._plan = planned
         self._check_timetable(0.0)
 
@@ -150,24 +153,30 @@ class Timetable:
         if not self._plan.timetable:
             self._loop.wake("timetable", None, self._check_timetable)
             return
+        now = time.time()
+        written_at = now
         try:
             stat = os.stat(self._plan.timetable)
             version = (stat.st_ino, stat.st_mtime_ns)
+            # A file that was moved here keeps its modification time, but came after the last poll.
+            written_at = min(now, max(self._polled_at, stat.st_mtime))
         except OSError:
             version = None
+        self._polled_at = now
         if version != self._file_version:
             self._file_version = version
-            self._read()
-        if self._due is not None and time.time() >= self._due.at:
-            self._now(self._due)
+            self._read(written_at)
+        if self._due is not None and now >= self._due.at:
+            self._run_scheduled_reload(self._due)
         self._loop.wake("timetable", self._loop.now() + POLL_INTERVAL, self._check_timetable)
 
-    def _read(self) -> None:
+    def _read(self, written_at: float) -> None:
+        """Read the file's time. It counts if it was in the future at `written_at`, even if it has passed since."""
         before, self._due = self._due, None
         if self._file_version is not None:
             try:
                 with open(self._plan.timetable, encoding="ascii", errors="replace") as file:
-                    due = parent.due(file.readline(64), time.time())
+                    due = parent.due(file.readline(64), written_at)
             except OSError as error:
                 due = error.strerror or str(error)
             if isinstance(due, str):
@@ -178,7 +187,7 @@ class Timetable:
         if before is not None and self._due is None:
             log.info("no reload at %s", time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(before.at)))
 
-    def _now(self, due: parent.Due) -> None:
+    def _run_scheduled_reload(self, due: parent.Due) -> None:
         if due.dated or not self._plan.repeat:
             pid_files.remove(self._plan.timetable)
         self._due = self._file_version = None

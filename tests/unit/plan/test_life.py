@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import os
 import time
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
-from lvs_agent.loop import Loop
 from lvs_agent.parent import settings_io
 from lvs_agent.parent.options import Options
 from lvs_agent.plan import parent
@@ -73,19 +73,81 @@ def test_a_script_is_ended_after_its_time_with_what_it_started(tmp_path, caplog)
     assert "No such file" in caplog.text
 
 
-def test_a_reload_at_its_time_and_a_file_that_is_taken_back(tmp_path) -> None:
-    path, loop, reloads = tmp_path / "at", Loop(), []
-    table = settings_io.Timetable(loop, lambda: reloads.append(1))
-    table.configure(parent.ParentSettings(timetable=str(path)))
-    path.write_text(time.strftime("%Y-%m-%d %H:%M:%S\n", time.localtime(time.time() + 3600)))
-    loop.turn(1.5)
-    assert not reloads
-    path.write_text(time.strftime("%Y-%m-%d %H:%M:%S\n", time.localtime(time.time() + 2)))
-    ends = time.monotonic() + 20
-    while not reloads and time.monotonic() < ends:
-        loop.turn(1.0)
-    assert reloads == [1]
-    assert not path.exists()
+class ScheduledReloads:
+    """A Timetable with its file and its loop, in virtual time. Times are seconds after NOW."""
+
+    def __init__(self, path, monkeypatch) -> None:
+        self.path = path
+        self.elapsed = 0.0
+        self.reloads = []
+        clock = SimpleNamespace(time=self.now, strftime=time.strftime, localtime=time.localtime)
+        monkeypatch.setattr(settings_io, "time", clock)
+        self.timetable = settings_io.Timetable(self, lambda: self.reloads.append(self.elapsed))
+
+    def now(self) -> float:
+        return NOW + self.elapsed
+
+    def wake(self, _key, _when, callback) -> None:
+        self.callback = callback
+
+    def start(self, **settings) -> None:
+        self.timetable.configure(parent.ParentSettings(timetable=str(self.path), **settings))
+
+    def write(self, line: str, modified: float) -> None:
+        self.path.write_text(line)
+        os.utime(self.path, (NOW + modified, NOW + modified))
+
+    def poll(self, *times: float) -> None:
+        for elapsed in times:
+            self.elapsed = elapsed
+            self.callback(self.now())
+
+
+@pytest.fixture
+def schedule(tmp_path, monkeypatch):
+    return ScheduledReloads(tmp_path / "at", monkeypatch)
+
+
+def test_a_reload_comes_at_the_time_written_last_and_removes_the_file(schedule) -> None:
+    schedule.start()
+    schedule.write("2027-01-15 09:00:00Z", modified=0.5)
+    schedule.poll(1)
+    schedule.write("2027-01-15 08:00:04Z", modified=1.5)
+    schedule.poll(2, 3, 4, 5, 3601)
+    assert schedule.reloads == [4]
+    assert not schedule.path.exists()
+
+
+def test_removing_the_file_cancels_the_reload(schedule) -> None:
+    schedule.write("08:00:02Z", modified=-1)
+    schedule.start()
+    schedule.path.unlink()
+    schedule.poll(1, 2, 3)
+    assert schedule.reloads == []
+
+
+@pytest.mark.parametrize("line", ["08:00:02Z", "2027-01-15 08:00:02Z"])
+@pytest.mark.parametrize(
+    ("polled", "modified", "reloads"),
+    [
+        pytest.param(1.5, 1.7, [2.5], id="written-before-its-time"),
+        pytest.param(1.5, 2.2, [], id="written-after-its-time"),
+        pytest.param(2.1, -60, [], id="an-old-file-is-moved-in"),
+    ],
+)
+def test_a_time_that_passes_between_two_polls(schedule, line, polled, modified, reloads) -> None:
+    schedule.start()
+    schedule.poll(polled)
+    schedule.write(line, modified)
+    schedule.poll(2.5, 3.5)
+    assert schedule.reloads == reloads
+
+
+def test_a_daily_reload_comes_once_a_day_and_not_at_the_start(schedule) -> None:
+    schedule.write("07:59:59Z", modified=-60)
+    schedule.start(repeat=True)
+    schedule.poll(1, 86398, 86399, 86400, 86401, 172799, 172800)
+    assert schedule.reloads == [86399, 172799]
 
 
 def test_the_marker_is_there_while_the_file_is_read(tmp_path) -> None:
