@@ -116,9 +116,6 @@ tiers:
     test_every_sequence_ends_on_one_revision_that_serves: all
     test_every_sequence_ends_on_one_revision_that_serves[0-*]: quick
     test_every_sequence_ends_on_one_revision_that_serves[500-*]: ci
-  tests/unit/checks/test_answers.py:
-    test_the_end_of_a_page[drip-*]: ci
-    test_the_end_of_a_page[flood-*]: ci
   tests/unit/cli/test_exit_statuses.py: {test_a_closed_pipe_is_silent: ci}
   tests/unit/cli/test_file_commands.py: {test_a_full_disk_is_reported_in_one_line: ci}
   tests/unit/cli/test_findings.py: {test_check_a_reload_and_the_roles_give_one_verdict: ci}

@@ -154,6 +154,7 @@ class Tls:
 
     def close(self) -> None:
         for listener in self.listeners:
+            listener.shutdown(socket.SHUT_RDWR)  # ends the thread that accepts
             listener.close()
 
 

@@ -200,6 +200,7 @@ class Sink:
                 return
 
     def close(self) -> None:
+        self.listener.shutdown(socket.SHUT_RDWR)  # ends the thread that accepts
         self.listener.close()
 
 

@@ -59,7 +59,7 @@ def silence(peer: socket.socket) -> None:
 def drip(peer: socket.socket) -> None:
     peer.sendall(ANSWER)
     while True:
-        time.sleep(0.1)
+        time.sleep(0.005)
         peer.sendall(b".")
 
 
@@ -96,18 +96,22 @@ def server(behave, context=None):
     thread.join(10)
 
 
-def outcome_of(check):
-    """The first outcome of a check."""
+def outcome_of(check, seconds_per_turn=None):
+    """The first outcome of a check. With `seconds_per_turn`, time passes by the loop's events and not by the clock."""
     loop, outcomes = Loop(), []
+    virtual_time = loop.now() + 3600  # so far ahead that no timer of the kernel expires
+    if seconds_per_turn:
+        loop.now = lambda: virtual_time
 
     def tell(_key, _before, _after, outcome) -> None:
         outcomes.append(outcome)
-        loop.stop()
 
-    loop.wake("limit", loop.now() + 30.0, lambda _now: loop.stop())
+    limit = loop.now() + 30.0
     runner = Runner(loop, tell, lambda: 0.0)
     runner.load({"check": (Schedule(60.0, retry=0, warmup=0.0), check)}, lambda _key: None)
-    loop.run()
+    while not outcomes and loop.now() < limit:
+        loop.turn(0.5)
+        virtual_time += seconds_per_turn or 0
     runner.stop()
     loop.close()
     return outcomes[0]
@@ -123,21 +127,27 @@ def outcome_of(check):
         (reset, False, False, "reading: Connection reset by peer"),
         (silence, False, False, "silence within 2 s"),
         (silence, True, False, "silence within 2 s"),
-        (drip, False, False, "the answer does not end within 6"),
-        (flood, False, False, "the answer does not end within 6"),
-        # within TLS there is one time limit for the whole answer
-        (drip, True, False, "the answer does not end within 2"),
-        (flood, True, False, "the answer does not end within 2"),
     ],
 )
 @pytest.mark.needs("openssl")
-def test_the_end_of_a_page(context, monkeypatch, behave, secured: bool, ok: bool, text: str) -> None:
-    monkeypatch.setattr(stream_io, "MAX_TIMEOUTS", 2)  # and one more
+def test_the_end_of_a_page(context, behave, secured: bool, ok: bool, text: str) -> None:
     with server(behave, context if secured else None) as port:
         end = Endpoint("127.0.0.1", port, 20.0 if behave in (close, reset) else 2.0)
         outcome = outcome_of(HttpCheck(end, (Url("/"),), tls=Tls() if secured else None))
     assert outcome.ok is ok, outcome
     assert text in outcome.text
+
+
+@pytest.mark.parametrize("behave", [drip, flood])
+@pytest.mark.parametrize(("secured", "seconds"), [(False, 6), (True, 2)])  # TLS has one limit for the whole response
+@pytest.mark.needs("openssl")
+def test_an_endless_response_fails_at_its_time_limit(context, monkeypatch, behave, secured, seconds) -> None:
+    monkeypatch.setattr(stream_io, "MAX_TIMEOUTS", 2)  # and one more
+    with server(behave, context if secured else None) as port:
+        check = HttpCheck(Endpoint("127.0.0.1", port, 2.0), (Url("/"),), tls=Tls() if secured else None)
+        outcome = outcome_of(check, seconds_per_turn=0.05)
+    assert outcome.ok is False, outcome
+    assert f"the answer does not end within {seconds}" in outcome.text
 
 
 @pytest.mark.needs("openssl")

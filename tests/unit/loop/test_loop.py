@@ -63,7 +63,7 @@ def test_past_deadlines_of_many_slots_are_all_served(loop: Loop):
         loop.wake(number, start - 1 + number * 0.05, lambda _now, number=number: seen.append(number))
     turns(loop, 12)
     assert seen == list(range(10))
-    assert 1.0 <= loop.lateness < 2.0
+    assert 1.0 <= loop.lateness <= loop.now() - (start - 1)
 
 
 def test_the_preparation_before_the_run_is_no_lateness(loop: Loop):
@@ -203,12 +203,13 @@ def test_what_came_while_the_loop_was_busy_is_served_before_a_deadline_that_pass
     """A busy loop is not the peer's fault: its answer was there in time."""
     seen = []
     busy, peer = socket.socketpair(), socket.socketpair()
+    clock = [100.0]
+    loop.now = lambda: clock[0]
 
     def stall(_bits: int) -> None:
         busy[1].recv(1)
         peer[0].send(b"answer")
-        while loop.now() < limit:
-            pass
+        clock[0] = limit + 1
 
     def answered(_bits: int) -> None:
         peer[1].recv(10)

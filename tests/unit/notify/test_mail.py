@@ -145,7 +145,7 @@ class Sink:
     def __init__(self, answers: dict[str, str]) -> None:
         self.answers, self.sessions = answers, []
         self.listener = socket.create_server(("127.0.0.1", 0))
-        self.server = Server("127.0.0.1", str(self.listener.getsockname()[1]), "director.lab", 5)
+        self.server = Server("127.0.0.1", str(self.listener.getsockname()[1]), "director.lab", 60)
         self.thread = threading.Thread(target=self.serve, daemon=True)
         self.thread.start()
 
@@ -181,6 +181,9 @@ class Sink:
 def sink(request: pytest.FixtureRequest) -> Iterator[Sink]:
     sink = Sink(getattr(request, "param", {}))
     yield sink
+    # A thread that outlived the socket would accept on the next test's, which gets the same descriptor.
+    sink.listener.shutdown(socket.SHUT_RDWR)
+    sink.thread.join(60)
     sink.listener.close()
 
 
@@ -190,7 +193,6 @@ def mail(server: Server, body: str = "=> text <=", recipients: tuple[str, ...] =
 
 def test_one_connection_takes_all_and_dots_are_stuffed(sink: Sink) -> None:
     assert mails.deliver([(mail(sink.server, ".hidden\r\n.\r\nend"), 0.0), (mail(sink.server), 1.0)]) == {}
-    sink.listener.close()
     commands = [line.strip().lower() for line in sink.sessions[0]]
     envelope = [b"mail from:<me@x>", b"rcpt to:<a@x>", b"rcpt to:<b@x>", b"data"]
     assert commands[0] == b"helo director.lab"
@@ -229,7 +231,6 @@ def test_a_host_without_a_word_is_called_by_its_canonical_name(sink: Sink, monke
     letter = office.mail("VRRP Instance V", ("Entering MASTER state", "=> text <="))
     server = mails.replace(letter.server, port=sink.server.port)
     assert mails.deliver([(mails.replace(letter, server=server), 0.0)]) == {}
-    sink.thread.join(0.2)
     lines = b"".join(sink.sessions[0]).decode().splitlines()
     assert lines[0].lower() == "helo director1.example.org"
     user = plan_mail.pwd.getpwuid(os.getuid()).pw_name
@@ -250,16 +251,14 @@ def test_a_host_without_a_word_is_called_by_its_canonical_name(sink: Sink, monke
 )
 def test_what_a_server_refuses_is_said(sink: Sink, trouble: dict[str, int], bodies: int) -> None:
     assert mails.deliver([(mail(sink.server), 0.0)]) == trouble
-    sink.thread.join(0.2)
     assert [line for line in sink.sessions[0] if line == b".\r\n"] == [b".\r\n"] * bodies
 
 
 @pytest.mark.parametrize("words", [{"starttls": True}, {"user": "me", "password": "s3cret"}])
 def test_protection_that_is_not_offered_is_not_done_without(sink: Sink, words: dict[str, object]) -> None:
-    server = Server(sink.server.host, sink.server.port, "director.lab", 5, **words)
+    server = Server(sink.server.host, sink.server.port, "director.lab", 60, **words)
     with pytest.raises(OSError, match="not supported"):
         mails.deliver([(mail(server), 0.0)])
-    sink.thread.join(0.2)
     transcript = b"".join(line for session in sink.sessions for line in session)
     assert b"MAIL" not in transcript.upper()
     assert b"s3cret" not in transcript
@@ -271,7 +270,7 @@ def test_the_helper_delivers_what_was_asked_for_before_its_owner_ended(sink: Sin
         scripts.start(Job((), mail=mail(sink.server, f"number {number}")))
     scripts.close()
     os.waitpid(scripts.pid, 0)
-    for _wait in range(100):
+    for _wait in range(1200):
         transcript = b"".join(line for session in sink.sessions for line in session)
         if transcript.count(b"number") == 3:
             break

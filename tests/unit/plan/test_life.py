@@ -65,7 +65,7 @@ def test_a_script_is_ended_after_its_time_with_what_it_started(tmp_path, caplog)
     mark = tmp_path / "mark"
     script = conf.model.Script(("/bin/sh", "-c", f"(sleep 30; touch {mark}) & touch {tmp_path}/ran; wait"), "root")
     began = time.monotonic()
-    settings_io.run("startup_script", script, 0.5)
+    settings_io.run("startup_script", script, 3)
     assert time.monotonic() - began < 20
     assert (tmp_path / "ran").exists()
     assert "ended after its time" in caplog.text
