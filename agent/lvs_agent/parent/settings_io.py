@@ -138,7 +138,7 @@ class Timetable:
     def __init__(self, loop: Loop, reload: Callable[[], object]) -> None:
         self._loop, self._reload = loop, reload
         self._plan = parent.ParentSettings()
-        self._file_version: tuple[int, int] | None = None
+        self._file_version: tuple[int, int, int] | None = None
         self._due: parent.Due | None = None
         self._polled_at = 0.0
 
@@ -146,6 +146,7 @@ class Timetable:
         """Use this plan from now on."""
         if planned.timetable != self._plan.timetable:
             self._polled_at = time.time()
+            self._due = self._file_version = None
         self._plan = planned
         self._check_timetable(0.0)
 
@@ -157,7 +158,7 @@ class Timetable:
         written_at = now
         try:
             stat = os.stat(self._plan.timetable)
-            version = (stat.st_ino, stat.st_mtime_ns)
+            version = (stat.st_ino, stat.st_mtime_ns, stat.st_size)
             # A file that was moved here keeps its modification time, but came after the last poll.
             written_at = min(now, max(self._polled_at, stat.st_mtime))
         except OSError:
@@ -165,7 +166,10 @@ class Timetable:
         self._polled_at = now
         if version != self._file_version:
             self._file_version = version
+            replaced = self._due
             self._read(written_at)
+            if version is not None and replaced is not None and replaced.at <= written_at:
+                self._reload()  # it was due before the file got its next time
         if self._due is not None and now >= self._due.at:
             self._run_scheduled_reload(self._due)
         self._loop.wake("timetable", self._loop.now() + POLL_INTERVAL, self._check_timetable)

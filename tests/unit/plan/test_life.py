@@ -82,7 +82,11 @@ class ScheduledReloads:
         self.reloads = []
         clock = SimpleNamespace(time=self.now, strftime=time.strftime, localtime=time.localtime)
         monkeypatch.setattr(settings_io, "time", clock)
-        self.timetable = settings_io.Timetable(self, lambda: self.reloads.append(self.elapsed))
+        self.timetable = settings_io.Timetable(self, self.reload)
+
+    def reload(self) -> None:
+        self.reloads.append(self.elapsed)
+        self.timetable.configure(self.settings)
 
     def now(self) -> float:
         return NOW + self.elapsed
@@ -91,7 +95,8 @@ class ScheduledReloads:
         self.callback = callback
 
     def start(self, **settings) -> None:
-        self.timetable.configure(parent.ParentSettings(timetable=str(self.path), **settings))
+        self.settings = parent.ParentSettings(timetable=str(self.path), **settings)
+        self.timetable.configure(self.settings)
 
     def write(self, line: str, modified: float) -> None:
         self.path.write_text(line)
@@ -141,6 +146,31 @@ def test_a_time_that_passes_between_two_polls(schedule, line, polled, modified, 
     schedule.write(line, modified)
     schedule.poll(2.5, 3.5)
     assert schedule.reloads == reloads
+
+
+def test_a_time_that_passed_while_the_keyword_was_removed_is_forgotten(schedule) -> None:
+    schedule.write("2027-01-15 08:00:02Z", modified=-1)
+    schedule.start()
+    schedule.timetable.configure(parent.ParentSettings())
+    schedule.elapsed = 5000
+    schedule.start()
+    assert schedule.reloads == []
+
+
+def test_a_file_that_was_polled_while_empty_is_read_again(schedule) -> None:
+    schedule.write("", modified=0)
+    schedule.start()
+    schedule.write("08:00:02Z", modified=0)
+    schedule.poll(1, 2)
+    assert schedule.reloads == [2]
+
+
+def test_writing_the_next_time_keeps_a_reload_that_was_already_due(schedule) -> None:
+    schedule.write("08:00:02Z", modified=-1)
+    schedule.start()
+    schedule.write("08:00:09Z", modified=2.2)
+    schedule.poll(2.5, 3.5, 9.5, 10.5)
+    assert schedule.reloads == [2.5, 9.5]
 
 
 def test_a_daily_reload_comes_once_a_day_and_not_at_the_start(schedule) -> None:
