@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import contextlib
+import http.client
+import os
+import signal
 import socket
 import subprocess
 import sys
 import time
-import urllib.request
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import program_io as program
@@ -50,27 +52,40 @@ def ask(port, request=b""):
             return stream.read()
 
 
+def fetch_metrics(port, process):
+    """The program waits only 0.1 s for a request, so it is paused until the request is sent."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=LIMIT)) as connection:
+        process.send_signal(signal.SIGSTOP)
+        try:
+            os.waitpid(process.pid, os.WUNTRACED)
+            connection.request("GET", "/metrics")
+        finally:
+            process.send_signal(signal.SIGCONT)
+        response = connection.getresponse()
+        assert response.status == 200
+        return response.read().decode()
+
+
 def test_a_director_understands_it():
     with running("--figure", "command", "run=echo 25", "--figure", "processor", "importance=0", "threshold=100") as (
         port,
-        _started,
+        started,
     ):
         for request in (b"", b"hello\n", b"x" * 9000):
             line = ask(port, request)
             assert parse_answer(line.rstrip(b"\n")) == AgentAnswer(share=75)
-        with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=LIMIT) as answer:
-            text = answer.read().decode()
+        text = fetch_metrics(port, started)
         assert 'lvs_load_agent_busy_ratio{figure="command echo 25"} 0.2500' in text
         assert 'figure="processor"' in text
 
 
 def test_the_kernels_figures_are_there():
     figures = ("processor", "memory", "run_queue", "connections port=80 most=100")
-    with running(*(word for one in figures for word in ("--figure", *one.split()))) as (port, _started):
+    with running(*(word for one in figures for word in ("--figure", *one.split()))) as (port, started):
         answer = parse_answer(ask(port).rstrip(b"\n"))
         assert answer == AgentAnswer(share=answer.share)
         assert 10 <= answer.share <= 100
-        assert ask(port, b"GET /metrics HTTP/1.1\r\n\r\n").count(b"busy_ratio{") == len(figures)
+        assert fetch_metrics(port, started).count("busy_ratio{") == len(figures)
 
 
 def test_clients_that_say_nothing_keep_nobody_waiting():

@@ -265,11 +265,12 @@ def test_nothing_is_left_when_the_owner_has_left(tmp_path: pathlib.Path, monkeyp
     scripts.start(Job(("/bin/sh", "-c", never), ident="tracked"))
     scripts.start(Job(("/bin/sh", "-c", never), keep=True))
     scripts.start(Job(("/bin/sh", "-c", f"trap '' TERM; {never}"), user="root", queue="VI_2"))
+    lines(log_file, 4)  # all but the second of VI_1 have started
     scripts.close()
     scripts.wait()
     assert os.waitpid(scripts.pid, 0)[1] == 0
-    pids = lines(log_file, 1)
-    assert 2 <= len(pids) <= 5, "who is asked for and ended at once may not have said its number"
+    pids = lines(log_file, 4)
+    assert 4 <= len(pids) <= 5, "who is asked for and ended at once may not have said its number"
     assert not [pid for pid in pids if os.path.exists(f"/proc/{pid}")]
 
 

@@ -141,7 +141,7 @@ class Agent:
         text = self.next.read_text()
         if text.startswith("slow "):
             self.reading.touch()
-            time.sleep(0.5)
+            self.until(lambda: not self.reading.exists())
             text = text[5:]
         if text.startswith("bad"):
             return Config(Document(0), errors=True, rendered=[text])

@@ -81,6 +81,8 @@ def test_a_child_that_dies_while_a_reload_is_read_leaves_what_it_ran_to_its_succ
     os.kill(agent.pid, signal.SIGHUP)
     agent.until(agent.reading.exists)
     os.kill(before, signal.SIGKILL)
+    assert ends_within(before, 10)
+    agent.reading.unlink()
     agent.until(lambda: (agent.status()["vrrp"] or {}).get("serial") == 7)
     assert agent.status()["vrrp"]["began"] == 1
     after = agent.child("vrrp")

@@ -155,8 +155,8 @@ def test_another_key_is_nobody(pair: Callable[..., Any], monkeypatch: pytest.Mon
     returns.configure(other)
     returns.on_returning()
     until(loop, lambda: messages.Returned(switch=False) in outbox)
+    until(loop, lambda: report(serves)["shown_out"] > 0)
     assert not report(returns)["directors"]["127.0.0.1"]["answers"]
-    assert report(serves)["shown_out"] > 0
 
 
 @pytest.mark.parametrize(("known", "share", "codes"), [(80, 0.2, []), (10, 0.9, ["connections-missing"])])
