@@ -91,7 +91,8 @@ class ScheduledReloads:
     def now(self) -> float:
         return NOW + self.elapsed
 
-    def wake(self, _key, _when, callback) -> None:
+    def wake(self, _key, when, callback) -> None:
+        self.next_poll = when
         self.callback = callback
 
     def start(self, **settings) -> None:
@@ -104,6 +105,7 @@ class ScheduledReloads:
 
     def poll(self, *times: float) -> None:
         for elapsed in times:
+            assert self.next_poll == self.now() + settings_io.POLL_INTERVAL
             self.elapsed = elapsed
             self.callback(self.now())
 
