@@ -22,12 +22,12 @@ import os, time, pytest
 @pytest.fixture
 def resource():
     yield
-    time.sleep(0.5)
+    time.sleep(0.5)  # a slow teardown, for which the runner must wait
     open(".cache/released", "w").close()
 def test_it(resource):
     if not os.path.exists(".cache/started"):
         open(".cache/started", "w").close()
-        time.sleep(120)
+        time.sleep(120)  # until the interrupt
         open(".cache/finished", "w").close()
 """
 NEEDS_ROOT = "import pytest\n@pytest.mark.needs('root')\ndef test_it(): assert False"

@@ -145,8 +145,10 @@ def test_no_request_fails(cluster, way: str) -> None:
     becomes(replaced, new, 5 if way in ("checker killed", "vrrp killed") else 60)
     assert wait(d1.serves, 60, 0.1) is not None
     assert wait(lambda: is_master(d1), 60, 0.1) is not None
-    time.sleep(1.5)
-    if way != "reloaded":
+    time.sleep(1.5)  # a round of checks, in which the table must not change and no request may fail
+    if way in ("checker killed", "vrrp killed"):
+        cluster.d2.await_adverts(4)  # three whole intervals and more, in which the backup must not take over
+    elif way != "reloaded":
         cluster.d2.await_adverts(1)  # a new master's first advert is past, so this one shows that its timer runs
     figures, odd = load.stop(), watch.stop()
     print(f"{way}: {figures}")
