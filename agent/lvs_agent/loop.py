@@ -67,10 +67,13 @@ class _Wheel:
         self._next: float | None = None
         """The earliest deadline, cached; None if it has to be computed."""
 
-    def set(self, key: Hashable, when: float | None, due: Due) -> None:
+    def cancel(self, key: Hashable) -> None:
         old = self._slot_of.pop(key, None)
         if old is not None and old.pop(key)[0] == self._next:
             self._next = None
+
+    def set(self, key: Hashable, when: float | None, due: Due) -> None:
+        self.cancel(key)
         if when is None:
             return
         if self._next is not None and when < self._next:
@@ -129,6 +132,8 @@ class Loop:
         self.wake = self._wheel.set
         """wake(key, when, due): set, replace or (when None) clear the one deadline of `key`; `due(now)` is called once
         when it is reached."""
+        self.cancel = self._wheel.cancel
+        """cancel(key): clear the deadline of `key`, if it has one."""
         self._afterwards: list[Callable[[], None]] = []
         self.afterwards = self._afterwards.append
         """afterwards(work): call `work()` once at the end of this iteration, for work that is cheaper in batches."""

@@ -43,6 +43,9 @@ class Process:
     def now(self):
         return self.world.now
 
+    def cancel(self, key):
+        self.wake(key, None, None)
+
     def wake(self, key, when, call):
         self.due[key] = mine = object()
         if when is not None:

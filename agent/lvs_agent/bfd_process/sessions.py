@@ -101,7 +101,7 @@ class BfdSessions:
         self._wake(name)
 
     def _end(self, name: str) -> None:
-        self._loop.wake(("bfd", name), None, lambda _now: None)
+        self._loop.cancel(("bfd", name))
         neighbour = self._bfd_states.pop(name)
         self.states.pop(name, None)
         neighbour.sender.send(session.admin_down_packet(neighbour.session).encode())

@@ -163,7 +163,7 @@ class Task(Generic[CheckT_co]):
         self.abandon()
         self.context.repeating.discard(self)
         self.context.slots.release(self)
-        self.loop.wake(self, None, self.start)
+        self.loop.cancel(self)
         self.siblings.remove(self)
         if self.started is not None:
             self.wake_siblings()

@@ -80,7 +80,7 @@ class Client:
     def closed(self) -> None:
         """Cancel the timers of a closed connection."""
         self._set_timeout(None)
-        self._loop.wake(("control next", self.number), None, lambda _now: None)
+        self._loop.cancel(("control next", self.number))
 
     def ready(self, events: int) -> None:
         """Handle an event of the socket: readable, writable, or closed."""

@@ -122,7 +122,7 @@ class Connection:
 
     def close(self) -> None:
         """Close the connection and do not reconnect."""
-        self._loop.wake(("connect", self._name), None, self._connect)
+        self._loop.cancel(("connect", self._name))
         was_connected, self.is_connected = self.is_connected, False
         if self._socket is not None:
             self._loop.forget(self._socket.fileno())

@@ -216,7 +216,7 @@ class Listener:
         """Close one client's connection."""
         number = client.sock.fileno()
         if self.clients.pop(number, None) is not None:
-            self.loop.wake(("metrics", number), None, lambda _now: None)
+            self.loop.cancel(("metrics", number))
             self.loop.forget(number)
             client.sock.close()
             client.outbox = []

@@ -155,7 +155,7 @@ class Child:
     def stop(self, *, keep: bool = False) -> None:
         """Stop it gracefully. keep: it leaves its settings in the kernel."""
         self.needed, self.leaving, self.keeps_settings = False, bool(self.pid), keep
-        self._loop.wake(self, None, lambda _now: None)
+        self._loop.cancel(self)
         if keep and self.pid and not self.kind.advertises:
             os.kill(self.pid, signal.SIGKILL)
         else:

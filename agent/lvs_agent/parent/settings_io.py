@@ -152,7 +152,7 @@ class Timetable:
 
     def _check_timetable(self, _now: float) -> None:
         if not self._plan.timetable:
-            self._loop.wake("timetable", None, self._check_timetable)
+            self._loop.cancel("timetable")
             return
         now = time.time()
         written_at = now

@@ -123,7 +123,7 @@ class Statuses:
 
     def _finish(self, number: int) -> None:
         pending = self._pending.pop(number, None)
-        self._loop.wake(("status", number), None, lambda _now: None)
+        self._loop.cancel(("status", number))
         if pending is not None:
             for name in pending.missing:
                 pending.mark_silent(name)

@@ -79,7 +79,7 @@ class Stream:
         """Close the connection without calling `on_gone`."""
         if self._sock.fileno() >= 0:
             self._loop.forget(self._sock.fileno())
-            self._loop.wake(self, None, lambda _now: None)
+            self._loop.cancel(self)
             self._sock.close()
 
     def _watch(self) -> None:
@@ -195,7 +195,7 @@ class Caller:
 
     def close(self) -> None:
         """Close the connection and do not reconnect."""
-        self._loop.wake(self, None, lambda _now: None)
+        self._loop.cancel(self)
         if self.stream is not None:
             self.stream.close()
 

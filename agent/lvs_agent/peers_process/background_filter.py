@@ -32,7 +32,7 @@ class BackgroundFilter:
         self._wanted, self._is_outdated = wanted, True
         if not self._is_busy:
             self._is_busy, self._is_outdated = True, False
-            self._loop.wake(self, None, self._retry)
+            self._loop.cancel(self)
             work = self._rules.remove if wanted is None else functools.partial(self._rules.set, wanted)
             self._worker.run(work, self._on_done)
 

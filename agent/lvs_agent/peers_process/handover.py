@@ -200,7 +200,7 @@ class Handover:
         if self._loop.now() - self._switched_at > takeover.REFETCH_DELAYS[-1]:
             self._step_takeover(event)
             self._switched_at = math.inf
-            self._loop.wake("settled", None, self._on_settled)
+            self._loop.cancel("settled")
             self._filter.when_applied(self._on_switched)
         self._refetch(names)  # a failover does not wait for the filter
         self._filter.when_applied(functools.partial(self._refetch, names))

@@ -82,7 +82,7 @@ class Nodes:
 
     def close(self) -> None:
         """Stop pinging."""
-        self._loop.wake(self, None, self._ask)
+        self._loop.cancel(self)
         for sock in self._sockets.values():
             self._loop.forget(sock.fileno())
             sock.close()

@@ -157,7 +157,7 @@ class ConnectionReceiver:
 
     def close(self) -> None:
         """Stop, and close the socket."""
-        self._loop.wake(self, None, self._pass_on)
+        self._loop.cancel(self)
         self._socket.close()
 
     def compare(self, datagrams: Iterator[bytes], done: Callable[[int], None], tries: int = TRIES) -> None:

@@ -126,5 +126,5 @@ class Stubs:
     def _drop(self, sock: socket.socket) -> None:
         if self._open.pop(sock.fileno(), None) is not None:
             self._loop.forget(sock.fileno(), closing=True)
-            self._loop.wake(sock, None, lambda _now: None)
+            self._loop.cancel(sock)
             sock.close()

@@ -131,7 +131,7 @@ class Subagent:
     def _on_lost(self) -> None:
         self._session = None
         self._requests.clear()
-        self.loop.wake("snmp ping", None, self._ping)
+        self.loop.cancel("snmp ping")
         self._report()
 
     def _ping(self, now: float) -> None:
@@ -211,7 +211,7 @@ class Subagent:
         self.snapshot, self._tree = snapshot, Tree(self._parts(snapshot))
         duration = self.loop.now() - (self._asked_at or now)
         self._asked_at, self._good_until = 0.0, self.loop.now() + max(STATUS_TTL, duration * STATUS_BACKOFF_FACTOR)
-        self.loop.wake("snmp answer", None, lambda _now: None)
+        self.loop.cancel("snmp answer")
         self._send_answers()
 
     def _make_snapshot(self, status: StatusParts, statistics: TableCounters) -> Snapshot:

@@ -157,7 +157,7 @@ class Mastership:
     def _forget(self, names: Sequence[str]) -> None:
         for name in names:
             self.mastership_requests.pop(name, None)
-            self.loop.wake(("mastership", name), None, lambda _now: None)
+            self.loop.cancel(("mastership", name))
         self._publish_requests()
 
     def _publish_requests(self) -> None:

@@ -227,7 +227,7 @@ class Routers:
         before = dict(self.routers)
         self.routers.clear()  # in place: other objects refer to this dict
         for name in before:
-            self.loop.wake(("vrrp", name), None, lambda _now: None)
+            self.loop.cancel(("vrrp", name))
         for name, router in before.items():
             if names[name] != name:
                 log.info("(%s) has the name %s now", name, names[name])

@@ -106,7 +106,7 @@ class Tracking:
 
     def _scripts(self, plans: Mapping[str, TrackScript], *, presumed: bool) -> None:
         for name in [name for name, plan in self._plans.items() if plans.get(name) != plan]:
-            self._loop.wake(("script", name), None, _never)
+            self._loop.cancel(("script", name))
             del self._plans[name], self._scores[name], self._generations[name]
             self._running.discard(name)
             self._exit_statuses.pop(name, None)
@@ -226,10 +226,6 @@ class Tracking:
         self._running.add(name)
         ident = f"{name}\0{self._generations[name]}"
         self._start(Job(plan.argv, plan.user, plan.group, plan.timeout, ident=ident, capture=True))
-
-
-def _never(_now: float) -> None:
-    """The callback that clearing a deadline requires; it is never called."""
 
 
 def _verdict_text(kind: str, verdict: track.Verdict) -> str:

@@ -32,6 +32,9 @@ class Process:
     def now(self):
         return self.world.now
 
+    def cancel(self, key):
+        self.wake(key, None, None)
+
     def wake(self, key, when, due):
         self._timers[key] = timer = _Timer(self, due, self._timers.get(key))
         if when is not None:
@@ -159,7 +162,7 @@ class Caller:
         self._call()
 
     def close(self):
-        self._loop.wake(self, None, None)
+        self._loop.cancel(self)
         if self.stream is not None:
             self.stream.close()
 

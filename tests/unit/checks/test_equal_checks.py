@@ -43,6 +43,9 @@ class World:
     def now(self):
         return self.time
 
+    def cancel(self, key):
+        self.wake(key, None, None)
+
     def wake(self, key, when, due):
         self.timers.pop(key, None)
         if when is not None:

@@ -103,7 +103,7 @@ def test_a_cleared_deadline_wakes_nobody(loop: Loop):
     loop.wake("cleared", loop.now() + 0.01, lambda _now: None)
     loop.wake("later", loop.now() + 0.2, lambda _now: None)
     loop.turn(0)
-    loop.wake("cleared", None, lambda _now: None)
+    loop.cancel("cleared")
     start = loop.now()
     turns = 0
     while loop.now() < start + 0.15:
@@ -118,7 +118,7 @@ def test_a_callback_may_clear_and_move_deadlines_that_are_due_in_the_same_turn(l
 
     def first(now: float):
         seen.append("first")
-        loop.wake("cleared", None, first)
+        loop.cancel("cleared")
         loop.wake("moved", now + 0.01, lambda _now: seen.append("moved"))
 
     loop.wake("first", past, first)
@@ -213,7 +213,7 @@ def test_what_came_while_the_loop_was_busy_is_served_before_a_deadline_that_pass
 
     def answered(_bits: int) -> None:
         peer[1].recv(10)
-        loop.wake("limit", None, seen.append)
+        loop.cancel("limit")
         seen.append("answer")
 
     loop.watch(busy[1].fileno(), select.EPOLLIN, stall)

@@ -91,6 +91,9 @@ class ScheduledReloads:
     def now(self) -> float:
         return NOW + self.elapsed
 
+    def cancel(self, key):
+        self.wake(key, None, None)
+
     def wake(self, _key, when, callback) -> None:
         self.next_poll = when
         self.callback = callback

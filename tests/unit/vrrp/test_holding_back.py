@@ -41,7 +41,7 @@ class Host:
         }
         self.at, self.outbox, self.due = 0.0, [], {}
         self.one = SimpleNamespace(router=create(Settings(**{**usual, "addresses": ("a",), **settings})))
-        loop: Any = SimpleNamespace(now=lambda: self.at, wake=self.wake)
+        loop: Any = SimpleNamespace(now=lambda: self.at, wake=self.wake, cancel=lambda key: self.due.pop(key, None))
         self.returning = Returning(loop, {"V": self.one}, self.give, self.outbox.append)  # type: ignore[dict-item]
         self.returning.wait = 20.0
         self.serves = True
