@@ -13,7 +13,6 @@ import logging
 import os
 import select
 import signal
-import subprocess
 import sys
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
@@ -25,8 +24,8 @@ from .control import events
 from .ipc import messages
 from .ipc.child_loop import follow_parent
 from .loop import Loop
-from .paths import SYSTEM_SEARCH_PATH
 from .plan import segment as plan_segment
+from .programs_io import run_program
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -176,9 +175,7 @@ def neighbours(interface: str) -> list[tuple[str, str]]:
 
 
 def _run(words: list[str]) -> tuple[int, str, str]:
-    environment = dict(os.environ, PATH=f"{SYSTEM_SEARCH_PATH}:{os.environ.get('PATH', '')}")
-    process = subprocess.run(words, capture_output=True, text=True, check=False, timeout=20, env=environment)
-    return process.returncode, process.stdout, process.stderr
+    return run_program(words, timeout=20)
 
 
 def command(document: model.Document, seconds: float, *, as_json: bool) -> int:

@@ -184,12 +184,11 @@ def load_module() -> None:
     try:
         Ipvs().close()
     except NoIpvsError:
-        import subprocess  # noqa: PLC0415 - the module is seldom missing
+        from ..programs_io import NOT_STARTED, TIMED_OUT, run_program  # noqa: PLC0415 - the module is seldom missing
 
-        try:
-            subprocess.run(["modprobe", "ip_vs"], check=False, capture_output=True, timeout=10)
-        except (OSError, subprocess.TimeoutExpired) as error:
-            log.warning("modprobe ip_vs: %s", error)
+        result = run_program(["modprobe", "ip_vs"])
+        if result.status in (NOT_STARTED, TIMED_OUT):
+            log.warning("modprobe ip_vs: %s", result.stderr)
     except OSError:
         return
 
@@ -198,13 +197,9 @@ def has_scheduler(name: str) -> bool:
     """Whether the kernel has that scheduler or a module for it; True if that cannot be determined."""
     if os.path.exists(f"/sys/module/ip_vs_{name}"):
         return True
-    import subprocess  # noqa: PLC0415 - files seldom name an unknown scheduler
+    from ..programs_io import NOT_STARTED, TIMED_OUT, run_program  # noqa: PLC0415 - a scheduler is seldom unknown
 
-    try:
-        process = subprocess.run(["modprobe", "-nq", f"ip_vs_{name}"], check=False, capture_output=True, timeout=10)
-    except (OSError, subprocess.TimeoutExpired):
-        return True
-    return not process.returncode
+    return run_program(["modprobe", "-nq", f"ip_vs_{name}"]).status in (0, NOT_STARTED, TIMED_OUT)
 
 
 def batches(changes: Sequence[Change]) -> list[bytes]:

@@ -7,8 +7,8 @@ from __future__ import annotations
 import errno
 import logging
 import socket
-import subprocess
 
+from ..programs_io import run_program
 from ..system import netlink
 from ..text import octets
 
@@ -32,17 +32,6 @@ def is_table_gone(name: str) -> bool:
 
 def run(commands: str) -> None:
     """Run nft with these commands; errors are only logged. Only for the end of a process: it blocks."""
-    try:
-        process = subprocess.run(
-            [PROGRAM, commands],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.PIPE,
-            timeout=_TIMEOUT,
-            check=False,
-        )
-    except (OSError, subprocess.TimeoutExpired) as error:
-        log.error("%s: %s", PROGRAM, error)
-        return
-    if process.returncode:
-        log.error("%s: %s", PROGRAM, process.stderr.decode(errors="replace").strip())
+    result = run_program([PROGRAM, commands], timeout=_TIMEOUT)
+    if result.status:
+        log.error("%s: %s", PROGRAM, result.stderr.strip())

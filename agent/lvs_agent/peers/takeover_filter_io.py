@@ -8,7 +8,7 @@ import contextlib
 import logging
 from typing import TYPE_CHECKING
 
-from ..system.programs_io import run_program
+from ..programs_io import TIMED_OUT, run_program
 
 if TYPE_CHECKING:
     from .partition_guard import PartitionGuard
@@ -97,7 +97,7 @@ def _find_legacy_programs() -> list[str]:
 
 def _run(words: tuple[str, ...], text: str = "") -> bool | None:
     """Whether the program succeeded; None if it took too long, so that this is not known."""
-    worked, reason = run_program(words, text)
-    if not worked:
-        log.debug("%s: %s", words[0], reason)
-    return worked
+    result = run_program(words, text)
+    if result.status:
+        log.debug("%s: %s", words[0], result.stderr.strip())
+    return None if result.status == TIMED_OUT else result.status == 0

@@ -15,9 +15,9 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Callable
 
 from ..link.netlink_io import Netlink, batch
+from ..programs_io import run_program
 from ..shares import beacon, lease_io
 from ..shares.rules import shared_mac
-from ..system.programs_io import run_program
 from ..vrrp import announce
 from .worker_io import Worker
 
@@ -146,8 +146,8 @@ def _set_addresses(addresses: tuple[Address, ...], interface: str, *, remove: bo
 
 
 def _run_nft(commands: str) -> str:
-    worked, reason = run_program(("nft", "-f", "-"), commands)
-    return "" if worked else "nft: " + reason.partition("\n")[0]
+    result = run_program(("nft", "-f", "-"), commands)
+    return "" if result.status == 0 else "nft: " + result.stderr.strip().partition("\n")[0]
 
 
 def receive_too(interface: str, mac: bytes) -> socket.socket:

@@ -13,7 +13,6 @@ import json
 import os
 import select
 import socket
-import subprocess
 import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
@@ -25,6 +24,7 @@ from ..engine.commands import ENGINES
 from ..engine.systemd_io import ask_agent
 from ..host import ipvs_table
 from ..host.real_server import LINKS
+from ..programs_io import ProgramResult, run_program
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
 from . import keepalived_io
@@ -46,17 +46,9 @@ _PROPERTIES = ("Id", "ActiveState", "MainPID", "NRestarts")
 _FOLLOWING = "sync group"  # the agent's name for the fault of a member whose group has one
 
 
-def run(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
+def run(words: Sequence[str], text: str | None = None) -> ProgramResult:
     """Run a program with a text as its input. AnsibleModule.run_command would end the guard if it is missing."""
-    try:
-        done = subprocess.run(  # pylint: disable=ansible-bad-function
-            list(words), input=(text or "").encode(), capture_output=True, check=False, timeout=COMMAND_TIMEOUT
-        )
-    except subprocess.TimeoutExpired:
-        return 124, "", f"no result after {COMMAND_TIMEOUT} s"
-    except OSError as error:
-        return 127, "", str(error)
-    return done.returncode, done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")
+    return run_program(words, text, timeout=COMMAND_TIMEOUT)
 
 
 def read_text(path: str) -> str:

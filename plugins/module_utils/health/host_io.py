@@ -10,9 +10,9 @@ import json
 import os
 import shutil
 import struct
-import subprocess
 from typing import TYPE_CHECKING, Any
 
+from ..programs_io import run_program
 from . import ruleset_iptables, ruleset_nft
 
 if TYPE_CHECKING:
@@ -38,13 +38,8 @@ def run(program: str, *arguments: str) -> str | None:
     path = find_program(program)
     if path is None:
         return None
-    try:
-        done = subprocess.run(  # pylint: disable=ansible-bad-function
-            [path, *arguments], stdin=subprocess.DEVNULL, capture_output=True, check=False, timeout=COMMAND_TIMEOUT
-        )
-    except (OSError, subprocess.TimeoutExpired):
-        return None
-    return None if done.returncode else done.stdout.decode(errors="replace")
+    result = run_program([path, *arguments], timeout=COMMAND_TIMEOUT)
+    return None if result.status else result.stdout
 
 
 def read_text(path: str) -> str:
