@@ -159,8 +159,8 @@ def main() -> None:
                 "holds": [address for address in dict.fromkeys(virtual) if address in own],
                 "real_server_of": owners(read_record(module)),
                 "servers": {
-                    name: sorted(each)
-                    for name, each in ipvs_table.servers_up(observer.read_text(observer.IP_VS)).items()
+                    str(key): sorted(servers)
+                    for key, servers in ipvs_table.servers_up(observer.read_text(observer.IP_VS)).items()
                 },
                 "connections": {name: list(each) for name, each in observer.connections().items()},
                 "change": {

@@ -38,7 +38,7 @@ options:
     type: int
   service:
     description:
-      - Limits the change to one virtual service, such as C(TCP 192.0.2.80:80) or C(FWM 5).
+      - Limits the change to one virtual service, such as C(TCP 192.0.2.80:80), C(FWM 5) or C(FWM 5 IPv6).
       - Not supported with the agent, which always drains a server in all its services.
     type: str
   state:
@@ -106,6 +106,7 @@ real_servers:
 
 import ipaddress
 import time
+from collections.abc import Container
 from typing import Any, Optional
 
 from ansible.module_utils.basic import AnsibleModule
@@ -114,14 +115,15 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, pla
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 Texts = tuple[Optional[str], Optional[str]]
 """What a file says and what it is to say; None: it is not there."""
 
 
-def table() -> list[ipvs_table.Row]:
-    """The current entries in the kernel's IPVS table."""
-    return list(ipvs_table.rows(observer.read_text(observer.IP_VS)))
+def table(configured: Container[ServiceKey] = ()) -> list[ipvs_table.Row]:
+    """The current entries in the kernel's IPVS table. configured: services that are known to exist."""
+    return list(ipvs_table.rows(observer.read_text(observer.IP_VS), configured))
 
 
 def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan.Target) -> None:
@@ -170,9 +172,10 @@ def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> No
 
 def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
     """Set the weights in the kernel's table. For a lasting change, also write the files that keepalived tracks."""
-    rows, record, held, state = table(), records_io.weights(), records_io.read_hold_records(), module.params["state"]
+    record, held, state = records_io.weights(), records_io.read_hold_records(), module.params["state"]
     document = records_io.document(module.params["path"])
     pool_entries = list(hold.pool_entries(document)) if document else []
+    rows = table({entry.place[0] for entry in pool_entries if entry.place[0]})
     places = [*(entry.place for entry in pool_entries), *((row.service, row.destination) for row in rows)]
     places += [*map(plan.split, record), *((None, server) for one in held.values() for server in one.servers)]
     refuse_unknown(module, places, target)
@@ -227,7 +230,8 @@ def wait_for_connections(target: plan.Target, seconds: float) -> int:
     """Wait up to `seconds` for the end of all connections. Returns the number of active ones that are left."""
     ends = time.monotonic() + seconds
     while True:
-        active = sum(row.active for row in plan.matching_rows(table(), target))
+        rows = table([target.service] if target.service else [])
+        active = sum(row.active for row in plan.matching_rows(rows, target))
         if not active or time.monotonic() >= ends:
             return active
         time.sleep(0.5)
@@ -251,7 +255,11 @@ def main() -> None:
         servers = tuple(str(ipaddress.ip_address(address)) for address in options["server"])
     except ValueError as error:
         module.fail_json(msg=f"server: {error}")
-    target = plan.Target(servers, options["port"], options["service"])
+    try:
+        service = ServiceKey.parse(options["service"]) if options["service"] else None
+    except ValueError as error:
+        module.fail_json(msg=f"service: {error}")
+    target = plan.Target(servers, options["port"], service)
     answer = ask_agent("drains")
     try:
         result = (

@@ -5,23 +5,24 @@
 
 from __future__ import annotations
 
-import re
 import socket
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState, RouterKey
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey, format_destination
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from lvs_agent.ipvs.table import ServiceKey
+    from lvs_agent.ipvs.diff import Change
+    from lvs_agent.ipvs.table import Table
     from lvs_agent.status_types import Weight
 
 MAX_WATCHED_SERVICES = 50
@@ -58,18 +59,19 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
     announced = effective.global_defs(new).announce_table is not None
     if not announced:
         addresses.update(dict.fromkeys(list(dict.fromkeys(served))[:MAX_WATCHED_SERVICES]))
+    services = bridge.checks.plan(new).services.values()
     servers = {
-        place_name(place.key): frozenset(
+        place.key: frozenset(
             format_endpoint(*destination.key)
             for name, destination in service.destinations.items()
             if destination.weight and not name.startswith("sorry ")
         )
-        for service in bridge.checks.plan(new).services.values()
+        for service in services
         for place in service.services
     }
     probes = {
-        f"{key.address} {key.port}": any(one.forward for one in service.destinations.values())  # 0 is NAT
-        for service in bridge.checks.plan(new).services.values()
+        key: any(one.forward for one in service.destinations.values())  # 0 is NAT
+        for service in services
         for key in (place.key for place in service.services)
         if key.protocol == socket.IPPROTO_TCP and key.port
     }
@@ -79,18 +81,11 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
         tuple(routers),
         tuple(interfaces),
         servers,
-        tuple(name for name, direct in probes.items() if not (announced and direct))[:20],
+        tuple(key for key, direct in probes.items() if not (announced and direct))[:20],
         slowest or 1.0,
-        tuple(name for name, direct in probes.items() if direct),
+        tuple(key for key, direct in probes.items() if direct),
+        pools={key: service.name for service in services if service.block.backup_real_servers for key in service.keys},
     )
-
-
-def place_name(key: ServiceKey) -> str:
-    """The name of a virtual service, like in /proc/net/ip_vs but in decimal: `TCP 192.0.2.1:80`, `FWM 5`."""
-    if key.fwmark:
-        return f"FWM {key.fwmark}"
-    names = {socket.IPPROTO_TCP: "TCP", socket.IPPROTO_UDP: "UDP", socket.IPPROTO_SCTP: "SCTP"}
-    return f"{names[key.protocol]} {format_endpoint(key.address, key.port)}"
 
 
 def changes_only_services(old: model.Document | None, new: model.Document) -> bool:
@@ -182,22 +177,36 @@ def _block_name(part: object, number: int) -> str:
     return " ".join(words) or (next(iter(part)) if len(part) == 1 else str(number))
 
 
+class TableChange(NamedTuple):
+    """One change in a director's IPVS table, with the numbers of the connections that it affects."""
+
+    change: Change
+    active: int
+    inactive: int
+
+    def __str__(self) -> str:
+        if self.active or self.inactive:
+            return f"{self.change.describe()}  # {self.active} active, {self.inactive} inactive connections"
+        return self.change.describe()
+
+
 def kernel_diff(
     old: model.Document | None,
     new: model.Document,
     saved: str,
     counts: Mapping[str, Sequence[int]],
     weights: Iterable[Weight] = (),
-) -> list[str]:
-    """One line for each change in the director's IPVS table, with the number of connections that it affects.
+) -> list[TableChange]:
+    """List the changes in the director's IPVS table.
 
     saved: the table as `ipvsadm -Sn` prints it. counts: active and inactive connections by `service -> destination`.
     weights: those that the agent has from `lvs-agent weight`.
     """
     preview, restore = bridge.table_diff, bridge.restore
     running = preview.Running() if old is None else preview.Running.of(preview.places(old))
-    changes = preview.changes(new, restore.read(saved), running, weights=weights)
-    return [_with_connections(line, counts) for line in changes]
+    table = restore.read(saved)
+    changes = preview.list_changes(new, table, running, weights=weights)
+    return [_count_connections(change, table, counts) for change in changes]
 
 
 def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]) -> bool:
@@ -206,32 +215,34 @@ def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]
     if busy and any(server.backup_real_servers for server in new.virtual_servers):
         return True  # which of two pools gets clients follows from the table
     servers = build_expected_state(new, "").servers if busy else {}
-    return bool(busy - {f"{service} -> {server}" for service, names in servers.items() for server in names})
+    return bool(busy - {format_destination(key, server) for key, names in servers.items() for server in names})
 
 
-REMOVED_SERVER = re.compile(r"- -a (-[tuf]|--sctp-service) (\S+)(?: -6)? -r (\S+) .*# ([1-9]\d*) active")
+def cut_connection_warnings(changes: Iterable[TableChange]) -> list[str]:
+    """Warn of each removed real server that still has connections."""
+    warnings = []
+    for change, active, _inactive in changes:
+        key, server = change.service.key, change.destination
+        if change.verb is bridge.Verb.DEL_DEST and server is not None and active:
+            service = f"firewall mark {key.fwmark}" if key.fwmark else format_endpoint(key.address, key.port)
+            warnings.append(
+                f"{format_endpoint(*server.key)} leaves {service} with {active} active connections, which are cut:"
+                f" drain it before it leaves the description (lvs.cluster.drain -e drain_server={server.address})"
+            )
+    return warnings
 
 
-def cut_connection_warnings(lines: Iterable[str]) -> list[str]:
-    """Warnings about removed real servers that still have connections, from the lines of `kernel_diff`."""
-    matches = filter(None, map(REMOVED_SERVER.match, lines))
-    return [
-        f"{server} leaves {'firewall mark ' if option == '-f' else ''}{service} with {count} active connections, which"
-        " are cut: drain it before it leaves the"
-        f" description (lvs.cluster.drain -e drain_server={server.rsplit(':', 1)[0].strip('[]')})"
-        for option, service, server, count in (match.groups() for match in matches)
-    ]
-
-
-def _with_connections(line: str, counts: Mapping[str, Sequence[int]]) -> str:
-    """A line of `kernel_diff` with its connections. Those of a service are the sum over its real servers."""
-    words = line.split(" (was ", maxsplit=1)[0].split()
-    names = {"-t": "TCP", "-u": "UDP", "--sctp-service": "SCTP", "-f": "FWM"}
-    options = dict(zip(words, words[1:]))
-    service = next((f"{kind} {options[option]}" for option, kind in names.items() if option in options), "")
-    place = f"{service} -> {options['-r']}" if "-r" in options else f"{service} ->"
-    touched = [
-        count for name, count in counts.items() if name == place or ("-r" not in options and name.startswith(place))
-    ]
-    active, inactive = (sum(count[i] for count in touched) for i in (0, 1))
-    return f"{line}  # {active} active, {inactive} inactive connections" if active or inactive else line
+def _count_connections(change: Change, table: Table, counts: Mapping[str, Sequence[int]]) -> TableChange:
+    """Add its connections to a change. Those of a service are the sum over its real servers."""
+    key = change.service.key
+    if key not in table:
+        return TableChange(change, 0, 0)
+    keys = [key]
+    # The counts come from /proc/net/ip_vs, where a mark with tunnels to the other family looks like its twin.
+    twin = ServiceKey.for_mark(key.fwmark, 4 if key.ip_version == 6 else 6)
+    if key.fwmark and twin not in table:
+        keys.append(twin)
+    servers = table[key].destinations if change.destination is None else [change.destination]
+    names = [format_destination(service, format_endpoint(*server.key)) for service in keys for server in servers]
+    affected = [counts[name] for name in names if name in counts]
+    return TableChange(change, sum(count[0] for count in affected), sum(count[1] for count in affected))

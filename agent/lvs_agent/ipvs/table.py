@@ -17,6 +17,8 @@ from dataclasses import dataclass
 from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
 from typing import NamedTuple
 
+from lvs_agent.service_key import ServiceKey as ServiceKey  # noqa: PLC0414 - one of the table's types
+
 # Service flags (IP_VS_SVC_F_*). The scheduler flags mean sh-fallback, sh-port (sh) or mh-fallback, mh-port (mh).
 F_PERSISTENT = 0x0001
 F_HASHED = 0x0002
@@ -47,26 +49,6 @@ class Tunnel(enum.IntEnum):
     IPIP = 0
     GUE = 1
     GRE = 2
-
-
-@dataclass(frozen=True)
-class ServiceKey:
-    """The fields by which the kernel identifies a virtual service.
-
-    ``family`` is AF_INET or AF_INET6. Either ``protocol`` (IPPROTO_TCP, _UDP or _SCTP), ``address`` and ``port`` (0 =
-    every port) are set, or ``fwmark`` is and the three are 0, '' and 0. IPv6 addresses are converted to their canonical
-    form, so that equal addresses give equal keys. Raises OSError for an invalid one.
-    """
-
-    family: int
-    protocol: int = 0
-    address: str = ""
-    port: int = 0
-    fwmark: int = 0
-
-    def __post_init__(self) -> None:
-        if ":" in self.address:
-            object.__setattr__(self, "address", canonical(self.address))
 
 
 @dataclass(frozen=True)

@@ -104,15 +104,8 @@ def _family(address: str) -> int:
 
 
 def mark_family(block: model.VirtualServer) -> int:
-    """The family of a firewall mark: ip_family, else that of the servers without TUN, else that of all servers."""
-    if block.ip_family is not None:
-        return AF_INET6 if block.ip_family == "inet6" else AF_INET
-    servers = [(effective.forwarding(block, item).method, _family(item.address)) for item in block.all_servers]
-    if block.sorry_server is not None:
-        servers.append((effective.sorry_forwarding(block).method, _family(block.sorry_server.address)))
-    plain = [family for method, family in servers if method != "TUN"]
-    families = {family for _method, family in servers}
-    return plain[0] if plain else (families.pop() if len(families) == 1 else AF_INET)
+    """Return AF_INET or AF_INET6 for a virtual server with a firewall mark."""
+    return AF_INET6 if effective.mark_family(block) == 6 else AF_INET
 
 
 def _flags(block: model.VirtualServer, key: ipvs.ServiceKey) -> int:

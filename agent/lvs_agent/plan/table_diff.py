@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import astuple, dataclass
 from typing import TYPE_CHECKING, Any
 
-from ..ipvs.diff import diff
+from ..ipvs.diff import Change, diff
 from ..ipvs.netlink_io import Ipvs
 from ..ipvs.table import ServiceKey
 from ..network import parse_server
@@ -54,14 +54,14 @@ class Running:
         return cls(services, frozenset((ServiceKey(*key), tuple(server)) for key, server in rows if server))
 
 
-def changes(
+def list_changes(
     document: model.Document,
     current: Table,
     running: Running,
     planned: plan_checks.Plan | None = None,
     weights: Iterable[Weight] = (),
-) -> list[str]:
-    """One line per change. Servers of the running configuration keep their state in the kernel, new ones count as up
+) -> list[Change]:
+    """List the changes. Servers of the running configuration keep their state in the kernel, new ones count as up
     (as at a reload), those the document no longer names are removed. Services of other programs stay. planned: the
     plan of the document, if the caller has one. weights: those that the running agent has from `lvs-agent weight`.
     """
@@ -78,7 +78,18 @@ def changes(
         states[name], _effects = state.initial_state(service.pool, failed, had_quorum=had_quorum)
     desired_table = plan_checks.build_table(planned, states)
     owned = {key: entry for key, entry in current.items() if key in desired_table or key in running.services}
-    return [change.describe() for change in diff(owned, desired_table)]
+    return list(diff(owned, desired_table))
+
+
+def changes(
+    document: model.Document,
+    current: Table,
+    running: Running,
+    planned: plan_checks.Plan | None = None,
+    weights: Iterable[Weight] = (),
+) -> list[str]:
+    """Describe each change of `list_changes` in one line."""
+    return [change.describe() for change in list_changes(document, current, running, planned, weights)]
 
 
 def _is_new(service: plan_checks.Service, server: str, running: Running) -> bool:

@@ -15,11 +15,11 @@ from typing import Any, NamedTuple
 
 from ..network import format_endpoint
 from ..segment.frames import SHARED_MAC
+from ..service_key import ServiceKey
 
 NOBODY: frozenset[str] = frozenset()
 SELF = "this host"
 FAULT = "FAULT"
-ANY_GROUP = "group"
 HOLD_NAME = "lvs_cluster_hold"
 """The name of the track_file that keeps an instance in FAULT during a hold."""
 RIVALS, ABANDONED = "holders", "abandoned"
@@ -48,10 +48,10 @@ class View:
     holders: the MAC addresses that answer for a virtual address, and SELF for this host, by `address interface`.
     adverts: the source addresses that send adverts for a virtual router. up: the real
     servers that accept connections, by virtual service. local: the services for which this host is a real server.
-    reached: whether `address port` answers. scripts: whether each tracked script succeeds, once that is known.
+    reached: whether a service responds. scripts: whether each tracked script succeeds, once that is known.
     checks: the same for each vrrp_track_check. waiting: the servers that are up but get no connections, because the
-    other pool of their virtual server does, by virtual service. ANY_GROUP stands for the services of groups, and the
-    port 0 for that of the service.
+    other pool of their virtual server does, by the agent's name of the virtual server. The port 0 stands for that of
+    the service.
     """
 
     engine: str = ""
@@ -60,9 +60,9 @@ class View:
     instances: Mapping[str, str] = field(default_factory=dict)
     holders: Mapping[str, frozenset[str]] = field(default_factory=dict)
     adverts: Mapping[RouterKey, frozenset[str]] = field(default_factory=dict)
-    up: Mapping[str, frozenset[str]] = field(default_factory=dict)
-    local: frozenset[str] = NOBODY
-    reached: Mapping[str, bool] = field(default_factory=dict)
+    up: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
+    local: frozenset[ServiceKey] = frozenset()
+    reached: Mapping[ServiceKey, bool] = field(default_factory=dict)
     scripts: Mapping[str, bool] = field(default_factory=dict)
     checks: Mapping[str, bool] = field(default_factory=dict)
     waiting: Mapping[str, frozenset[str]] = field(default_factory=dict)
@@ -74,35 +74,48 @@ class ExpectedState:
 
     direct: the probes of services whose real servers use DR or TUN and therefore answer the client without the
     director. held: the instances that are kept in FAULT on purpose; their sync groups follow them.
+    pools: the agent's name of the virtual server, for each service with backup servers.
     """
 
     engine: str = ""
     addresses: tuple[str, ...] = ()
     routers: tuple[RouterKey, ...] = ()
     interfaces: tuple[str, ...] = ()
-    servers: Mapping[str, frozenset[str]] = field(default_factory=dict)
-    probes: tuple[str, ...] = ()
+    servers: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
+    probes: tuple[ServiceKey, ...] = ()
     advert_int: float = 1.0
-    direct: tuple[str, ...] = ()
+    direct: tuple[ServiceKey, ...] = ()
     held: tuple[str, ...] = ()
+    pools: Mapping[ServiceKey, str] = field(default_factory=dict)
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> ExpectedState:
         """The value from a JSON document."""
-        servers = {name: frozenset(each) for name, each in data.get("servers", {}).items()}
-        lists = {name: tuple(data.get(name, ())) for name in _LISTS}
-        lists["routers"] = tuple(RouterKey(*router) for router in lists["routers"])
-        return cls(str(data.get("engine", "")), servers=servers, advert_int=data.get("advert_int", 1.0), **lists)
+        return cls(
+            engine=str(data.get("engine", "")),
+            addresses=tuple(data.get("addresses", ())),
+            routers=tuple(RouterKey(*router) for router in data.get("routers", ())),
+            interfaces=tuple(data.get("interfaces", ())),
+            servers={ServiceKey.parse(name): frozenset(servers) for name, servers in data.get("servers", {}).items()},
+            probes=tuple(map(ServiceKey.parse, data.get("probes", ()))),
+            advert_int=data.get("advert_int", 1.0),
+            direct=tuple(map(ServiceKey.parse, data.get("direct", ()))),
+            pools={ServiceKey.parse(name): pool for name, pool in data.get("pools", {}).items()},
+        )
 
     def as_json(self) -> dict[str, object]:
         """The JSON document that `of` reads."""
-        servers = {name: sorted(each) for name, each in self.servers.items()}
-        lists = {name: list(getattr(self, name)) for name in _LISTS}
-        lists["routers"] = [list(router) for router in self.routers]
-        return {"engine": self.engine, "servers": servers, "advert_int": self.advert_int, **lists}
-
-
-_LISTS = ("addresses", "routers", "interfaces", "probes", "direct")
+        return {
+            "engine": self.engine,
+            "addresses": list(self.addresses),
+            "routers": [list(router) for router in self.routers],
+            "interfaces": list(self.interfaces),
+            "servers": {str(key): sorted(servers) for key, servers in self.servers.items()},
+            "probes": list(map(str, self.probes)),
+            "advert_int": self.advert_int,
+            "direct": list(map(str, self.direct)),
+            "pools": {str(key): pool for key, pool in self.pools.items()},
+        }
 
 
 class Complaint(NamedTuple):
@@ -180,15 +193,16 @@ def holders(view: View, address: str) -> frozenset[str]:
 def _services(before: View, after: View, expected: ExpectedState) -> Iterator[Complaint]:
     for service, servers in expected.servers.items():
         had, have = before.up.get(service, NOBODY) & servers, after.up.get(service, NOBODY) & servers
+        waiting = after.waiting.get(expected.pools.get(service, ""), NOBODY)
         if had and not have:
             yield Complaint(f"up {service}", f"{service} has no server any more, it had {_format_servers(had)}", 0.3)
-        elif lost := frozenset(server for server in had - have if not _is_waiting(after, service, server)):
+        elif lost := frozenset(server for server in had - have if not _is_waiting(server, waiting)):
             yield Complaint(f"up {service}", f"{service} lost {_format_servers(lost)}", FOREVER)
     local = before.local | after.local
     for probe in expected.probes:
-        address, port = probe.split()
+        address = probe.address
         # A director that is also a real server may have answered the probe itself.
-        if f"TCP {format_endpoint(address, port)}" in local:
+        if probe in local:
             continue
         has_it = SELF in holders(after, address)
         moved = (SELF in holders(before, address)) != has_it
@@ -197,12 +211,11 @@ def _services(before: View, after: View, expected: ExpectedState) -> Iterator[Co
         if has_it and probe in expected.direct:
             continue
         if before.reached.get(probe) and not after.reached.get(probe) and not moved:
-            yield Complaint(f"probe {probe}", f"{probe} answers no more", 2.5)
+            yield Complaint(f"probe {probe}", f"{address} {probe.port} answers no more", 2.5)
 
 
-def _is_waiting(view: View, service: str, server: str) -> bool:
+def _is_waiting(server: str, waiting: frozenset[str]) -> bool:
     """Whether a server is out of the table only because the primary and the backup servers have changed places."""
-    waiting = view.waiting.get(service, view.waiting.get(ANY_GROUP, NOBODY))
     return server in waiting or f"{server.rpartition(':')[0]}:0" in waiting
 
 
@@ -212,17 +225,8 @@ def list_waiting(services: Iterable[Mapping[str, Any]]) -> dict[str, frozenset[s
     for service in services:
         if "backup_pool" in service:
             idle = (one for one in service["servers"] if one.get("backup", False) != service["backup_pool"]["in"])
-            place = _name_service(service["name"])
-            waiting[place] = waiting.get(place, NOBODY) | {_name_server(one["name"]) for one in idle if one["alive"]}
+            waiting[service["name"]] = frozenset(_name_server(server["name"]) for server in idle if server["alive"])
     return waiting
-
-
-def _name_service(name: str) -> str:
-    """The name in a View for one in the agent's status: `[192.0.2.1]:tcp:80`, `FWM 5`, `FWM 5 IPv6` or `[GROUP]:0`."""
-    if name.startswith("FWM "):
-        return " ".join(name.split()[:2])
-    words = name.rpartition("]:")[2].split(":")
-    return f"{words[0].upper()} {_name_server(name)}" if len(words) == 2 else ANY_GROUP
 
 
 def _name_server(name: str) -> str:

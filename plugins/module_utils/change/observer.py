@@ -27,6 +27,7 @@ from ..host.real_server import LINKS
 from ..programs_io import ProgramResult, run_program
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
+from ..service_key import ServiceKey, format_destination
 from . import keepalived_io
 from .judge import HOLD_NAME, NOBODY, SELF, ExpectedState, RouterKey, View, list_waiting
 
@@ -103,8 +104,8 @@ class Observer:
         self._refresh_unit()
         own = self._addresses.read()
         # The holder of the address of a DR service would wait in vain, because the real server has that address too.
-        futile = {name for name in self.expected.direct if name.split()[0] in own}
-        probes = [Probe(name) for name in self.expected.probes if name not in futile]
+        futile = {key for key in self.expected.direct if key.address in own}
+        probes = [Probe(key) for key in self.expected.probes if key not in futile]
         left = ends - time.monotonic()
         self.listen(left if left > MIN_LISTEN_TIME else seconds)
         now = time.monotonic()
@@ -127,9 +128,9 @@ class Observer:
             engine.instances,
             holders,
             {router: self._masters(router, now, window) for router in self.expected.routers},
-            ipvs_table.servers_up(table),
+            ipvs_table.servers_up(table, self.expected.servers),
             ipvs_table.local_servers(table, own),
-            {probe.name: probe.answered(now) for probe in probes},
+            {probe.key: probe.answered(now) for probe in probes},
             engine.scripts,
             engine.checks,
             engine.waiting,
@@ -186,14 +187,13 @@ class AddressCache:
 class Probe:
     """One connection to a virtual service, which is opened at the start of an observation."""
 
-    def __init__(self, name: str) -> None:
-        self.name, self._socket = name, None
-        address, port = name.split()
+    def __init__(self, key: ServiceKey) -> None:
+        self.key, self._socket = key, None
         sock: socket.socket | None = None
         try:
-            sock = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, socket.SOCK_STREAM)
+            sock = socket.socket(key.family, socket.SOCK_STREAM)
             sock.setblocking(False)
-            sock.connect_ex((address, int(port)))
+            sock.connect_ex((key.address, key.port))
         except OSError:
             if sock is not None:
                 sock.close()
@@ -312,7 +312,8 @@ def read_weights() -> list[dict[str, object]]:
 def connections() -> dict[str, tuple[int, int]]:
     """The active and inactive connections, by `service -> destination`."""
     return {
-        f"{row.service} -> {row.destination}": (row.active, row.inactive) for row in ipvs_table.rows(read_text(IP_VS))
+        format_destination(row.service, row.destination): (row.active, row.inactive)
+        for row in ipvs_table.rows(read_text(IP_VS))
     }
 
 

@@ -14,6 +14,7 @@ import ipaddress
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from ..service_key import ServiceKey
 from .plan import format_server
 
 if TYPE_CHECKING:
@@ -49,6 +50,7 @@ def pool_entries(document: model.Document) -> Iterator[ConfiguredServer]:
 
     files = {block.name: (block.file, block.weight) for block in document.track_files if block.file}
     for block in document.virtual_servers:
+        key = _find_key(block, effective.protocol(block), effective.mark_family(block))
         for server in block.real_servers:
             watches = []
             for check in server.checks:
@@ -57,7 +59,7 @@ def pool_entries(document: model.Document) -> Iterator[ConfiguredServer]:
                     factor = check.weight or usual or model.TrackWeight(1)
                     watches.append(Watch(path, factor.weight, factor.reverse))
             destination = _endpoint(server.address, effective.real_server_port(block, server))
-            place = (_service(block, effective.protocol(block)), destination)
+            place = (key, destination)
             yield ConfiguredServer(place, effective.weight(block, server), tuple(watches))
 
 
@@ -117,11 +119,11 @@ def _out(number: int, weight: int, watch: Watch) -> bool:
     return weight + number * watch.factor * (-1 if watch.reverse else 1) <= 0
 
 
-def _service(block: model.VirtualServer, protocol: str | None) -> str | None:
-    """The name of the service in the kernel's table. None for a group, which has several services."""
+def _find_key(block: model.VirtualServer, protocol: str | None, mark_family: int) -> ServiceKey | None:
+    """Return the key of a virtual server. None for a group, which has several services."""
     if block.fwmark is not None:
-        return f"FWM {block.fwmark}"
-    return f"{protocol} {_endpoint(block.address, block.port or 0)}" if block.address else None
+        return ServiceKey.for_mark(block.fwmark, mark_family)
+    return ServiceKey.for_endpoint(protocol or "UDP", block.address, block.port or 0) if block.address else None
 
 
 def _endpoint(address: str, port: int) -> str:

@@ -10,6 +10,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, NamedTuple, Optional
 
 from ..network import format_endpoint
+from ..service_key import ServiceKey, format_destination
 
 if TYPE_CHECKING:
     from ..host.ipvs_table import Row
@@ -29,7 +30,7 @@ class Plan(NamedTuple):
 
 def place(row: Row) -> str:
     """The name of a table entry in a record."""
-    return f"{row.service} -> {row.destination}"
+    return format_destination(row.service, row.destination)
 
 
 def format_server(server: str, port: int | None) -> str:
@@ -44,9 +45,9 @@ class Target(NamedTuple):
 
     servers: tuple[str, ...]
     port: int | None = None
-    service: str | None = None
+    service: ServiceKey | None = None
 
-    def matches(self, destination: str, service: str | None) -> bool:
+    def matches(self, destination: str, service: ServiceKey | None) -> bool:
         """Whether this destination is the server. service: None matches any service."""
         address, _colon, port = destination.rpartition(":")
         if address.strip("[]") not in self.servers or (self.port is not None and int(port) != self.port):
@@ -54,7 +55,7 @@ class Target(NamedTuple):
         return None in (self.service, service) or self.service == service
 
 
-Place = tuple[Optional[str], str]
+Place = tuple[Optional[ServiceKey], str]
 """The service of a real server, or None for any service, and its `ADDRESS:PORT`."""
 
 
@@ -107,17 +108,20 @@ def restore(matching: list[Row], record: Record, target: Target) -> Plan:
     return Plan(changes, saved)
 
 
-def split(name: str) -> tuple[str, str]:
+def split(name: str) -> tuple[ServiceKey, str]:
     """The service and destination from the name of an entry in a record."""
     service, _arrow, destination = name.partition(" -> ")
-    return service, destination
+    return ServiceKey.parse(service), destination
 
 
 def command(row: Row, weight: int) -> list[str]:
     """The arguments of ipvsadm that set the weight of an entry and keep its forwarding method."""
-    kind, name = row.service.split(" ", 1)
-    option = {"TCP": "-t", "UDP": "-u", "SCTP": "--sctp-service", "FWM": "-f"}[kind]
-    return ["-e", option, name, "-r", row.destination, METHODS[row.method], "-w", str(weight)]
+    key = row.service
+    option = {"TCP": "-t", "UDP": "-u", "SCTP": "--sctp-service", "FWM": "-f"}[key.kind]
+    service = [option, str(key.fwmark or format_endpoint(key.address, key.port))]
+    if key.fwmark and key.ip_version == 6:
+        service.append("-6")
+    return ["-e", *service, "-r", row.destination, METHODS[row.method], "-w", str(weight)]
 
 
 MAX_LISTED = 20

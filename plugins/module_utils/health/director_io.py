@@ -50,7 +50,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     while True:
         neighbours = _ask_neighbours(expected, options.peers, set(virtual) - set(configured), interval)
         links = host_io.read_links()
-        holds, table = _list_held(expected, links), _read_weights()
+        holds, table = _list_held(expected, links), _read_weights(expected)
         is_settled = _is_settled(expected, holds, _count_other_holders(neighbours, links, options.peers), table)
         if is_settled or not (options.wait and engine) or time.monotonic() > deadline:
             break
@@ -131,10 +131,10 @@ def _list_held(expected: Requirements, links: dict[str, Link]) -> list[str]:
     ]
 
 
-def _read_weights() -> dict[str, dict[str, int]]:
+def _read_weights(expected: Requirements) -> dict[str, dict[str, int]]:
     return {
         name: {format_endpoint(one["address"], one["port"]): one["weight"] for one in servers}
-        for name, servers in facts_io.read_table().items()
+        for name, servers in facts_io.read_table(expected).items()
     }
 
 
@@ -198,7 +198,7 @@ def _examine_servers(
     has_waited = False
     while any(_is_partly_dead(one, table, reasons) for one in expected["services"]) and time.monotonic() < deadline:
         time.sleep(POLL_INTERVAL)
-        table, has_waited = _read_weights(), True
+        table, has_waited = _read_weights(expected), True
     return table, _find_reasons(expected, table, messages) if has_waited else reasons
 
 

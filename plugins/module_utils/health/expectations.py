@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ..conf import model
 from ..conf.model import effective, track_check
+from ..service_key import ServiceKey
 from .records import MASQUERADE, Address, Requirements, Router, Server, Service, name_service
 
 _TCP_CHECKS = (
@@ -91,13 +92,18 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
         targets = [(server.find_address(), server.port, server.fwmark, server.ip_family)]
     for address, port, fwmark, declared_family in targets:
         servers = list(_derive_servers(server, port or 0))
-        sample = address or (servers[0]["address"] if servers else "")
-        stated = None if address else declared_family or server.ip_family
-        family = 6 if stated == "inet6" or (stated is None and ":" in sample) else 4
         protocol = (server.ports_protocol if fwmark else effective.protocol(server)) or ""
         normalised = _normalise(address or "")
+        if address:
+            family = 6 if ":" in address else 4
+        else:
+            family = {"inet": 4, "inet6": 6, None: effective.mark_family(server)}[declared_family]
+        if fwmark:
+            key = ServiceKey.for_mark(fwmark, family)
+        else:
+            key = ServiceKey.for_endpoint(protocol or "UDP", normalised, port or 0)
         yield {
-            "name": name_service(protocol, normalised, port or 0, fwmark or 0, family),
+            "name": name_service(key),
             "address": normalised,
             "protocol": protocol,
             "port": port or 0,

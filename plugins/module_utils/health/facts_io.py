@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from ..host import connection_table_io, ipvs_table
 from . import director_checks as checks
 from . import host_io
-from .records import name_service
+from .records import identify_service, name_service
 
 if TYPE_CHECKING:
     from .records import Link, Requirements
@@ -37,7 +37,7 @@ def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Fact
         firewall=host_io.read_firewall(),
         connections={
             name: sum(one["active_connections"] + one["inactive_connections"] for one in servers)
-            for name, servers in read_table().items()
+            for name, servers in read_table(expected).items()
         },
         buckets=int(size.group(1)) if size else 0,
         engines=list_engines(),
@@ -48,15 +48,11 @@ def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Fact
     )
 
 
-def read_table() -> dict[str, list[ipvs_table.RealServer]]:
+def read_table(expected: Requirements) -> dict[str, list[ipvs_table.RealServer]]:
     """The real servers in the kernel's table, by service. A firewall mark without servers is left out."""
-    table = {}
-    for one in ipvs_table.services(host_io.read_text("/proc/net/ip_vs")):
-        if one["ip_family"] is not None:
-            family = 6 if one["ip_family"] == "inet6" else 4
-            endpoint = one["protocol"] or "", one["address"] or "", one["port"] or 0
-            table[name_service(*endpoint, one["fwmark"] or 0, family)] = one["real_servers"]
-    return table
+    configured = {identify_service(service) for service in expected["services"]}
+    table = ipvs_table.servers_by_service(host_io.read_text("/proc/net/ip_vs"), configured)
+    return {name_service(key): servers for key, servers in table.items() if servers or not key.fwmark}
 
 
 def list_engines() -> list[str]:

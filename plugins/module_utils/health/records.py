@@ -11,6 +11,7 @@ from __future__ import annotations
 from typing import NamedTuple, TypedDict
 
 from .. import network
+from ..service_key import ServiceKey
 
 ERROR, WARNING = "error", "warning"
 MASQUERADE = "masquerade"
@@ -208,8 +209,13 @@ def format_endpoint(address: str, port: int) -> str:
     return network.format_endpoint(address, port) if port else address
 
 
-def name_service(protocol: str, address: str, port: int, fwmark: int, family: int) -> str:
-    """The name of a service. Both sides of every comparison get it from here."""
-    if fwmark:
-        return f"FWM {fwmark}" + (" IPv6" if family == 6 else "")
-    return f"{protocol} {format_endpoint(address, port)}"
+def identify_service(service: Service) -> ServiceKey:
+    """Return the key of a service in the kernel's table."""
+    if service["fwmark"]:
+        return ServiceKey.for_mark(service["fwmark"], service["family"])
+    return ServiceKey.for_endpoint(service["protocol"] or "UDP", service["address"], service["port"])
+
+
+def name_service(key: ServiceKey) -> str:
+    """Name a service in reports and in the verdict, which leave out the port 0."""
+    return str(key) if key.fwmark or key.port else f"{key.kind} {key.address}"

@@ -5,11 +5,6 @@
 
 Reading it needs no program and no privileges. It does not contain thresholds, counters, scheduler flags, or the address
 family of a firewall mark without real servers. It shows the persistence timeout in kernel ticks, without their length.
-
-The real servers of each virtual service by name, from the text of /proc/net/ip_vs.
-
-The file does not contain the whole table (thresholds, tunnels and timeouts are missing), but it exists with every
-ip_vs.
 """
 
 from __future__ import annotations
@@ -19,6 +14,7 @@ from collections.abc import Container, Iterator
 from typing import NamedTuple, TypedDict
 
 from ..network import format_endpoint
+from ..service_key import PROTOCOLS, ServiceKey
 
 _METHODS = {"Masq": "NAT", "Local": "NAT", "Route": "DR", "Tunnel": "TUN", "Bypass": "BYPASS"}
 
@@ -122,12 +118,35 @@ def _family(address: str) -> str:
     return "inet6" if ":" in address else "inet"
 
 
-class Row(NamedTuple):
-    """One real server of a service, with names such as `10.0.0.1:80` and `TCP 192.0.2.1:80`.
-    method: NAT, DR, TUN or BYPASS.
-    """
+def servers_by_service(text: str, configured: Container[ServiceKey] = ()) -> dict[ServiceKey, list[RealServer]]:
+    """Return the real servers of every virtual service, also of those that have none.
 
-    service: str
+    configured: the services of the configuration. They decide the family of a mark whose servers do not prove it.
+    """
+    table: dict[ServiceKey, list[RealServer]] = {}
+    uncertain = []
+    for service in services(text):
+        mark, servers = service["fwmark"], service["real_servers"]
+        # Only a tunnel can lead to a server of the other family.
+        same_family = [server for server in servers if server["lvs_method"] != "TUN"]
+        if mark and same_family:
+            table[ServiceKey.for_mark(mark, 6 if ":" in same_family[0]["address"] else 4)] = servers
+        elif mark:
+            uncertain.append(service)
+        elif service["protocol"] in PROTOCOLS:
+            key = ServiceKey.for_endpoint(service["protocol"], service["address"] or "", service["port"] or 0)
+            table[key] = servers
+    for service in sorted(uncertain, key=lambda service: not service["real_servers"]):
+        versions = (6, 4) if service["ip_family"] == "inet6" else (4, 6)
+        keys = [ServiceKey.for_mark(service["fwmark"] or 0, version) for version in versions]
+        table[min(keys, key=lambda key: (key in table, key not in configured))] = service["real_servers"]
+    return table
+
+
+class Row(NamedTuple):
+    """One real server of a service. destination: `ADDRESS:PORT`. method: NAT, DR, TUN or BYPASS."""
+
+    service: ServiceKey
     destination: str
     weight: int
     active: int
@@ -135,38 +154,24 @@ class Row(NamedTuple):
     method: str = "NAT"
 
 
-def rows(text: str) -> Iterator[Row]:
-    """All real servers, in the kernel's order."""
-    for service in services(text):
-        for server in service["real_servers"]:
+def rows(text: str, configured: Container[ServiceKey] = ()) -> Iterator[Row]:
+    """List all real servers. configured: as for `servers_by_service`."""
+    for key, servers in servers_by_service(text, configured).items():
+        for server in servers:
             numbers = server["weight"], server["active_connections"], server["inactive_connections"]
-            yield Row(_name(service), _endpoint(server), *numbers, server["lvs_method"])
+            yield Row(key, format_endpoint(server["address"], server["port"]), *numbers, server["lvs_method"])
 
 
-def servers_by_service(text: str) -> frozenset[str]:
-    """All virtual services, including those without real servers."""
-    return frozenset(map(_name, services(text)))
-
-
-def _name(service: Service) -> str:
-    return (
-        f"FWM {service['fwmark']}" if service["fwmark"] is not None else f"{service['protocol']} {_endpoint(service)}"
-    )
-
-
-def _endpoint(place: Service | RealServer) -> str:
-    return format_endpoint(place["address"] or "", place["port"] or 0)
-
-
-def local_servers(text: str, own: Container[str]) -> frozenset[str]:
+def local_servers(text: str, own: Container[str]) -> frozenset[ServiceKey]:
     """The services for which the host with these addresses is a real server."""
-    return frozenset(row.service for row in rows(text) if row.destination.rpartition(":")[0].strip("[]") in own)
+    table = servers_by_service(text)
+    return frozenset(key for key, servers in table.items() if any(server["address"] in own for server in servers))
 
 
-def servers_up(text: str) -> dict[str, frozenset[str]]:
-    """The real servers that accept connections, by service."""
-    by_service: dict[str, set[str]] = {}
-    for row in rows(text):
+def servers_up(text: str, configured: Container[ServiceKey] = ()) -> dict[ServiceKey, frozenset[str]]:
+    """The real servers that accept connections, by service. configured: as for `servers_by_service`."""
+    by_service: dict[ServiceKey, set[str]] = {}
+    for row in rows(text, configured):
         if row.weight > 0:
             by_service.setdefault(row.service, set()).add(row.destination)
-    return {service: frozenset(each) for service, each in by_service.items()}
+    return {service: frozenset(servers) for service, servers in by_service.items()}

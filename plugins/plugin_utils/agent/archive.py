@@ -24,7 +24,15 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.wheels import WH
 
 ROOT = pathlib.Path(__file__).absolute().parents[3]
 LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
-SHARED_FILES = ("atomic_io.py", "network.py", "paths.py", "programs_io.py", "text.py", "drain/records_io.py")
+SHARED_FILES = (
+    "atomic_io.py",
+    "network.py",
+    "paths.py",
+    "service_key.py",
+    "programs_io.py",
+    "text.py",
+    "drain/records_io.py",
+)
 SHARED_FOLDERS = ("conf", "segment", "health", "host", "change", "director_files", "engine", "steps")
 """The parts of module_utils that the agent uses, or the steps that a play runs on a director."""
 _UNUSED = ("fixtures/", "tests/", "io/")

@@ -38,6 +38,18 @@ from lvs_agent.checks.protocols.misc import MiscCheck
 from lvs_agent.config.load import unsupported
 from lvs_agent.convert import conversion, names
 from lvs_agent.ipvs import restore
+from lvs_agent.ipvs.diff import Verb
 from lvs_agent.plan import checks, devices, table_diff, vrrp
 
-__all__ = ["MiscCheck", "checks", "conversion", "devices", "names", "restore", "table_diff", "unsupported", "vrrp"]
+__all__ = [
+    "MiscCheck",
+    "Verb",
+    "checks",
+    "conversion",
+    "devices",
+    "names",
+    "restore",
+    "table_diff",
+    "unsupported",
+    "vrrp",
+]

@@ -15,8 +15,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import (
     View,
     complaints,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
-WEB, VIP, ROUTER = "TCP 192.0.2.80:80", "192.0.2.80", RouterKey("eth0", 4, 51)
+WEB, VIP, ROUTER = ServiceKey.parse("TCP 192.0.2.80:80"), "192.0.2.80", RouterKey("eth0", 4, 51)
 ETH0, ETH1 = "192.0.2.80 eth0", "192.0.2.80 eth1"
 PEER, MAC = "192.0.2.2", "02:00:00:00:00:02"
 
@@ -31,9 +32,9 @@ HEALTHY = View(
     holders={ETH0: names(SELF)},
     adverts={ROUTER: names("192.0.2.1")},
     up={WEB: names("a:80", "b:80")},
-    reached={f"{VIP} 80": True},
+    reached={WEB: True},
 )
-WANTED = ExpectedState("agent", (VIP,), (ROUTER,), ("eth0",), {WEB: names("a:80", "b:80", "c:80")}, (f"{VIP} 80",))
+WANTED = ExpectedState("agent", (VIP,), (ROUTER,), ("eth0",), {WEB: names("a:80", "b:80", "c:80")}, (WEB,))
 AILING = replace(
     HEALTHY, instances={"V": "FAULT"}, holders={ETH0: names(SELF, MAC)}, adverts={}, up={WEB: names("a:80")}, reached={}
 )
@@ -89,14 +90,14 @@ AILING = replace(
         # What the new file no longer names may go; what it alone names has no past.
         (replace(HEALTHY, up={WEB: names("a:80", "b:80", "gone:80")}), HEALTHY, None, 0),
         (replace(HEALTHY, up={}), replace(HEALTHY, up={}), None, 0),
-        (HEALTHY, replace(HEALTHY, reached={f"{VIP} 80": False}), f"{VIP} 80 answers no more", 2.5),
-        (replace(HEALTHY, reached={}), replace(HEALTHY, reached={f"{VIP} 80": False}), None, 0),
+        (HEALTHY, replace(HEALTHY, reached={WEB: False}), f"{VIP} 80 answers no more", 2.5),
+        (replace(HEALTHY, reached={}), replace(HEALTHY, reached={WEB: False}), None, 0),
         # Through its peer it reached a DR service that it holds itself now, or the other way round.
         (replace(HEALTHY, holders={ETH0: names(MAC)}), replace(HEALTHY, reached={}), None, 0),
         # It had the answers of itself.
         (replace(HEALTHY, local=names(WEB)), replace(HEALTHY, reached={}), None, 0),
         (HEALTHY, replace(HEALTHY, local=names(WEB), reached={}), None, 0),
-        (HEALTHY, replace(HEALTHY, local=names("TCP 192.0.2.80:81"), reached={}), f"{VIP} 80 answers no more", 2.5),
+        (HEALTHY, replace(HEALTHY, local=names(ServiceKey.parse("TCP 192.0.2.80:81")), reached={}), f"{VIP} 80 answers no more", 2.5),
         # Nobody served before: a first start is measured by itself.
         (View(), HEALTHY, None, 0),
     ],
@@ -109,7 +110,7 @@ def test_complaints(before: View, after: View, text: str | None, patience: float
 @pytest.mark.parametrize(("holder", "count"), [(SELF, 0), (MAC, 1)])
 def test_a_service_that_was_nat_and_is_dr_now_does_not_answer_its_own_director(holder: str, count: int) -> None:
     before = replace(HEALTHY, holders={ETH0: names(holder)})
-    direct = replace(WANTED, direct=(f"{VIP} 80",))
+    direct = replace(WANTED, direct=(WEB,))
     assert len(complaints(before, before, replace(before, reached={}), direct)) == count
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 PROC = """\
 IP Virtual Server version 1.2.1 (size=4096)
@@ -23,8 +24,8 @@ TCP  C0000201:01BB wlc
 
 def test_what_takes_connections() -> None:
     assert ipvs_table.servers_up(PROC) == {
-        "TCP 192.168.140.140:80": {"192.168.140.137:80"},
-        "UDP [2001:db8::1]:53": {"[2001:db8::2]:53"},
+        ServiceKey.parse("TCP 192.168.140.140:80"): {"192.168.140.137:80"},
+        ServiceKey.parse("UDP [2001:db8::1]:53"): {"[2001:db8::2]:53"},
     }
 
 
@@ -32,8 +33,8 @@ def test_what_takes_connections() -> None:
     ("own", "services"),
     [
         ({"192.168.140.138", "2001:db8::1"}, set()),
-        ({"192.168.140.139"}, {"TCP 192.168.140.140:80"}),
-        ({"2001:db8::2", "10.0.0.1"}, {"UDP [2001:db8::1]:53"}),
+        ({"192.168.140.139"}, {ServiceKey.parse("TCP 192.168.140.140:80")}),
+        ({"2001:db8::2", "10.0.0.1"}, {ServiceKey.parse("UDP [2001:db8::1]:53")}),
     ],
 )
 def test_where_this_host_is_a_destination(own: set[str], services: set[str]) -> None:
@@ -41,8 +42,8 @@ def test_where_this_host_is_a_destination(own: set[str], services: set[str]) -> 
 
 
 def test_services_without_destinations_are_services() -> None:
-    assert ipvs_table.servers_by_service(PROC) == {
-        "TCP 192.168.140.140:80", "UDP [2001:db8::1]:53", "FWM 10", "TCP 192.0.2.1:443",
+    assert set(ipvs_table.servers_by_service(PROC)) == {
+        ServiceKey.parse("TCP 192.168.140.140:80"), ServiceKey.parse("UDP [2001:db8::1]:53"), ServiceKey.parse("FWM 10"), ServiceKey.parse("TCP 192.0.2.1:443"),
     }  # fmt: skip
 
 

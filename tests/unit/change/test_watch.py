@@ -20,8 +20,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import (
     guard,
     guard_held,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
-WEB = "TCP 192.0.2.80:80"
+WEB = ServiceKey.parse("TCP 192.0.2.80:80")
 ALL, ONE = frozenset({"a:80", "b:80"}), frozenset({"a:80"})
 GOOD_VIEW = View("agent", up={WEB: ALL})
 WANTED = ExpectedState("agent", servers={WEB: ALL})

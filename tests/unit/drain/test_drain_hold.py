@@ -9,11 +9,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.plan import Target
 from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table import Row
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 from lvs_agent.checks.protocols.track_file import FileCheck
 
 M = hold.MARGIN
-WEB, TLS = "TCP 192.0.2.80:80", "TCP 192.0.2.80:443"
+WEB, TLS = ServiceKey.parse("TCP 192.0.2.80:80"), ServiceKey.parse("TCP 192.0.2.80:443")
 
 
 def document(*services, more=""):
@@ -40,7 +41,7 @@ def test_where_the_servers_of_a_file_stand():
         ((WEB, "10.0.0.1:80"), 3),
         ((WEB, "10.0.0.2:80"), 1),
         ((None, "10.0.0.1:0"), 1),
-        (("FWM 5", "10.0.0.1:0"), 1),
+        ((ServiceKey.parse("FWM 5"), "10.0.0.1:0"), 1),
     ]
 
 
@@ -108,4 +109,4 @@ def test_where_keepalived_may_bring_it_back_is_said(files, rows, lasting, expect
     lines = list(
         hold.list_warnings(list(hold.pool_entries(config)), set(files), rows, Target(("10.0.0.1",)), persistent=lasting)
     )
-    assert [line.partition(" -> ")[0] for line in lines] == expected
+    assert [line.partition(" -> ")[0] for line in lines] == list(map(str, expected))

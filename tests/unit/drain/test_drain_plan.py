@@ -7,8 +7,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import plan
 from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table import Row
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
-WEB, DNS = "TCP 192.0.2.80:80", "UDP 192.0.2.80:53"
+WEB, DNS = ServiceKey.parse("TCP 192.0.2.80:80"), ServiceKey.parse("UDP 192.0.2.80:53")
 R1, R2, R1_DNS = Row(WEB, "10.0.0.1:80", 3, 0, 0), Row(WEB, "10.0.0.2:80", 1, 0, 0), Row(DNS, "10.0.0.1:53", 1, 0, 0)
 OUT = R1._replace(weight=0)
 ROWS = [R1, R2, R1_DNS]
@@ -92,7 +93,8 @@ def test_a_server_is_brought_back(mine, record, changes, kept):
     ("row", "words"),
     [
         (R1._replace(method="DR"), "-e -t 192.0.2.80:80 -r 10.0.0.1:80 -g -w 0"),
-        (Row("FWM 5", "10.0.0.1:0", 1, 0, 0, "TUN"), "-e -f 5 -r 10.0.0.1:0 -i -w 0"),
+        (Row(ServiceKey.parse("FWM 5"), "10.0.0.1:0", 1, 0, 0, "TUN"), "-e -f 5 -r 10.0.0.1:0 -i -w 0"),
+        (Row(ServiceKey.for_mark(5, 6), "[::1]:0", 1, 0, 0, "DR"), "-e -f 5 -6 -r [::1]:0 -g -w 0"),
     ],
 )
 def test_ipvsadm_s_words(row, words):

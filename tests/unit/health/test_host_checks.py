@@ -206,12 +206,12 @@ def test_a_service_needs_an_address_that_the_director_can_get(text, local, codes
 
 @pytest.mark.parametrize(("polls", "weight"), [(3, 0), (1000, 1)], ids=["prompt check", "slow check"])
 def test_the_probe_gives_a_failed_server_a_limited_time_to_leave_the_table(monkeypatch, polls, weight):
-    def read_weights():
+    def read_weights(_expected):
         return {WEB: {"192.0.2.11:80": 1, "192.0.2.12:80": int(len(pauses) < polls)}}
 
     pauses = []
     monkeypatch.setattr(director_io, "time", SimpleNamespace(sleep=pauses.append, monotonic=lambda: sum(pauses)))
     monkeypatch.setattr(director_io, "_read_weights", read_weights)
     monkeypatch.setattr(director_io.neighbours_io, "find_unreachable", lambda _ports: {("192.0.2.12", 80): "refused"})
-    table, reasons = director_io._examine_servers(expect(DR), read_weights(), {})
+    table, reasons = director_io._examine_servers(expect(DR), read_weights(None), {})
     assert (table[WEB]["192.0.2.12:80"], reasons) == (weight, {f"{WEB} 192.0.2.12:80": "port 80: refused"})

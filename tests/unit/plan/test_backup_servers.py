@@ -189,7 +189,7 @@ def test_the_guard_complains_of_failed_servers_only(head, before, after, lost):
         text = "virtual_server_group web {\n192.0.2.80 80\n}\n" + write(head=head, **pools)
         service, now = fail(text, *down)
         up = {
-            guard.place_name(key): frozenset(f"{one.address}:{one.port}" for one in entry.destinations)
+            key: frozenset(f"{one.address}:{one.port}" for one in entry.destinations)
             for key, entry in table_of(service, now).items()
         }
         waiting = judge.list_waiting(report(service, now)["checker"]["services"])

@@ -8,6 +8,7 @@ import difflib
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
 
 TEXT = """\
@@ -61,8 +62,9 @@ def test_what_the_file_answers_for():
     assert expected.engine == "agent"
     assert expected.addresses == ("192.0.2.80",)
     assert expected.routers == (judge.RouterKey("eth0", 4, 51),)
-    assert expected.servers == {"TCP 192.0.2.80:80": {"192.0.2.11:80"}}, "weight 0 and sorry servers take nothing"
-    assert expected.probes == ("192.0.2.80 80",)
+    web = ServiceKey.parse("TCP 192.0.2.80:80")
+    assert expected.servers == {web: {"192.0.2.11:80"}}, "weight 0 and sorry servers take nothing"
+    assert expected.probes == (web,)
     assert expected.direct == expected.probes
     assert expected.advert_int == 2
 
@@ -77,7 +79,7 @@ def test_an_ipv6_router_is_expected_under_its_family():
     ("head", "option", "counted", "server", "service"),
     [
         ("fwmark 5 {", "-f 5", "FWM 5", "192.0.2.11", "firewall mark 5"),
-        ("fwmark 5 {\nip_family inet6", "-f 5 -6", "FWM 5", "[2001:db8::11]", "firewall mark 5"),
+        ("fwmark 5 {\nip_family inet6", "-f 5 -6", "FWM 5 IPv6", "[2001:db8::11]", "firewall mark 5"),
         ("192.0.2.80 80 {\nprotocol SCTP", "--sctp-service 192.0.2.80:80", "SCTP 192.0.2.80:80", "192.0.2.11", "192.0.2.80:80"),
         ("192.0.2.80 80 {\nprotocol UDP", "-u 192.0.2.80:80", "UDP 192.0.2.80:80", "192.0.2.11", "192.0.2.80:80"),
     ],
@@ -101,7 +103,7 @@ def test_behind_routers_every_director_has_the_address():
         "virtual_server 192.0.2.80 80 {\nprotocol TCP\nlvs_sched mh\nlvs_method DR\nreal_server 192.0.2.11 80 {\n}\n}\n"
     )
     alone = guard.build_expected_state(document(service), "agent")
-    assert (alone.addresses, alone.probes) == (("192.0.2.80",), ("192.0.2.80 80",))
+    assert (alone.addresses, alone.probes) == (("192.0.2.80",), (ServiceKey.parse("TCP 192.0.2.80:80"),))
     announced = "global_defs {\n@lvs_agent announce_table 9651\n}\n" + service
     expected = guard.build_expected_state(document(announced), "agent")
     assert (expected.addresses, expected.probes) == ((), ())
@@ -196,7 +198,7 @@ def test_the_diff_of_what_the_file_means():
     ],
 )  # fmt: skip
 def test_what_changes_in_the_kernel_and_the_connections_it_touches(new, lines):
-    assert guard.kernel_diff(document(), document(new), SAVED, COUNTS) == lines
+    assert list(map(str, guard.kernel_diff(document(), document(new), SAVED, COUNTS))) == lines
 
 
 def test_a_served_address_that_no_instance_has_any_more_is_watched():
@@ -216,4 +218,4 @@ def test_connections_that_a_removed_server_still_has():
     (warning,) = guard.cut_connection_warnings(gone)
     assert warning.startswith("192.0.2.11:80 leaves 192.0.2.80:80 with 12 active connections")
     assert "-e drain_server=192.0.2.11" in warning
-    assert guard.cut_connection_warnings([line.replace("12 active", "0 active") for line in gone]) == []
+    assert guard.cut_connection_warnings([change._replace(active=0) for change in gone]) == []

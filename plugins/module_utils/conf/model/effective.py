@@ -405,3 +405,16 @@ def script_programs(document: model.Document) -> dict[str, str]:
     """The program of each vrrp_script, if it is given by its full path."""
     programs = {one.name: one.script.argv[0] for one in document.vrrp_scripts if one.script and one.script.argv}
     return {name: path for name, path in programs.items() if path.startswith("/")}
+
+
+def mark_family(server: model.VirtualServer) -> int:
+    """Return 4 or 6 for a firewall mark: ip_family, else that of the servers without TUN, else that of all servers."""
+    if server.ip_family is not None:
+        return 6 if server.ip_family == "inet6" else 4
+    members = [(forwarding(server, real).method, real.address) for real in server.all_servers]
+    if server.sorry_server is not None:
+        members.append((sorry_forwarding(server).method, server.sorry_server.address))
+    for method, address in members:
+        if method != "TUN":
+            return 6 if ":" in address else 4
+    return 6 if members and all(":" in address for _method, address in members) else 4
