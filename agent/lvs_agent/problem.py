@@ -1,28 +1,27 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A problem: something that is wrong on this director now. Every process may report some; monitoring/problems.py makes
-the one list of them that the screen, the JSON and the metrics show.
+"""What the agent's processes need to report a problem. module_utils/problems declares the codes.
+
+monitoring/problems.py makes the one list of problems that the screen, the JSON, the page and the metrics show.
 """
 
 from __future__ import annotations
 
-from typing import Literal, NamedTuple
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import WARNING
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    CRITICAL,
+    SEVERITIES,
+    Finding,
+    lower_to_warning,
+    make_finding,
+    parse_status_row,
+)
 
-Severity = Literal["critical", "warning"]
-CRITICAL: Severity = "critical"
-"""Clients are not served as configured, or this director could not serve them."""
-WARNING: Severity = "warning"
-"""Clients are served, but with less redundancy, by a fallback, or with something that needs attention."""
-SEVERITIES = (CRITICAL, WARNING)
+__all__ = ["CRITICAL", "SEVERITIES", "WARNING", "Finding", "lower_to_warning", "make_finding", "parse_status_row"]
 
 
-class Problem(NamedTuple):
-    """One problem. It is reported for as long as it lasts."""
-
-    code: str
-    """Its kind, in lower case with hyphens. Programs and alert rules rely on it."""
-    severity: Severity
-    subject: str
-    """The name of the instance, service, director, process or file that has it; empty for the whole agent."""
-    text: str
-    """One line that can be read alone: what is wrong and, where known, the remedy."""
+def Problem(code: str, severity: str, subject: str, text: str) -> Finding:  # noqa: N802
+    """Deprecated: declare the code, and call `make_finding(code, subject, text)`."""
+    return parse_status_row(
+        {"code": code, "severity": CRITICAL if severity == CRITICAL else "warning", "subject": subject, "text": text}
+    )

@@ -163,7 +163,7 @@ def check_segments(document: model.Document, seconds: float = CHECK_DURATION) ->
         servers = {mac: address for address, mac in near if address in real_servers}
         others = {mac: address for address, mac in near if address not in real_servers}
         own = local_findings.Own(os.uname().nodename, routers, servers, others)
-        findings += [vars(each) for each in local_findings.judge(own, view)]
+        findings += [finding.as_segment_row() for finding in local_findings.judge(own, view)]
     return findings
 
 

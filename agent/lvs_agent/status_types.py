@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, TypedDict
 
 if TYPE_CHECKING:
-    from .problem import Severity
+    from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import ProblemRow
 
 NOT_STARTED_TEXT = "could not be started"
 """The `last` of a tracked script whose program is gone or not executable."""
@@ -336,7 +336,7 @@ class Peers(TypedDict):
 
 
 class Segment(TypedDict):
-    """The part of the segment process. `findings` have the fields of segment.findings.Finding."""
+    """The part of the segment process. `findings` are made by Finding.as_segment_row."""
 
     findings: list[dict[str, str]]
     looks: int
@@ -359,15 +359,6 @@ class Own(TypedDict):
     config: Config
     processes: dict[str, dict[str, float | None]]
     watchers: Mapping[str, Mapping[str, str]]
-
-
-class ProblemRow(TypedDict):
-    """problem.Problem."""
-
-    code: str
-    severity: Severity
-    subject: str
-    text: str
 
 
 class Status(Own, total=False):

@@ -59,7 +59,7 @@ class ActionModule(ActionBase):
         directors = [host for host in args["directors"] if host in views]
         result.update(
             changed=False,
-            findings=[dict(vars(finding)) for finding in findings.judge(cluster, views)],
+            findings=[finding.as_segment_row() for finding in findings.judge(cluster, views)],
             modes=modes,
             holders={a: [host for host in directors if findings.holds(views[host], a)] for a in addresses},
             answering={

@@ -84,7 +84,7 @@ def _judge(surveys: list[Survey], *, after_change: bool) -> dict[str, object]:
         "findings": [
             {"host": host, "level": level, "code": code, "cause": cause, "remedy": remedy}
             for one in verdicts.values()
-            for host, (level, code, cause, remedy, _subject) in one.problems
+            for host, (level, code, cause, remedy, *_place) in one.problems
         ],
         "warnings": [
             f"{one.lines[0]}: {one.problems[0].render().splitlines()[0]}"

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils import paths
 
-from ..problem import CRITICAL, Problem
+from ..problem import Finding, make_finding
 from ..shares.lease_io import lacks_rules
 
 if TYPE_CHECKING:
@@ -31,18 +31,18 @@ _SYSCTLS = {
 """The code of the problem, its effect, and the file that switches the sysctl on."""
 
 
-def list_lost_settings(document: model.Document, root: Path = Path("/")) -> Iterator[Problem]:
+def list_lost_settings(document: model.Document, root: Path = Path("/")) -> Iterator[Finding]:
     """The problems of this host. The role sets nothing in another network namespace."""
     if document.net_namespace or document.net_namespace_ipvs:
         return
     for name, (code, effect, file) in _SYSCTLS.items():
         if _read(root, f"/proc/sys/{name.replace('.', '/')}") == ["0"] and f"{name} = 1" in _read(root, file):
-            yield Problem(code, CRITICAL, name, f"{name} is 0, so {effect}; run sysctl -w {name}=1")
+            yield make_finding(code, name, f"{name} is 0, so {effect}; run sysctl -w {name}=1")
     is_needed = any(f"inet {_UNTRACKED} " in line for file in _LOADING_FILES for line in _read(root, file))
     if is_needed and lacks_rules(_INET, _UNTRACKED, 1):
         text = f"nftables has no rule in {_UNTRACKED}, so the firewall drops packets of DR and TUN as invalid"
         remedy = "run systemctl restart lvs-firewall@director; if that does not help, lvs.cluster.site"
-        yield Problem("conntrack", CRITICAL, _UNTRACKED, f"{text}; {remedy}")
+        yield make_finding("conntrack", _UNTRACKED, f"{text}; {remedy}")
 
 
 def _read(root: Path, path: str) -> list[str]:

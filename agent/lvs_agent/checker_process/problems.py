@@ -7,25 +7,25 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from ..problem import CRITICAL, WARNING, Problem
+from ..problem import Finding, make_finding
 
 if TYPE_CHECKING:
     from ..checks.context_io import Context
 
 
-def list_problems(context: Context, checks: int, drained: Iterable[str]) -> Iterator[Problem]:
+def list_problems(context: Context, checks: int, drained: Iterable[str]) -> Iterator[Finding]:
     """checks: how many the file has. drained: the virtual servers in which every server that is up is drained."""
     for name in drained:
         text = f"{name}: every server that is up is drained, so new connections are refused; see lvs-agent undrain"
-        yield Problem("all-servers-drained", CRITICAL, name, text)
+        yield make_finding("all-servers-drained", name, text)
     slots = context.slots
     if checks > slots.capacity:
         text = (
             f"the limit of {slots.open_files} open files lets {slots.capacity} of {checks} checks run at once, so dead"
             f" servers may be found late ({len(slots.waiting)} checks wait now); raise LimitNOFILE or ulimit -n"
         )
-        yield Problem("open-files-limit", WARNING, "", text)
+        yield make_finding("open-files-limit", "", text)
     if context.failing:
         reason = next(iter(context.failing.values()), "")
         text = f"{len(context.failing)} checks cannot be made on this host, and keep their last results: {reason}"
-        yield Problem("checks-not-made", CRITICAL, "", text)
+        yield make_finding("checks-not-made", "", text)

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from ..plan.checks import service_name
-from ..problem import CRITICAL, Problem
+from ..problem import Finding, make_finding
 from ..shares.lease_io import lacks_rules
 from ..system.namespaces_io import inside
 
@@ -25,7 +25,7 @@ _CONNTRACK = Path("/proc/sys/net/ipv4/vs/conntrack")
 _REMEDY = "run lvs.cluster.site; see lvs-agent doctor"
 
 
-def list_missing_rules(document: model.Document) -> list[Problem]:
+def list_missing_rules(document: model.Document) -> list[Finding]:
     """A problem for each service whose table the kernel lacks. What cannot be read is no problem."""
     if any(server.snat or server.ports for server in document.virtual_servers):
         with contextlib.suppress(OSError), inside(document.net_namespace_ipvs):
@@ -33,18 +33,18 @@ def list_missing_rules(document: model.Document) -> list[Problem]:
     return []
 
 
-def _examine(document: model.Document) -> Iterator[Problem]:
+def _examine(document: model.Document) -> Iterator[Finding]:
     marked = [server for server in document.virtual_servers if server.ports]
     for server in marked if marked and lacks_rules(_INET, "lvs_ports", 1) else ():
         name, ports = service_name(server), f"the {server.ports_protocol} ports of {server.ports_address}"
-        yield Problem("mark-not-set", CRITICAL, name, f"{name}: no rule sets the mark for {ports}; {_REMEDY}")
+        yield make_finding("mark-not-set", name, f"{name}: no rule sets the mark for {ports}; {_REMEDY}")
     translated = [server for server in document.virtual_servers if server.snat]
     if not translated:
         return
     cause = "nftables has no rule in lvs_snat" if lacks_rules(_INET, "lvs_snat", 1) else _check_tracking()
     for server in translated if cause else ():
         name, source = service_name(server), server.snat_address or "this director's address"
-        yield Problem("snat-missing", CRITICAL, name, f"{name}: snat to {source} does not work: {cause}; {_REMEDY}")
+        yield make_finding("snat-missing", name, f"{name}: snat to {source} does not work: {cause}; {_REMEDY}")
 
 
 def _check_tracking() -> str:

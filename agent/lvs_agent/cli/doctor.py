@@ -60,7 +60,7 @@ def main(arguments: list[str]) -> int:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return UNREADABLE
     if options.json:
-        print(json.dumps([finding._asdict() for finding in findings], indent=1))
+        print(json.dumps([finding.as_doctor_row() for finding in findings], indent=1))
     else:
         print("\n".join(finding.name_subject().render() for finding in findings) or "no fault was found on this host")
     return ERRORS if any(finding.level == ERROR for finding in findings) else WARNED if findings else OK

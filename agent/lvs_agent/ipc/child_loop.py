@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..loop import Loop
-    from ..problem import Problem
+    from ..problem import Finding
     from .channel import Channel
 
 Handlers = Mapping[type, Callable[[Any], object]]
@@ -29,7 +29,7 @@ def follow_parent(
     reload: Callable[[model.Document], object],
     status: Callable[[], object] | None = None,
     *,
-    problems: Callable[[], Iterable[Problem]] = tuple,
+    problems: Callable[[], Iterable[Finding]] = tuple,
     handlers: Handlers | None = None,
     first: Collection[type] = (),
     without_parent: Callable[[], None] | None = None,

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..control.recent import Entry
-    from ..problem import Problem
+    from ..problem import Finding
     from .events import StateEvent
 
 
@@ -70,7 +70,7 @@ class StatusPart(Message):
 
     number: int
     part: object
-    problems: tuple[Problem, ...] = ()
+    problems: tuple[Finding, ...] = ()
     events: tuple[Entry, ...] = ()
     """The latest events of the child's log."""
 

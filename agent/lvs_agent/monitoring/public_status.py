@@ -100,10 +100,7 @@ def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable
     for service in read_services(status):
         for check in (check for server in service["servers"] for check in server["checks"] if "text" in check):
             check["text"] = mask(check["text"])
-    status["problems"] = [
-        {"code": each.code, "severity": each.severity, "subject": each.subject, "text": each.text}
-        for each in problems.collect(status, reported)
-    ]
+    status["problems"] = [problem.as_status_row() for problem in problems.collect(status, reported)]
     status["events"] = [
         {"time": each.time, "event": each.event, "text": mask(each.text) if each.event == "check" else each.text}
         for each in events

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
-from ..problem import WARNING, Problem
+from ..problem import Finding, make_finding
 from ..status_types import LEFT_OUT, NOT_STARTED_TEXT
 from ..text import printable
 
@@ -39,22 +39,22 @@ def describe_faults(instance: Instance) -> str:
     return ", ".join(f"{fault} ({results[fault]})" if results.get(fault) else fault for fault in instance["faults"])
 
 
-def list_problems(name: str, instance: Instance) -> Iterator[Problem]:
+def list_problems(name: str, instance: Instance) -> Iterator[Finding]:
     """What a FAULT does not tell: failures that only lower the priority, and objects that cannot be checked."""
     for each in instance.get("tracked", ()):
         start, last = f"{name} tracks {each['kind']} {printable(each['name'])}, which", _describe_last(each)
         if each["kind"] == "script" and each["last"] == NOT_STARTED_TEXT:
-            yield Problem("tracked-failing", WARNING, name, f"{start} {NOT_STARTED_TEXT} and so detects no failure")
+            yield make_finding("tracked-failing", name, f"{start} {NOT_STARTED_TEXT} and so detects no failure")
         elif each["failing"] and not each["fault"]:
             result = f"{each['state']} ({last})" if last else each["state"]
             text = f"{start} is {result}: it is {instance['state']} with priority {instance['effective_priority']}"
-            yield Problem("tracked-failing", WARNING, name, text)
+            yield make_finding("tracked-failing", name, text)
         if each["state"] == LEFT_OUT:
             text = f"{start} is left out and so detects no failure ({last}); repair it and reload"
-            yield Problem("tracked-unchecked", WARNING, name, text)
+            yield make_finding("tracked-unchecked", name, text)
         elif each["kind"] == "check" and each.get("unchecked"):
             text = f"{start} cannot be checked ({last}); it stays down until that is repaired"
-            yield Problem("tracked-unchecked", WARNING, name, text)
+            yield make_finding("tracked-unchecked", name, text)
 
 
 def _describe_last(tracked: Tracked) -> str:

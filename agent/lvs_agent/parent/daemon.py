@@ -33,7 +33,7 @@ from ..monitoring.http_io import Listener
 from ..monitoring.routes_io import Routes
 from ..plan.monitoring import http_settings
 from ..plan.parent import ParentSettings
-from ..problem import WARNING, Problem
+from ..problem import Finding, make_finding
 from ..system import pid_files, systemd_io
 from ..system import signal_numbers as signums
 from ..system.title_io import Title, rename
@@ -427,15 +427,15 @@ class Parent:
         watchers = observers.watchers(self.children.values(), self.exposition, self.options.pid_file)
         return parent_status.report(config, self.children.values(), watchers, self.loop.now())
 
-    def _list_problems(self) -> list[Problem]:
+    def _list_problems(self) -> list[Finding]:
         problems = []
         if not any(child.needed for child in self.children.values()) and not self.stopping:
             text = f"{self.options.file} has nothing to run, so this director serves nothing"
-            problems.append(Problem("nothing-configured", WARNING, "", text))
+            problems.append(make_finding("nothing-configured", "", text))
         if self.handover.error:
             text = f"{self.handover.error}; lvs-agent restart is refused until there is room"
-            problems.append(Problem("state-not-saved", WARNING, self.handover.path, text))
+            problems.append(make_finding("state-not-saved", self.handover.path, text))
         if self._socket_error:
             text = f"no control socket at {self.options.socket_path}: {self._socket_error}"
-            problems.append(Problem("no-control-socket", WARNING, self.options.socket_path, text))
+            problems.append(make_finding("no-control-socket", self.options.socket_path, text))
         return problems

@@ -17,7 +17,7 @@ from ..monitoring import problems
 
 if TYPE_CHECKING:
     from ..loop import Loop
-    from ..problem import Problem
+    from ..problem import Finding
     from ..status_types import Config, Own
     from .child import Child
 
@@ -64,7 +64,7 @@ class _Pending:
     parts: dict[str, object]
     missing: set[str]
     on_status: Callable[[str], None]
-    problems: list[Problem]
+    problems: list[Finding]
 
     def mark_silent(self, name: str) -> None:
         """Record that a child gave no part, so that the status does not look clean without its problems."""
@@ -80,7 +80,7 @@ class Statuses:
         loop: Loop,
         children: Mapping[str, Child],
         own: Callable[[], Own],
-        own_problems: Callable[[], Iterable[Problem]] = tuple,
+        own_problems: Callable[[], Iterable[Finding]] = tuple,
     ) -> None:
         """own: gives the parent's part."""
         self._own_problems = own_problems
@@ -102,7 +102,7 @@ class Statuses:
         if not channels:
             self._finish(number)
 
-    def collect(self, number: int, name: str, part: object, reported: Iterable[Problem] = ()) -> None:
+    def collect(self, number: int, name: str, part: object, reported: Iterable[Finding] = ()) -> None:
         """Take one child's part."""
         pending = self._pending.get(number)
         if pending is None:
@@ -131,5 +131,7 @@ class Statuses:
             whole: Any = {**pending.status, **parts}
             all_problems = problems.collect(whole, pending.problems)
             pending.on_status(
-                join_parts({**pending.status, "problems": [each._asdict() for each in all_problems]}, pending.parts)
+                join_parts(
+                    {**pending.status, "problems": [problem.as_status_row() for problem in all_problems]}, pending.parts
+                )
             )

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ..peers import returning, two_masters
-from ..problem import WARNING, Problem
+from ..problem import Finding, lower_to_warning, make_finding
 
 if TYPE_CHECKING:
     from ..status_types import Director, Peers
@@ -33,22 +33,22 @@ def report(directors: Directors) -> Peers:
     }
 
 
-def list_problems(directors: Directors) -> Iterator[Problem]:
+def list_problems(directors: Directors) -> Iterator[Finding]:
     """Those that do not follow from the status."""
     if directors.missing.is_failing:
         text = (
             f"a failover would break {directors.missing.share:.0%} of the connections: the sync daemon has not brought"
             " them here; let its multicast (by default UDP port 8848) through between the directors"
         )
-        yield Problem("connections-missing", WARNING, "", text)
+        yield make_finding("connections-missing", "", text)
     for name, address in directors.sharing.list_unshared():
         text = f"the director {name} does not share {address}: it needs active_active, with this address first"
-        yield Problem("share-differs", WARNING, f"{name} {address}", text)
+        yield make_finding("share-differs", f"{name} {address}", text)
     for shared in directors.sharing.addresses.values():
         rivals = [name for name, since in shared.rivals.items() if directors.loop.now() - since > returning.SILENCE]
         if rivals:
             text = f"{shared.plan.instance} is MASTER on {', '.join(rivals)} too: adverts are lost or discarded"
-            yield Problem("two-masters", WARNING, shared.plan.instance, text)
+            yield lower_to_warning(make_finding("two-masters", shared.plan.instance, text))
 
 
 def _describe_director(directors: Directors, name: str) -> Director:

@@ -13,7 +13,7 @@ import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
-from ..problem import CRITICAL, Problem
+from ..problem import Finding, make_finding
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy
 from ..vrrp.planned import STANDBY
 from ..vrrp.router import OWNER, Router, State
@@ -78,10 +78,10 @@ class LastResort:
         declines = self.reasons and router.state is State.BACKUP and router.master_priority == PRIORITY
         return PRIORITY if priority == 0 and declines else priority
 
-    def list_problems(self) -> list[Problem]:
+    def list_problems(self) -> list[Finding]:
         """One problem for each reason."""
         return [
-            Problem("last-resort", CRITICAL, source, f"this director has priority 1 and yields to any other: {reason}")
+            make_finding("last-resort", source, f"this director has priority 1 and yields to any other: {reason}")
             for source, reason in self.reasons.items()
         ]
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ..link.netlink_io import describe
-from ..problem import CRITICAL, WARNING, Problem
+from ..problem import Finding, lower_to_warning, make_finding
 from ..vrrp.packet import Note
 from ..vrrp.router import State
 from . import interface
@@ -21,19 +21,19 @@ SETTLING_TIME = 1.0
 """Seconds after a change of state until the kernel's messages about its addresses are sure to be read."""
 
 
-def find(routers: Routers) -> list[Problem]:
+def find(routers: Routers) -> list[Finding]:
     """All problems."""
     host = [*routers.static_objects.problems(routers.view.reported), *routers.sysctls.problems()]
-    problems = [Problem("vrrp-kernel-differs", CRITICAL, "", text) for text in host]
+    problems = [make_finding("vrrp-kernel-differs", "", text) for text in host]
     for name, one in routers.routers.items():
-        problems += [Problem("vrrp-kernel-differs", CRITICAL, name, text) for text in one.kernel.problems()]
+        problems += [make_finding("vrrp-kernel-differs", name, text) for text in one.kernel.problems()]
         if one.router.state is State.MASTER:
             unsent = (*one.sending.problems(), *one.announcements.problems())
-            problems += [Problem("vrrp-cannot-send", WARNING, name, f"({name}) {text}") for text in unsent]
+            problems += [make_finding("vrrp-cannot-send", name, f"({name}) {text}") for text in unsent]
     return [*problems, *_stray_addresses(routers), *_differing_addresses(routers), *_discarded_adverts(routers)]
 
 
-def _discarded_adverts(routers: Routers) -> Iterator[Problem]:
+def _discarded_adverts(routers: Routers) -> Iterator[Finding]:
     """Directors that discard the adverts of each other are all MASTER."""
     for name, one in routers.routers.items():
         series = one.discarded
@@ -44,20 +44,21 @@ def _discarded_adverts(routers: Routers) -> Iterator[Problem]:
                 f"{', so both are MASTER' if is_split else ''}; compare version, advert_int, authentication and"
                 " unicast_peer there and here, or give another cluster another virtual_router_id"
             )
-            yield Problem("vrrp-adverts-discarded", CRITICAL if is_split else WARNING, name, text)
+            finding = make_finding("vrrp-adverts-discarded", name, text)
+            yield finding if is_split else lower_to_warning(finding)
 
 
-def _differing_addresses(routers: Routers) -> Iterator[Problem]:
+def _differing_addresses(routers: Routers) -> Iterator[Finding]:
     """A failover would lose the addresses that only the master's file has."""
     for name, one in routers.routers.items():
         if one.router.state is State.BACKUP and one.last_advert and Note.ADDRESSES in one.last_advert.notes:
             master = interface.text(one.reasons.heard_from)
             theirs = ", ".join(map(interface.text, one.last_advert.advert.addresses))
             text = f"({name}) the master {master} has {theirs}, and this file has another list; compare the files"
-            yield Problem("vrrp-addresses-differ", WARNING, name, text)
+            yield make_finding("vrrp-addresses-differ", name, text)
 
 
-def _stray_addresses(routers: Routers) -> Iterator[Problem]:
+def _stray_addresses(routers: Routers) -> Iterator[Finding]:
     """Virtual addresses that another program set on a backup. They are not removed: an operator may rely on them."""
     settled = routers.loop.now() - SETTLING_TIME
     idle = {
@@ -71,4 +72,4 @@ def _stray_addresses(routers: Routers) -> Iterator[Problem]:
     for address in sorted(present_addresses(unwanted, routers.view.reported), key=describe):
         name = unwanted[address]
         text = f"({name}) {describe(address)} is set although the instance is not MASTER; remove it with `ip addr del`"
-        yield Problem("vrrp-stray-address", CRITICAL, name, text)
+        yield make_finding("vrrp-stray-address", name, text)

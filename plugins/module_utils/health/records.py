@@ -8,32 +8,15 @@ Expectations and reports travel as JSON between the controller and the hosts, so
 
 from __future__ import annotations
 
-from typing import NamedTuple, TypedDict
+from typing import TypedDict
 
 from .. import network
+from ..problems import declaration, finding
 from ..service_key import ServiceKey
 
-ERROR, WARNING = "error", "warning"
+ERROR, WARNING = declaration.ERROR, declaration.WARNING
+Finding = finding.Finding
 MASQUERADE = "masquerade"
-
-
-class Finding(NamedTuple):
-    """One fault of a host. subject: the address, service or virtual router that it affects, '' for the whole host."""
-
-    level: str
-    code: str
-    cause: str
-    remedy: str
-    subject: str = ""
-
-    def name_subject(self) -> Finding:
-        """The finding with its subject in the cause."""
-        return self if self.subject in self.cause else self._replace(cause=f"{self.subject}: {self.cause}")
-
-    def render(self, host: str = "") -> str:
-        """The finding in the layout of `lvs-agent check`."""
-        place = f"{host}: " if host else ""
-        return f"{place}{self.level}[{self.code}]: {self.cause}\n  help: {self.remedy}"
 
 
 class Address(TypedDict):

@@ -14,6 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypedDict
 
+from ..problems.finding import Finding, make_finding
 from .frames import SHARED_MAC, VIRTUAL_MAC
 
 if TYPE_CHECKING:
@@ -23,17 +24,6 @@ DIRECTOR, REAL_SERVER = "director", "real_server"
 VRRP, ACTIVE_ACTIVE, ANNOUNCE = "vrrp", "active_active", "announce"
 """The modes in which an address is served: by one director, by all on one segment, or by all behind routers."""
 REAL_SERVER_ARP = "sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2"
-
-
-@dataclass(frozen=True)
-class Finding:
-    """`code`: a fixed name. `host`: the host to fix, or "" if it is not known. `mend`: commands or advice."""
-
-    code: str
-    host: str
-    what: str
-    mend: str
-    address: str = ""
 
 
 @dataclass(frozen=True)
@@ -101,12 +91,12 @@ def answers(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
                 remedy = REAL_SERVER_ARP
                 if place and place[0] != "lo" and not place[0].startswith("tunl"):
                     remedy = _put_on_lo(address, place) + "; " + remedy
-            findings.append(Finding("answers-for-vip", host, message, remedy, address))
+            findings.append(make_finding("answers-for-vip", address, message, remedy, host=host))
         elif not host and not is_virtual(mac) and mac not in cluster.allowed:
             origin = f"as seen from {in_words(observers)}"
             message = f"{mac} answers for {address}, {origin}, and no known host has that MAC address"
             remedy = "find the port of that MAC address in the switch; name it in allowed when it may answer"
-            findings.append(Finding("unknown-holder", "", message, remedy, address))
+            findings.append(make_finding("unknown-holder", address, message, remedy))
     return findings
 
 
@@ -130,7 +120,7 @@ def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Fin
                 f" {in_words(observers)}; arp_announce is {announce}"
             )
             remedy = "sysctl -w net.ipv4.conf.all.arp_announce=2"
-            findings.append(Finding("vip-as-sender", host, message, remedy, address))
+            findings.append(make_finding("vip-as-sender", address, message, remedy, host=host))
     return findings
 
 
@@ -168,11 +158,11 @@ def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
             return []
         message = f"no director of {in_words(directors)} announces {address} to the routers"
         remedy = "look at lvs-agent status: the directors are withdrawn, or no virtual server has its quorum"
-        return [Finding("no-holder", "", message, remedy, address)]
+        return [make_finding("no-holder", address, message, remedy)]
     has_probed = any(view["asked"] for view in views.values())
     if not holding and has_probed and not answering:
         message = f"no host answers for {address}, and no director of {in_words(directors)} has it"
-        return [Finding("no-holder", "", message, "look at the state of the directors' VRRP instances", address)]
+        return [make_finding("no-holder", address, message, "look at the state of the directors' VRRP instances")]
     return []
 
 
@@ -187,22 +177,26 @@ def _split(views: Mapping[str, View], address: str, holding: Sequence[str]) -> F
         message = (
             f"{summary}; {host} sends no adverts: the address was left there by a daemon that is gone, frozen or muted"
         )
-        return Finding("vip-left-behind", host, message, f"ip address del {address} dev {device or '?'}", address)
+        return make_finding(
+            "vip-left-behind", address, message, f"ip address del {address} dev {device or '?'}", host=host
+        )
     if silent:
         message = f"{summary}, and none of them sends adverts"
-        return Finding("vip-left-behind", silent[0], message, "keep it on one, take it off the others", address)
+        return make_finding(
+            "vip-left-behind", address, message, "keep it on one, take it off the others", host=silent[0]
+        )
     if lost:
         ways = [f"{x} sent {sum(sends[x].values())} adverts and {y} heard none of them" for x, y in lost]
         kind = "one way" if len(lost) == 1 else "both ways"
         message = f"{summary}: split brain, adverts are lost {kind}: {'; '.join(ways)}"
-        return Finding(
-            "split-brain", lost[0][1], message, _advice_for_lost_adverts(views, lost[0][0], lost[0][1]), address
+        return make_finding(
+            "split-brain", address, message, _advice_for_lost_adverts(views, lost[0][0], lost[0][1]), host=lost[0][1]
         )
     message = f"{summary} although they hear each other: " + "; ".join(
         _sent_adverts_text(host, views[host]) for host in holding
     )
     remedy = "compare virtual_router_id, version, advert_int, authentication and the addresses of both files"
-    return Finding("split-brain", holding[0], message, remedy, address)
+    return make_finding("split-brain", address, message, remedy, host=holding[0])
 
 
 def _advice_for_lost_adverts(views: Mapping[str, View], sender: str, receiver: str) -> str:
@@ -258,7 +252,9 @@ def unheard(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
                 count = sum(sent.values())
                 message = f"{sender} sent {count} adverts and {receiver} heard none of them: lost on the way"
                 findings.append(
-                    Finding("adverts-lost", receiver, message, _advice_for_lost_adverts(views, sender, receiver))
+                    make_finding(
+                        "adverts-lost", "", message, _advice_for_lost_adverts(views, sender, receiver), host=receiver
+                    )
                 )
     return findings
 
@@ -324,14 +320,14 @@ def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
                 f" priority {row['priority']}, for {in_words(row['addresses'])}; ours is {own_router['host']}'s"
             )
             remedy = f"give one of the two another virtual_router_id; free here: {_free(senders)}"
-            findings.append(Finding("vrid-clash", own_router["host"], message, remedy))
+            findings.append(make_finding("vrid-clash", "", message, remedy, host=own_router["host"]))
         elif set(row["addresses"]) != set(own_router["addresses"]):
             message = (
                 f"VRID {row['vrid']}: {own_router['host']} says {in_words(own_router['addresses'])},"
                 f" {row['host']} says {in_words(row['addresses'])}"
             )
             remedy = "make virtual_ipaddress the same in both files, or virtual_router_id different"
-            findings.append(Finding("vrid-clash", row["host"], message, remedy))
+            findings.append(make_finding("vrid-clash", "", message, remedy, host=row["host"]))
     return findings
 
 
@@ -365,7 +361,9 @@ def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
             message = (
                 f"real server {host} sends its answers {gateway}, not through {in_words(allowed)}: NAT is not undone"
             )
-            findings.append(Finding("route-back", host, message, f"ip route replace default via {allowed[0]}"))
+            findings.append(
+                make_finding("route-back", "", message, f"ip route replace default via {allowed[0]}", host=host)
+            )
     return findings
 
 

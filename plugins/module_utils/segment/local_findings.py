@@ -15,7 +15,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from .findings import REAL_SERVER_ARP, Finding, free_vrids, in_words, is_virtual
+from ..problems.finding import Finding, make_finding
+from .findings import REAL_SERVER_ARP, free_vrids, in_words, is_virtual
 
 if TYPE_CHECKING:
     from .view import AdvertRow, SightingRow, View
@@ -99,7 +100,7 @@ def _answers(own: Own, view: View, router: Router, address: str, peers: list[Adv
         if server is not None:
             message = f"real server {server} ({mac}) answers for {address}, as seen from {own.name}"
             remedy = f"ip address replace {address}/128 dev lo" if ":" in address else REAL_SERVER_ARP
-            findings.append(Finding("answers-for-vip", server, message, remedy, address))
+            findings.append(make_finding("answers-for-vip", address, message, remedy, host=server))
             continue
         # A holder answers every request. This host got or gave up the address during the observation.
         if mac not in steady:
@@ -109,13 +110,13 @@ def _answers(own: Own, view: View, router: Router, address: str, peers: list[Adv
         holder = f"{host} ({mac})" if host else mac
         message = f"{holder} answers for {address}, {besides}: a director whose daemon is gone or frozen, or a stranger"
         remedy = f"ip address del {address} there; the switch says at which port that MAC address is"
-        findings.append(Finding("unknown-holder", host, message, remedy, address))
+        findings.append(make_finding("unknown-holder", address, message, remedy, host=host))
     if not macs and not peers and not _has(view, address) and view["asked"]:
         message = (
             f"nobody answers for {address}, nobody sends adverts with VRID {router.vrid}, and {own.name} has it not"
         )
         findings.append(
-            Finding("no-holder", "", message, "look at the state of the directors' VRRP instances", address)
+            make_finding("no-holder", address, message, "look at the state of the directors' VRRP instances")
         )
     return findings
 
@@ -127,7 +128,7 @@ def _leaks(own: Own, view: View, address: str) -> list[Finding]:
         if server is not None:
             message = f"real server {server} ({mac}) uses {address} as sender of its questions, as seen from {own.name}"
             remedy = "sysctl -w net.ipv4.conf.all.arp_announce=2"
-            findings.append(Finding("vip-as-sender", server, message, remedy, address))
+            findings.append(make_finding("vip-as-sender", address, message, remedy, host=server))
     return findings
 
 
@@ -150,7 +151,7 @@ def _split(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list
             code = "split-brain" if holds and sent > 1 else "adverts-lost"
             message = f"adverts of {peer['source']} reach {device} and do not come through to {own.name}"
             remedy = f"let IP protocol 112 from {peer['source']} into the firewall of {own.name}"
-            findings.append(Finding(code, own.name, message, remedy))
+            findings.append(make_finding(code, "", message, remedy, host=own.name))
             continue
         message = (
             f"{own.name} and {peer['source']} are both master of VRID {router.vrid}; {own.name} hears the other, so"
@@ -160,7 +161,7 @@ def _split(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list
             f"on {peer['source']}: let IP protocol 112 in, look for IGMP snooping between them; compare version,"
             " advert_int and authentication of both files"
         )
-        findings.append(Finding("split-brain", peer["source"], message, remedy))
+        findings.append(make_finding("split-brain", "", message, remedy, host=peer["source"]))
     return findings
 
 
@@ -177,5 +178,5 @@ def _clash(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list
         remedy = (
             f"make virtual_ipaddress the same, or give one another virtual_router_id; free here: {free_vrids(view)}"
         )
-        findings.append(Finding("vrid-clash", own.name, message, remedy))
+        findings.append(make_finding("vrid-clash", "", message, remedy, host=own.name))
     return findings

@@ -51,10 +51,10 @@ def test_another_has_the_address(segment, held, codes):
 def test_arp_ignore_is_off(segment):
     segment["rs2"].sysctl(**{"net/ipv4/conf/all/arp_ignore": 0})
     finding = only(segment.judge())
-    assert (finding.code, finding.host, finding.address) == ("answers-for-vip", "rs2", VIP)
-    assert "arp_ignore is 0" in finding.what
-    assert "it has the address on lo" in finding.what
-    for command in finding.mend.split("; "):
+    assert (finding.code, finding.host, finding.subject) == ("answers-for-vip", "rs2", VIP)
+    assert "arp_ignore is 0" in finding.cause
+    assert "it has the address on lo" in finding.cause
+    for command in finding.remedy.split("; "):
         segment["rs2"].run(*command.split())
     assert segment.judge() == []
 
@@ -65,7 +65,7 @@ def test_the_active_director_alone_sees_it(segment):
     for other in ("dir2", "rs1", "rs2"):
         views[other]["sightings"] = []
     finding = only(segment.judge(views))
-    assert "as seen from dir1" in finding.what
+    assert "as seen from dir1" in finding.cause
 
 
 def test_arp_announce_is_off(segment):
@@ -81,9 +81,9 @@ def test_arp_announce_is_off(segment):
     findings = segment.judge()
     thread.join()
     assert codes(findings) == {("vip-as-sender", "rs1")}
-    assert "arp_announce is 0" in findings[0].what
-    assert findings[0].mend == "sysctl -w net.ipv4.conf.all.arp_announce=2"
-    segment["rs1"].run(*findings[0].mend.split())
+    assert "arp_announce is 0" in findings[0].cause
+    assert findings[0].remedy == "sysctl -w net.ipv4.conf.all.arp_announce=2"
+    segment["rs1"].run(*findings[0].remedy.split())
     thread = threading.Thread(target=ask)
     thread.start()
     assert segment.judge() == []
@@ -93,8 +93,8 @@ def test_arp_announce_is_off(segment):
 def test_ipv6_address_on_the_wrong_interface(segment):
     segment["rs1"].batch(f"addr del {VIP6}/128 dev lo", f"addr add {VIP6}/128 dev eth0 nodad")
     finding = only(segment.judge())
-    assert (finding.code, finding.host, finding.address) == ("answers-for-vip", "rs1", VIP6)
-    segment["rs1"].run("sh", "-c", finding.mend)
+    assert (finding.code, finding.host, finding.subject) == ("answers-for-vip", "rs1", VIP6)
+    segment["rs1"].run("sh", "-c", finding.remedy)
     assert segment.judge() == []
 
 
@@ -104,11 +104,11 @@ def test_left_on_the_old_master(segment):
     assert wait(lambda: segment["dir2"].has(VIP) and segment["dir2"].has(VIP6), 10) is not None
     findings = segment.judge()
     assert codes(findings) == {("vip-left-behind", "dir1")}
-    assert {finding.address for finding in findings} == {VIP, VIP6}
-    assert "dir1 sends no adverts" in findings[0].what
+    assert {finding.subject for finding in findings} == {VIP, VIP6}
+    assert "dir1 sends no adverts" in findings[0].cause
     for finding in findings:
         segment["dir1"].run(
-            "sh", "-c", finding.mend.replace(f"{VIP} ", f"{VIP}/24 ").replace(f"{VIP6} ", f"{VIP6}/64 ")
+            "sh", "-c", finding.remedy.replace(f"{VIP} ", f"{VIP}/24 ").replace(f"{VIP6} ", f"{VIP6}/64 ")
         )
     assert segment.judge() == []
 
@@ -125,9 +125,9 @@ def test_one_way_loss_in_the_firewall(segment):
     findings = segment.judge()
     assert codes(findings) == {("split-brain", "dir2"), ("adverts-lost", "dir2")}
     split = next(finding for finding in findings if finding.code == "split-brain")
-    assert "one way" in split.what
-    assert "dir2 heard none of them" in split.what
-    assert "the adverts reach eth0 of dir2" in split.mend
+    assert "one way" in split.cause
+    assert "dir2 heard none of them" in split.cause
+    assert "the adverts reach eth0 of dir2" in split.remedy
     segment["dir2"].run("nft", "delete table inet drill")
     assert wait(lambda: not segment["dir2"].has(VIP) and not segment["dir2"].has(VIP6), 10) is not None
     assert segment.judge() == []
@@ -139,9 +139,9 @@ def test_one_way_loss_on_the_way(segment):
     subprocess.run(["ip", "link", "set", "br0", "type", "bridge", "mcast_snooping", "0"], check=True)
     assert wait(lambda: segment["dir2"].has(VIP), 10) is not None
     findings = segment.judge()
-    split = next(finding for finding in findings if finding.code == "split-brain" and finding.address == VIP)
+    split = next(finding for finding in findings if finding.code == "split-brain" and finding.subject == VIP)
     assert split.host == "dir2"
-    assert "do not reach eth0 of dir2" in split.mend
+    assert "do not reach eth0 of dir2" in split.remedy
 
 
 def test_partition(segment):
@@ -150,7 +150,7 @@ def test_partition(segment):
     assert wait(lambda: segment["dir2"].has(VIP) and segment["dir2"].has(VIP6), 10) is not None
     findings = [finding for finding in segment.judge() if finding.code == "split-brain"]
     assert len(findings) == 2
-    assert all("both ways" in finding.what for finding in findings)
+    assert all("both ways" in finding.cause for finding in findings)
 
 
 def test_two_holders_that_hear_each_other(segment):
@@ -159,8 +159,8 @@ def test_two_holders_that_hear_each_other(segment):
     assert wait(lambda: segment["dir2"].has(VIP) and segment["dir2"].has(VIP6), 10) is not None
     findings = segment.judge()
     assert {finding.code for finding in findings} == {"split-brain"}
-    assert "VRID 51" in findings[0].what
-    assert "VRID 52" in findings[0].what
+    assert "VRID 51" in findings[0].cause
+    assert "VRID 52" in findings[0].cause
 
 
 def test_a_stranger_speaks_our_vrid(segment):
@@ -172,8 +172,8 @@ def test_a_stranger_speaks_our_vrid(segment):
     # discarded adverts silence keepalived's master for a while, and the other director may take over meanwhile
     assert {finding.host for finding in findings} <= {"dir1", "dir2"}
     assert {finding.code for finding in findings} == {"vrid-clash"}
-    assert any("10.1.0.254" in finding.what and "10.1.0.200" in finding.what for finding in findings)
-    assert "1, 2, 3" in findings[0].mend
+    assert any("10.1.0.254" in finding.cause and "10.1.0.200" in finding.cause for finding in findings)
+    assert "1, 2, 3" in findings[0].remedy
 
 
 def test_an_unknown_host_has_the_address(segment):
@@ -181,7 +181,7 @@ def test_an_unknown_host_has_the_address(segment):
     finding = only(segment.judge())
     assert (finding.code, finding.host) == ("unknown-holder", "")
     mac = segment["router"].run("ip", "-o", "link", "show", "eth0").split("link/ether ")[1].split()[0]
-    assert mac in finding.what
+    assert mac in finding.cause
 
 
 def test_asking_changes_no_cache(segment):
@@ -235,5 +235,5 @@ def test_wrong_way_back(segment, change, words):
     views = segment.views(route_to="198.51.100.7")
     finding = only(segment.judge(views, GATEWAYS))
     assert (finding.code, finding.host) == ("route-back", "rs2")
-    assert words in finding.what
-    assert finding.mend == "ip route replace default via 10.1.0.1"
+    assert words in finding.cause
+    assert finding.remedy == "ip route replace default via 10.1.0.1"

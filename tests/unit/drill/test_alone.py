@@ -85,10 +85,10 @@ def test_healthy(healthy) -> None:
 def test_found(seen, code, host, words) -> None:
     (finding,) = local_findings.judge(OWN, seen)
     assert (finding.code, finding.host) == (code, host)
-    assert words in f"{finding.what}; {finding.mend}"
+    assert words in f"{finding.cause}; {finding.remedy}"
 
 
 def test_ipv6_is_mended_on_lo() -> None:
     own = local_findings.Own("dir1", (local_findings.Router(51, ("fd00::100",)),), {SERVER: "fd00::11"})
     (finding,) = local_findings.judge(own, view((("fd00::100", "eth0"),), [("fd00::100", SERVER, "reply")], [SENT]))
-    assert finding.mend == "ip address replace fd00::100/128 dev lo"
+    assert finding.remedy == "ip address replace fd00::100/128 dev lo"

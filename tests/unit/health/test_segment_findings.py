@@ -32,8 +32,8 @@ def test_sysctls_do_not_hide_an_address_on_the_interface_that_is_asked(device, m
     views["r1"]["addresses"].append([VIP, device])
     (finding,) = findings.answers(CLUSTER, views, VIP)
     assert (finding.code, finding.host) == ("answers-for-vip", "r1")
-    assert finding.mend.endswith(findings.REAL_SERVER_ARP)
-    assert (f"dev {device}" in finding.mend) == must_move
+    assert finding.remedy.endswith(findings.REAL_SERVER_ARP)
+    assert (f"dev {device}" in finding.remedy) == must_move
 
 
 @pytest.mark.parametrize(("sender", "hosts"), [("r1", ["r1"]), ("d2", [])])

@@ -15,7 +15,7 @@ from lvs_agent.control import events, recent
 from lvs_agent.monitoring import mastership_probe, problems, public_status
 from lvs_agent.monitoring.page import frame_io, services
 from lvs_agent.monitoring.page.view import View
-from lvs_agent.problem import Problem
+from lvs_agent.problem import make_finding
 
 HOSTILE = "\"'></title></script><img src=x onerror=alert(1)>\x1b\u202e\udcff"
 
@@ -57,7 +57,7 @@ def make_status(*listed, reported=(), drains=(), word="x", refusal=(), **parts):
     }
     names = [name for name in ("vrrp", "checker", "peers") if name in status]
     status["processes"] = {name: {"pid": 1, "ready": True, "deaths": 0, "silent": not status[name]} for name in names}
-    return {**status, "problems": [each._asdict() for each in problems.collect(status, reported)]}
+    return {**status, "problems": [each.as_status_row() for each in problems.collect(status, reported)]}
 
 
 class Page(HTMLParser):
@@ -104,11 +104,11 @@ SORRY = {"name": "sorry", "in": True}
         (make_status(service(DOWN, server(backup=True), backup_pool={"in": True})), "doubt", "backup servers serve"),
         (make_status(service(server(weight=0), server(backup=True), backup_pool={"in": True})), "doubt", "up, waits"),
         (
-            make_status(reported=[Problem("snat-missing", "critical", "web", "x")]),
+            make_status(reported=[make_finding("snat-missing", "web", "x")]),
             "bad",
             "1 up, with a critical problem",
         ),
-        (make_status(reported=[Problem("new", "warning", "", "something new")]), "doubt", "something new"),
+        (make_status(reported=[make_finding("new", "", "something new")]), "doubt", "something new"),
     ],
 )
 def test_the_verdict(status, kind, text) -> None:
@@ -156,7 +156,7 @@ def test_a_large_pool_shows_its_faults_and_the_filter_finds_the_rest() -> None:
         (make_status(vrrp=None), "WEB", False),
         *((make_status(vrrp=vrrp(state=state)), "WEB", False) for state in ("INIT", "BACKUP", "FAULT")),
         *(
-            (make_status(reported=[Problem("vrrp-kernel-differs", "critical", "WEB", text)]), "G", is_master)
+            (make_status(reported=[make_finding("vrrp-kernel-differs", "WEB", text)]), "G", is_master)
             for text, is_master in (
                 ("(WEB) the kernel refuses 192.0.2.80 on eth0: No such device", False),
                 ("(WEB) the kernel refuses route to 192.0.2.80/32 in table 9: No such device", True),
@@ -178,7 +178,7 @@ def test_no_secret_is_public() -> None:
     routers["tracking"] = {"check c": {"last": "/?key=hunter5: HTTP status code 500"}}
     answers = ("530 xhunter2-hunter3x", "530 cut off: hunter2-hun", "/a?hunter6: HTTP status code 200")
     refusal = [each.render() for each in conf.read("@lvs_agent hunter7\n", "a.conf").findings]
-    kept = Problem("new", "warning", "", "something new")
+    kept = make_finding("new", "", "something new")
     status = make_status(
         service(*(server(text=each) for each in answers)), vrrp=routers, refusal=refusal, reported=[kept]
     )

@@ -1,0 +1,168 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The run-time codes about the engine, its configuration and the plays."""
+
+from __future__ import annotations
+
+from .declaration import ERROR, OBSERVED, REDUNDANT, WARNING, Code, Source
+
+CODES = (
+    Code(
+        "no-engine",
+        WARNING,
+        Source.DOCTOR | Source.PLAY | Source.GUARD,
+        "A director runs neither lvs-agent nor keepalived.",
+        "systemctl enable --now lvs-agent",
+        patience=0.5,
+    ),
+    Code(
+        "engine-stuck",
+        ERROR,
+        Source.HOST | Source.GUARD,
+        "The agent does not respond, one of its processes is not ready, or it cannot program the kernel.",
+        "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause",
+        no_outage=OBSERVED,
+        patience=2.0,
+    ),
+    Code(
+        "process-down",
+        ERROR,
+        Source.AGENT,
+        "A child process of the agent is gone or does not respond.",
+        "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause",
+        covered_by=("engine-stuck",),
+        no_outage=OBSERVED,
+        patience=2.0,
+    ),
+    Code(
+        "process-died",
+        WARNING,
+        Source.AGENT | Source.GUARD,
+        "A process of the engine died and was started again.",
+        "`journalctl -u lvs-agent` has the cause",
+        patience=0.0,
+    ),
+    Code(
+        "second-engine",
+        WARNING,
+        Source.HOST,
+        "Two of lvs-agent, keepalived, ldirectord, heartbeat, pulse and ucarp run at the same time.",
+        "stop and disable all but one",
+    ),
+    Code(
+        "last-resort",
+        ERROR,
+        Source.AGENT,
+        "The director cannot forward or check, so it has priority 1 and yields to any other.",
+        "repair the cause that the message names",
+        no_outage=REDUNDANT,
+        no_revert="its cause is judged under a code of its own",
+    ),
+    Code(
+        "nothing-configured",
+        WARNING,
+        Source.AGENT,
+        "The file has no virtual router and no virtual server.",
+        "start the agent with the right file, or run lvs.cluster.site",
+    ),
+    Code(
+        "reload-refused",
+        WARNING,
+        Source.AGENT,
+        "The last reload was refused, and the previous configuration still runs.",
+        "correct what `lvs-agent check FILE` reports, and reload",
+    ),
+    Code(
+        "state-not-saved",
+        WARNING,
+        Source.AGENT,
+        "The agent cannot write the file from which a restart continues.",
+        "make room in the file system that the message names",
+    ),
+    Code(
+        "no-control-socket",
+        WARNING,
+        Source.AGENT,
+        "The agent cannot open its control socket, so no command reaches it.",
+        "make the directory of the socket writable, or name another with --socket",
+    ),
+    Code(
+        "monitoring-down",
+        WARNING,
+        Source.AGENT,
+        "A monitoring interface of the agent, such as SNMP or D-Bus, does not work.",
+        "start the daemon that it connects to, or correct its address",
+    ),
+    Code(
+        "status-incomplete",
+        WARNING,
+        Source.AGENT,
+        "A part of the status cannot be evaluated, so problems may be missing.",
+        "report this as a bug, with the output of `lvs-agent status --json`",
+    ),
+    Code(
+        "missing-script",
+        ERROR,
+        Source.DOCTOR,
+        "A script that the file names does not exist.",
+        "make the script exist, begin with #!, and belong to root: chown root: FILE; chmod 755 FILE",
+    ),
+    Code(
+        "unusable-script",
+        ERROR,
+        Source.DOCTOR,
+        "A script that the file names cannot be run, or not safely.",
+        "make the script begin with #! and belong to root: chown root: FILE; chmod 755 FILE",
+    ),
+    Code(
+        "not-root",
+        ERROR,
+        Source.PREFLIGHT,
+        "The play runs as an ordinary user.",
+        "run the play with --become",
+    ),
+    Code(
+        "no-successor",
+        ERROR,
+        Source.PREFLIGHT,
+        "A master is to get another engine, and no other director can serve its VIPs.",
+        "make another director able to serve",
+    ),
+    Code(
+        "change-pending",
+        WARNING,
+        Source.PLAY,
+        "A play was interrupted, and its change is not confirmed.",
+        "run lvs.cluster.site",
+    ),
+    Code(
+        "file-edited",
+        WARNING,
+        Source.PLAY,
+        "A director's file was changed or removed by hand, and the next play will write it again.",
+        "put the change into the cluster configuration, or drop it",
+    ),
+    Code(
+        "not-applied",
+        WARNING,
+        Source.PLAY,
+        "The cluster configuration is new or was rolled back. `verify` then judges the revision that runs.",
+        "after a rollback, restore the configuration of that revision; otherwise run lvs.cluster.site",
+    ),
+    Code(
+        "revisions-differ",
+        WARNING,
+        Source.AGENT | Source.PLAY,
+        "A director missed a play, and would serve by an older configuration.",
+        "run lvs.cluster.site for all directors",
+        aliases=("revision-differs",),
+    ),
+    Code(
+        "overrides-differ",
+        WARNING,
+        Source.PLAY,
+        "An agent lacks a drain or a run-time weight that another has.",
+        "run lvs.cluster.drain or lvs.cluster.weight for that server again, on all directors",
+    ),
+)

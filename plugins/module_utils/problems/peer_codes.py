@@ -1,0 +1,92 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The run-time codes about the peer link, shared VIPs and BGP."""
+
+from __future__ import annotations
+
+from .declaration import ERROR, REDUNDANT, WARNING, Code, Source
+
+CODES = (
+    Code(
+        "director-silent",
+        WARNING,
+        Source.AGENT,
+        "Another director does not respond on the peer link.",
+        "start its agent, open the port of the peer link, and compare peer_key",
+    ),
+    Code(
+        "director-differs",
+        WARNING,
+        Source.AGENT,
+        "Another director has other virtual services, so connections are not handed over.",
+        "run lvs.cluster.site for all directors",
+    ),
+    Code(
+        "link-no-key",
+        WARNING,
+        Source.AGENT,
+        "The key of the peer link cannot be used.",
+        "restore the key, and reload",
+    ),
+    Code(
+        "link-no-port",
+        WARNING,
+        Source.AGENT,
+        "The port of the peer link cannot be opened.",
+        "stop the program that has the port, or choose another port",
+    ),
+    Code(
+        "return-waits",
+        WARNING,
+        Source.AGENT,
+        "A failback waits until this director is ready for the clients.",
+        "wait; the message says for what and for how long at most",
+    ),
+    Code(
+        "connections-missing",
+        WARNING,
+        Source.AGENT,
+        "The sync daemon has not brought the master's connections, so a failover would break them.",
+        "let its multicast (by default UDP port 8848) pass between the directors",
+    ),
+    Code(
+        "ping-nodes-lost",
+        WARNING,
+        Source.AGENT,
+        "This director reaches fewer ping nodes than another, and yields.",
+        "repair its path to the ping nodes",
+    ),
+    Code(
+        "share-failed",
+        ERROR,
+        Source.AGENT,
+        "This director cannot take its share of the clients of an active_active VIP.",
+        "repair the cause that the message names",
+        no_outage=REDUNDANT,
+        no_revert="directors change one at a time; rules that the kernel refuses count as `engine-stuck`",
+    ),
+    Code(
+        "share-fallback",
+        WARNING,
+        Source.AGENT,
+        "An active_active VIP is served by its master alone.",
+        "repair the cause that the message names",
+    ),
+    Code(
+        "share-differs",
+        WARNING,
+        Source.AGENT,
+        "Another director does not share an active_active VIP.",
+        "give it active_active, with the same VIP first",
+    ),
+    Code(
+        "bgp-session-down",
+        ERROR,
+        Source.AGENT,
+        "A BGP session is not established, so that router gets no routes from this director.",
+        "`birdc show protocols all` has the last error",
+        no_outage=REDUNDANT,
+        no_revert="a new session may wait for its router",
+    ),
+)
