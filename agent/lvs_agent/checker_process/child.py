@@ -169,6 +169,7 @@ def run(
             *list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
             *list_missing_rules(checker.document),
             *list_lost_settings(checker.document),
+            *checker.notices.notifier.list_problems(),
         ],
         handlers={
             messages.Journal: lambda message: checker.open_journals(message.path),
@@ -185,7 +186,7 @@ def run(
     )
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
     checker.start(resume)
-    Supervision(loop, scripts)
+    Supervision(loop, scripts, checker.notices.notifier)
     channel.send(messages.States(checker.handover()))
     freeze_heap()
     channel.send(messages.Ready())
@@ -209,6 +210,7 @@ class Checker:
         self.states: dict[str, pool_state.State] = {}
         self.runner = Runner(loop, self._on_result, random.random, merge=True)
         self.notices = Notices(scripts.start)
+        self.notices.configure_services(self.plan.services.values())
         self.send_event: Callable[[StateEvent], None] | None = None
         """Passes changes on to SNMP; None while SNMP is off."""
         self.drains = Drains(loop, time.time, self._on_drains_changed)
@@ -311,6 +313,7 @@ class Checker:
         self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self._set_process()
         self.plan = plan_checks.plan(document, default_user(document), before)
+        self.notices.configure_services(self.plan.services.values())
         self._apply_requests()
         for line in checker_status.describe_removals(before.services, self.plan.services):
             log.info(*line)
@@ -528,7 +531,7 @@ class Checker:
         self._sync_table()
 
     def _on_scripts(self, _bits: int) -> None:
-        """Replace the helper that runs scripts: no status is expected here, so readable means that it has ended."""
+        """Read the reports of the helper that runs scripts, and replace the helper if it has exited."""
         try:
             self.scripts.results()
         except EOFError:

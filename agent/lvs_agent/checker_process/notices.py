@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 import pwd
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..notify.fifo import Fifo
+from ..notify.notifier import Notifier
+from ..notify.pipe import PipeSettings
 from ..notify.scripts import DEFAULT_USER, Job
 from ..plan import mail as plan_mail
 from ..pool import events
@@ -25,16 +25,9 @@ if TYPE_CHECKING:
 
 SCRIPT_TIMEOUT = 300.0
 """Seconds a notify or quorum script may run."""
-
-
-@dataclass(frozen=True)
-class _Pipe:
-    """One FIFO: its path, its owner, and the command that reads it."""
-
-    path: str
-    user: str | None
-    group: str | None
-    reader: Job | None
+_SERVER_KEYWORDS: Mapping[type, str] = {events.ServerUp: "notify_up", events.ServerDown: "notify_down"}
+_QUORUM_KEYWORDS: Mapping[type, str] = {events.QuorumUp: "quorum_up", events.QuorumDown: "quorum_down"}
+_BACKUP_KEYWORDS: Mapping[type, str] = {events.BackupIn: "failover_up", events.BackupOut: "failover_down"}
 
 
 class CheckChange(NamedTuple):
@@ -55,7 +48,7 @@ class Notices:
         self._script_user: model.UserGroup | None = None
         self._document: model.Document | None = None
         self._mail_plan: plan_mail.MailPlan | None = None
-        self._pipes: dict[_Pipe, Fifo] = {}
+        self.notifier = Notifier(start)
 
     def configure(self, document: model.Document, script_user: model.UserGroup | None) -> None:
         """Use this document's FIFOs and script user; unchanged FIFOs stay open."""
@@ -66,31 +59,38 @@ class Notices:
         common = None if document.vrrp_instances else glob.notify_fifo_script
         pairs = ((glob.notify_fifo, common), (glob.lvs_notify_fifo, glob.lvs_notify_fifo_script))
         pipes = [
-            _Pipe(fifo.path, fifo.user, fifo.group, self._job(script, (fifo.path,), keep=True) if script else None)
+            PipeSettings(
+                fifo.path, fifo.user, fifo.group, self._job(script, (fifo.path,), keep=True) if script else None
+            )
             for fifo, script in pairs
             if fifo is not None
         ]
-        for pipe in [pipe for pipe in self._pipes if pipe not in pipes]:
-            self._pipes.pop(pipe).close()
-        for pipe in pipes:
-            if pipe not in self._pipes:
-                self._pipes[pipe] = Fifo(pipe.path, pipe.user, pipe.group)
-                self._start_reader(pipe)
+        self.notifier.configure_pipes(pipes)
+
+    def configure_services(self, services: Iterable[Service]) -> None:
+        """Take the services of a new plan, before any notification about them."""
+        keywords: dict[str, list[str]] = {}
+        of_service = (*_QUORUM_KEYWORDS.values(), *_BACKUP_KEYWORDS.values())
+        for service in services:
+            configured = [word for word in of_service if getattr(service.block, word)]
+            if configured:
+                keywords[_name_subject(service)] = configured
+            for server, block in service.real_servers.items():
+                if block.notify_up or block.notify_down:
+                    configured = [word for word in _SERVER_KEYWORDS.values() if getattr(block, word)]
+                    keywords[_name_subject(service, server)] = configured
+        self.notifier.configure_subjects(keywords)
 
     def restart_readers(self) -> None:
         """Start the FIFOs' readers again, because the helper process that ran them was replaced."""
-        for pipe in self._pipes:
-            self._start_reader(pipe)
+        self.notifier.on_helper_replaced()
 
     def notify(self, service: Service, effect: events.Effect) -> None:
         """Notify of one change: run the script, write to the FIFOs, send the mail."""
-        script = script_of(service, effect)
-        if script is not None:
-            self._start(self._job(script, ()))
+        self._run_script(service, effect)
         line = line_of(service, effect)
         if line is not None:
-            for pipe in self._pipes.values():
-                pipe.write(line)
+            self.notifier.write(line)
         document, mail_plan = self._document, self._mail_plan
         if document and mail_plan and effective.virtual_server_smtp_alert(document, service.block):
             self._mail(plan_mail.quorum(mail_plan, service, effect))
@@ -130,17 +130,23 @@ class Notices:
 
     def close(self) -> None:
         """Close all FIFOs."""
-        for pipe in self._pipes.values():
-            pipe.close()
-        self._pipes.clear()
+        self.notifier.close()
 
     def status(self) -> list[Pipe]:
         """Ready for JSON."""
-        return [{"path": pipe.path, "dropped": pipe.dropped} for pipe in self._pipes.values()]
+        return [{"path": path, "dropped": pipe.fifo.dropped} for path, pipe in self.notifier.pipes.items()]
 
-    def _start_reader(self, pipe: _Pipe) -> None:
-        if pipe.reader is not None:
-            self._start(pipe.reader)
+    def _run_script(self, service: Service, effect: events.Effect) -> None:
+        """Run the script of a change, whose result replaces that of the opposite change."""
+        for keywords in (_SERVER_KEYWORDS, _QUORUM_KEYWORDS, _BACKUP_KEYWORDS):
+            if type(effect) not in keywords:
+                continue
+            server = str(effect.server) if isinstance(effect, (events.ServerUp, events.ServerDown)) else ""
+            subject = _name_subject(service, server)
+            self.notifier.forget(subject, keywords.values())
+            script = script_of(service, effect)
+            if script is not None and script.argv:
+                self.notifier.run(subject, keywords[type(effect)], self._job(script, ()))
 
     def _job(self, script: model.Script, words: tuple[str, ...], *, keep: bool = False) -> Job:
         user, group = script.user, script.group
@@ -148,6 +154,10 @@ class Notices:
             user, group = self._script_user.user, self._script_user.group
         limit = 0.0 if keep else SCRIPT_TIMEOUT
         return Job((*script.argv, *words), user, group, limit, secure=self._secure, keep=keep)
+
+
+def _name_subject(service: Service, server: str = "") -> str:
+    return f"server {server} of {service.name}" if server else f"service {service.name}"
 
 
 def script_of(service: Service, effect: events.Effect) -> model.Script | None:

@@ -7,11 +7,13 @@ If nobody reads the pipe it fills up; further lines are dropped and counted, as 
 
 from __future__ import annotations
 
+import fcntl
 import grp
 import logging
 import os
 import pwd
 import stat
+import termios
 
 from ..text import octets
 
@@ -23,11 +25,14 @@ class Fifo:
 
     def __init__(self, path: str, user: str | None = None, group: str | None = None) -> None:
         self.path, self.dropped = path, 0
+        self.error = ""
+        """Why the pipe cannot be used; empty if it can."""
         self._created = False
         self._descriptor = -1
         try:
             self._open(user, group)
         except (OSError, KeyError) as error:
+            self.error = str(error)
             log.error("notify pipe %s cannot be used: %s", path, error)
 
     def _open(self, user: str | None, group: str | None) -> None:
@@ -59,8 +64,18 @@ class Fifo:
             if self.dropped == 1:
                 log.warning("nobody reads notify pipe %s: lines are dropped", self.path)
 
+    def has_unread_lines(self) -> bool:
+        """Return whether the pipe holds lines that no reader has taken."""
+        return self._descriptor >= 0 and any(fcntl.ioctl(self._descriptor, termios.FIONREAD, bytes(4)))
+
+    def is_unlinked(self) -> bool:
+        """Return whether the open pipe was deleted, so that no reader can open it any more."""
+        return self._descriptor >= 0 and os.fstat(self._descriptor).st_nlink == 0
+
     def close(self) -> None:
         """Close the pipe, and remove it if it was created here."""
+        if self.is_unlinked():
+            self._created = False  # the path may belong to another pipe by now
         if self._descriptor >= 0:
             os.close(self._descriptor)
             self._descriptor = -1

@@ -4,15 +4,16 @@
 
 A script runs in a session of its own, as the given user, with its output to /dev/null or to output.py. It gets the
 agent's environment without the variables of the dynamic loader and the service manager. With an `ident` the exit status
-is returned. After its `timeout` a script is ended, first by SIGTERM. Scripts of one `queue` run one after the other.
+is returned. After its `timeout` a script is ended, first by SIGTERM. queues.py orders the scripts with a `queue`.
 
-The helper ends after its owner: it still runs the requested scripts, and ends all of them after LEAVE seconds.
+The helper ends after its owner: it still runs the requested scripts, and ends all of them after STOP_GRACE seconds.
 """
 
 from __future__ import annotations
 
 import contextlib
 import heapq
+import itertools
 import logging
 import os
 import pickle
@@ -30,8 +31,10 @@ from ..paths import SEARCH_PATH
 from ..system.run_as import Credentials, run_as
 from ..system.signal_numbers import REPORTS
 from ..text import printable
-from .mail import Mail, Outbox
+from .job import NOT_STARTED, TIMED_OUT, Job, Report, describe_failure
+from .mail import Outbox
 from .output import KEPT_BYTES, Capture, Outputs
+from .queues import Queues
 
 log = logging.getLogger("lvs-agent")
 
@@ -44,8 +47,8 @@ STOP_GRACE = 5.0
 """Seconds that scripts may continue after the owner has announced its end."""
 ORPHAN_GRACE = 60.0
 """The same after the owner was killed; a new owner has no access to these scripts."""
-TIMED_OUT = -1000
-NOT_STARTED = -1001
+SLOW_AFTER = 60.0
+"""Seconds after which a notify script that still runs is reported."""
 MAX_MESSAGE_SIZE = 180_000
 """The most bytes in one message, slightly less than the kernel's default socket buffer."""
 MAX_WAITING = 10_000
@@ -56,29 +59,8 @@ PING = b"ping"
 _NOT_INHERITED = ("IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC")
 _SOON = 1.5  # seconds for a script that others wait for while the agent ends
 _KILL_SOON = 0.5
+_RESEND_INTERVAL = 0.1
 Forbidden = Callable[[str], Optional[str]]
-
-
-@dataclass(frozen=True)
-class Job:
-    """One run of one script. `timeout`: in seconds, 0 for none. `ident`: identifies the returned exit status; '' for
-    none. `queue`: wait for the previous script of this queue; '' to start at once. `secure`: as root, run only what
-    nobody but root can have changed. `keep`: it runs as long as its owner. `mail`: send this instead of running a
-    script. `error`: why it cannot run, reported as for any script that was not started. `capture`: return the end of
-    its output with the exit status.
-    """
-
-    argv: tuple[str, ...]
-    user: str | None = None
-    group: str | None = None
-    timeout: float = 0.0
-    ident: str = ""
-    secure: bool = False
-    keep: bool = False
-    mail: Mail | None = None
-    queue: str = ""
-    error: str = ""
-    capture: bool = False
 
 
 @dataclass
@@ -88,6 +70,7 @@ class _Running:
     deadline: float
     capture: Capture | None = None
     is_signalled: bool = False
+    is_killed: bool = False
 
 
 class Helper:
@@ -96,9 +79,10 @@ class Helper:
     def __init__(self, owner: socket.socket, forbidden: Forbidden) -> None:
         self._owner, self._forbidden = owner, forbidden
         self._running: dict[int, _Running] = {}
-        self._queues: dict[str, deque[Job]] = {}  # the first one is running
-        self._heads: dict[str, int] = {}  # the process of each queue
-        self._behind = self._dropped = 0  # scripts waiting in all queues; scripts dropped since none waited
+        self._queues = Queues(MAX_WAITING)
+        self._heads: dict[str, int] = {}  # the running process of each queue
+        self._slow_at: dict[int, float] = {}  # by pid, earliest first: when a notify script counts as hung
+        self._reports: deque[Report] = deque(maxlen=MAX_WAITING)  # for which the socket had no room yet
         self._deadlines: list[tuple[float, int]] = []  # a heap; after a change the old entry remains and is ignored
         self._outbox = Outbox()
         self._poll = select.poll()
@@ -130,6 +114,8 @@ class Helper:
                 elif not self._receive():
                     poll.unregister(self._owner)
             self._end_overdue()
+            self._report_slow()
+            self._send_reports()
 
     def _receive(self) -> bool:
         """Handle one message from the owner; False after its last one."""
@@ -154,42 +140,31 @@ class Helper:
         if not job.queue:
             self._start(job)
             return
-        queue = self._queues.setdefault(job.queue, deque())
-        queue.append(job)
-        self._behind += 1
-        if len(queue) == 1:
-            self._next(job.queue)
-        elif len(queue) == 2:
-            self._limit(job.queue, QUEUE_GRACE)
-        elif self._behind > MAX_WAITING:  # the latest state has to be notified, earlier ones may be skipped
-            del queue[1]
-            self._behind -= 1
-            self._dropped += 1
-            if self._dropped == 1:
-                log.error("%d scripts wait for others to end: the oldest are dropped", MAX_WAITING)
+        had_dropped = self._queues.dropped
+        self._queues.add(job)
+        if self._queues.dropped and not had_dropped:
+            log.error("%d scripts wait for others to end: the oldest are dropped", MAX_WAITING)
+        self._limit(job.queue)
+        self._start_ready()
 
-    def _next(self, name: str) -> None:
-        """Start the next script of a queue; those that cannot be started are skipped."""
-        queue = self._queues[name]
-        if time.monotonic() >= self._end:
-            log.warning("%d scripts about %s were not started: the agent ends", len(queue), name)
-            self._behind -= len(queue)
-            queue.clear()
-        while queue:
-            self._behind -= 1
-            if self._start(queue[0]):
-                break
-            queue.popleft()
-        if not self._behind:
-            self._dropped = 0
-        if not queue:
-            del self._queues[name]
-        elif len(queue) > 1:
-            self._limit(name, QUEUE_GRACE if self._open else _SOON)
+    def _start_ready(self) -> None:
+        """Start the scripts whose turn has come; those that cannot be started are skipped."""
+        for job in iter(self._queues.take_ready, None):
+            is_wanted = bool(job.argv) and (self._open or not job.keep)
+            if is_wanted and time.monotonic() >= self._end:
+                log.warning("%s was not started: the agent exits", _name_script(job))
+            elif is_wanted and self._start(job):
+                self._limit(job.queue)
+                continue
+            self._queues.finish(job.queue)
 
-    def _limit(self, name: str, seconds: float) -> None:
-        """Limit the remaining time of a queue's running script."""
-        self._set_deadline(self._heads[name], time.monotonic() + seconds)
+    def _limit(self, name: str) -> None:
+        """Limit the remaining time of a queue's running script, if another job waits for it."""
+        pid = self._heads.get(name)
+        if pid is None or self._running[pid].is_signalled or not self._queues.has_waiting(name):
+            return
+        seconds = QUEUE_GRACE if self._open else _SOON
+        self._set_deadline(pid, time.monotonic() + (0.0 if self._running[pid].job.keep else seconds))
 
     def _set_deadline(self, pid: int, moment: float) -> None:
         running = self._running[pid]
@@ -204,7 +179,7 @@ class Helper:
         now = time.monotonic()
         self._end = now + seconds
         for pid, running in self._running.items():
-            alone = not running.job.queue or len(self._queues[running.job.queue]) == 1
+            alone = not self._queues.has_waiting(running.job.queue)
             ends = running.job.keep or running.job.ident
             self._set_deadline(pid, now if ends else self._end if alone else now + _SOON)
 
@@ -228,7 +203,7 @@ class Helper:
                 **identity,
             )
         except (OSError, KeyError, subprocess.SubprocessError) as error:
-            log.error("script %s was not started: %s", job.argv[0], error)
+            self._report_failure(job, f"was not started: {printable(str(error))[:KEPT_BYTES]}")
             self._report_status(job, NOT_STARTED, printable(str(error))[:KEPT_BYTES] if job.capture else "")
             return False
         finally:
@@ -237,6 +212,10 @@ class Helper:
         self._running[process.pid] = _Running(job, process, float("inf"), capture)
         if job.queue:
             self._heads[job.queue] = process.pid
+        if job.keep:
+            self._report(Report(job.number, pid=process.pid))
+        elif job.queue:
+            self._slow_at[process.pid] = time.monotonic() + SLOW_AFTER
         self._set_deadline(process.pid, min(time.monotonic() + (job.timeout or float("inf")), self._end))
         return True
 
@@ -261,8 +240,21 @@ class Helper:
             output = self._outputs.finish(running.capture) if running.capture else ""
             self._report_status(running.job, TIMED_OUT if running.is_signalled else status, output)
             if running.job.queue:
-                self._queues[running.job.queue].popleft()
-                self._next(running.job.queue)
+                self._finish_queued(running, TIMED_OUT if running.is_signalled else status)
+
+    def _finish_queued(self, running: _Running, status: int) -> None:
+        """Report the end of a notify script or FIFO reader, and let its queue continue."""
+        job, pid = running.job, running.process.pid
+        if job.keep and status:
+            signal_group(pid, signal.SIGKILL)  # the rest of a pipeline would take lines from the next reader
+        was_slow = self._slow_at.pop(pid, None) is None
+        if status and not (job.keep and running.is_signalled):
+            self._report_failure(job, describe_failure(status))
+        elif job.keep or was_slow:
+            self._report(Report(job.number))
+        del self._heads[job.queue]
+        self._queues.finish(job.queue)
+        self._start_ready()
 
     def _end_overdue(self) -> None:
         now = time.monotonic()
@@ -271,21 +263,70 @@ class Helper:
             running = self._running.get(pid)
             if running is None or running.deadline != moment:
                 continue
-            if running.job.queue and not running.is_signalled:
-                log.warning("script %s does not end: ended", running.job.argv[0])
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(pid, signal.SIGKILL if running.is_signalled else signal.SIGTERM)
+            if running.is_killed and running.job.queue:  # it hangs in the kernel, and will run no more code
+                self._finish_queued(self._running.pop(pid), TIMED_OUT)
+                continue
+            signal_group(pid, signal.SIGKILL if running.is_signalled else signal.SIGTERM)
+            running.is_killed = running.is_signalled
             running.is_signalled, running.deadline = True, float("inf")
             self._set_deadline(pid, now + (TERM_GRACE if self._open else _KILL_SOON))
 
+    def _report_slow(self) -> None:
+        while self._slow_at:
+            pid, moment = next(iter(self._slow_at.items()))
+            if moment > time.monotonic():
+                return
+            del self._slow_at[pid]
+            self._report_failure(self._running[pid].job, f"still runs after {SLOW_AFTER:g} s", pid)
+
     def _poll_timeout(self) -> float | None:
         """Milliseconds until the next time limit, None without one."""
-        return max(0.0, (self._deadlines[0][0] - time.monotonic()) * 1000 + 1) if self._deadlines else None
+        moments = list(itertools.islice(self._slow_at.values(), 1))
+        if self._deadlines:
+            moments.append(self._deadlines[0][0])
+        if self._reports:
+            moments.append(time.monotonic() + _RESEND_INTERVAL)
+        return max(0.0, (min(moments) - time.monotonic()) * 1000 + 1) if moments else None
+
+    def _report_failure(self, job: Job, failure: str, pid: int = 0) -> None:
+        """Log a failure here, since the owner may have exited, and report it."""
+        log.error("%s %s", _name_script(job), failure)
+        self._report(Report(job.number, failure, pid))
+
+    def _report(self, report: Report) -> None:
+        if report.number:
+            self._reports.append(report)
+
+    def _send_reports(self) -> None:
+        """Send reports without blocking: a busy owner must not delay the scripts."""
+        try:
+            while self._reports:
+                self._owner.send(pickle.dumps(self._reports[0]), socket.MSG_DONTWAIT)
+                self._reports.popleft()
+        except BlockingIOError:
+            return
+        except OSError:  # the owner has exited
+            self._reports.clear()
 
     def _report_status(self, job: Job, status: int, output: str) -> None:
         if job.ident and self._open:
             with contextlib.suppress(OSError):
                 self._owner.send(pickle.dumps((job.ident, status, output)))
+
+
+def signal_group(group: int, number: int) -> bool:
+    """Send a signal to a script's process group; return whether the group exists."""
+    try:
+        os.killpg(group, number)
+    except (ProcessLookupError, PermissionError):
+        return False
+    return True
+
+
+def _name_script(job: Job) -> str:
+    """Name a script for the log, without its arguments, which may contain secrets."""
+    name = f"{job.keyword} {job.argv[0]}"
+    return f"{job.queue}: {name}" if job.queue else name
 
 
 def environment(agent_environment: Mapping[str, str]) -> dict[str, str]:

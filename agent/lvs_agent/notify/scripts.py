@@ -15,21 +15,11 @@ import pickle
 import socket
 from collections import deque
 from dataclasses import dataclass, replace
+from typing import Callable
 
 from ..system import processes_io
-from .helper import (
-    DEFAULT_USER,
-    FAREWELL,
-    MAX_MESSAGE_SIZE,
-    MAX_WAITING,
-    NOT_STARTED,
-    PING,
-    STOP_GRACE,
-    TIMED_OUT,
-    Forbidden,
-    Helper,
-    Job,
-)
+from .helper import DEFAULT_USER, FAREWELL, MAX_MESSAGE_SIZE, MAX_WAITING, PING, STOP_GRACE, Forbidden, Helper
+from .job import NOT_STARTED, TIMED_OUT, Job, Report
 
 log = logging.getLogger("lvs-agent")
 
@@ -63,6 +53,8 @@ class Scripts:
         self.awaited: dict[str, PendingScript] = {}
         self.outputs: dict[str, str] = {}
         """By ident: what the jobs with `capture` printed, for the last call of `results`."""
+        self.on_report: Callable[[Report], None] = lambda _report: None
+        """Called by `results` with each report about a job with a `number`."""
         self._pinged = False
         self._unread: deque[bytes] = deque(maxlen=MAX_WAITING)  # notifications sent after the unanswered ping
         self._open_sockets()
@@ -183,7 +175,11 @@ class Scripts:
                 if data == PING:
                     self._take_pong()
                     continue
-                ident, status, output = pickle.loads(data)  # noqa: S301 - from our own fork
+                message = pickle.loads(data)  # noqa: S301 - from our own fork
+                if isinstance(message, Report):
+                    self.on_report(message)
+                    continue
+                ident, status, output = message
                 self.outputs[ident] = output
                 results.append((ident, status))
                 self.awaited.pop(ident, None)

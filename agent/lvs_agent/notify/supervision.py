@@ -17,6 +17,7 @@ from ..system.liveness import Limits, Silence
 
 if TYPE_CHECKING:
     from ..loop import Loop
+    from .notifier import Notifier
     from .scripts import Scripts
 
 log = logging.getLogger("lvs-agent")
@@ -28,19 +29,29 @@ GRACE = 15.0
 
 
 class Supervision:
-    """Watches one owner's helper. on_overdue: called every second with the programs whose results are overdue."""
+    """Watches one owner's helper, and connects the owner's notifier to it.
+
+    on_overdue: called every second with the programs whose results are overdue.
+    """
 
     def __init__(
-        self, loop: Loop, scripts: Scripts, on_overdue: Callable[[list[str]], None] = lambda _programs: None
+        self,
+        loop: Loop,
+        scripts: Scripts,
+        notifier: Notifier,
+        on_overdue: Callable[[list[str]], None] = lambda _programs: None,
     ) -> None:
         self._loop, self._scripts, self._on_overdue = loop, scripts, on_overdue
         self._silence, self._pongs = Silence(), -1
+        self._notifier = notifier
+        scripts.on_report = notifier.on_report
         scripts.supervised = True
         loop.wake(self, loop.now() + SAMPLE_INTERVAL, self._tick)
 
     def _tick(self, now: float) -> None:
         scripts = self._scripts
         self._loop.wake(self, now + SAMPLE_INTERVAL, self._tick)
+        self._notifier.supervise()
         for awaited in scripts.awaited.values():
             awaited.seconds_left -= SAMPLE_INTERVAL  # not by the clock: a pause of the host is no fault of a script
         self._on_overdue(sorted({each.program for each in scripts.awaited.values() if each.seconds_left <= -GRACE}))

@@ -113,12 +113,16 @@ def run(
             messages.TrackedChecks: routers.tracking.on_checks,
         },
         first={messages.Impaired, messages.MastershipRequests, messages.TrackedChecks},
-        problems=lambda: [*problems.find(routers), *routers.last_resort.list_problems()],
+        problems=lambda: [
+            *problems.find(routers),
+            *routers.last_resort.list_problems(),
+            *routers.notices.notifier.list_problems(),
+        ],
         without_parent=handover_file.make_orphan_handler(loop, channel.handover_path),
     )
     loop.on_signal(signal.SIGTERM, handover.on_terminated)
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
-    Supervision(loop, scripts, report_overdue)
+    Supervision(loop, scripts, routers.notices.notifier, report_overdue)
     shared.configure(plan_shares.plan(document))
     freeze_heap()
     # Only now: on a host with one processor, preparing at real-time priority holds up the previous process's adverts.

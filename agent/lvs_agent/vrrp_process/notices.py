@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc.events import GroupMoved, InstanceMoved, StateEvent
-from ..notify.fifo import Fifo
+from ..notify.notifier import Notifier
+from ..notify.pipe import PipeSettings
 from ..notify.scripts import Job
 from ..vrrp.events import Notice
 
@@ -16,8 +17,8 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..notify.mail import Mail
-    from ..plan.process import NotifyPipe, Process
-    from ..plan.vrrp import Group, Instance, Scripts
+    from ..plan.process import Process
+    from ..plan.vrrp import Group, Instance, Plan, Scripts
 
 
 _MOVES = (Notice.MASTER, Notice.BACKUP, Notice.FAULT, Notice.STOP, Notice.DELETED)
@@ -33,28 +34,28 @@ class Notices:
     def __init__(self, start: Callable[[Job], None], send: Callable[[StateEvent], None] = _nobody) -> None:
         self._start, self._send = start, send
         self._process: Process | None = None
-        self._pipes: dict[NotifyPipe, Fifo] = {}
+        self.notifier = Notifier(start)
 
-    def configure(self, process: Process) -> None:
-        """Use this configuration's FIFOs and script user; unchanged FIFOs stay open."""
-        self._process = process
-        for fifo in [fifo for fifo in self._pipes if fifo not in process.pipes]:
-            self._pipes.pop(fifo).close()
-        for fifo in process.pipes:
-            if fifo not in self._pipes:
-                self._pipes[fifo] = Fifo(fifo.path, fifo.user, fifo.group)
-                self._read(fifo)
+    def configure(self, plan: Plan, names: Mapping[str, str] | None = None) -> None:
+        """Use this plan's scripts, FIFOs and script user. names: the new name of each instance by its old one."""
+        self._process = plan.process
+        pipes = []
+        for fifo in plan.process.pipes:
+            reader = self._job(fifo.reader, (fifo.path,)) if fifo.reader else None
+            pipes.append(PipeSettings(fifo.path, fifo.user, fifo.group, reader))
+        self.notifier.configure_pipes(pipes)
+        self.notifier.rename_subjects({f"instance {old}": f"instance {new}" for old, new in (names or {}).items()})
+        keywords = {f"instance {name}": _list_keywords(instance.scripts) for name, instance in plan.instances.items()}
+        keywords.update({f"group {group.name}": _list_keywords(group.scripts) for group in plan.groups})
+        self.notifier.configure_subjects(keywords)
 
     def revived(self) -> None:
         """Start the FIFOs' readers again, because the helper process that ran them was replaced."""
-        for fifo in self._pipes:
-            self._read(fifo)
+        self.notifier.on_helper_replaced()
 
     def close(self) -> None:
         """Close all FIFOs."""
-        for pipe in self._pipes.values():
-            pipe.close()
-        self._pipes.clear()
+        self.notifier.close()
 
     def instance(
         self, plan: Instance, notice: Notice, state: str, priority: int, source: bytes = b"", reason: str = ""
@@ -62,9 +63,9 @@ class Notices:
         """Notify of one virtual router in `state`. source: its adverts' address; reason: why it became MASTER."""
         if notice is Notice.PRIORITY:
             if plan.notify_priority:
-                self._write(f'INSTANCE "{plan.name}" {state}_PRIORITY {priority}')
+                self.notifier.write(f'INSTANCE "{plan.name}" {state}_PRIORITY {priority}')
             return
-        self._write(f'INSTANCE "{plan.name}" {notice.value} {priority}')
+        self.notifier.write(f'INSTANCE "{plan.name}" {notice.value} {priority}')
         words = ("INSTANCE", plan.name, notice.value, str(priority))
         self._run(plan.scripts, notice, () if notice is Notice.MASTER_RX_LOWER_PRI else words, f"instance {plan.name}")
         if notice in _MOVES:
@@ -74,7 +75,7 @@ class Notices:
 
     def group(self, each: Group, notice: Notice) -> None:
         """Notify of one sync group; the priority given is always 0, as in keepalived."""
-        self._write(f'GROUP "{each.name}" {notice.value} 0')
+        self.notifier.write(f'GROUP "{each.name}" {notice.value} 0')
         self._run(each.scripts, notice, ("GROUP", each.name, notice.value, "0"), f"group {each.name}")
         self._send(GroupMoved(each.name, notice.value))
         if self._process is not None and self._process.mailing is not None:
@@ -82,34 +83,39 @@ class Notices:
 
     def state(self, name: str, state: str, priority: int) -> None:
         """Write a virtual router's present state to the FIFOs only."""
-        self._write(f'INSTANCE "{name}" {state} {priority}')
+        self.notifier.write(f'INSTANCE "{name}" {state} {priority}')
 
     def status(self) -> list[dict[str, object]]:
         """JSON-able."""
-        return [{"path": pipe.path, "dropped": pipe.dropped} for pipe in self._pipes.values()]
+        return [{"path": path, "dropped": pipe.fifo.dropped} for path, pipe in self.notifier.pipes.items()]
 
-    def _write(self, line: str) -> None:
-        for pipe in self._pipes.values():
-            pipe.write(line)
-
-    def _run(self, scripts: Scripts, notice: Notice, words: tuple[str, ...], queue: str) -> None:
-        """Run the notice's own script, then `notify` with the change as arguments. A `queue`'s scripts run in order."""
+    def _run(self, scripts: Scripts, notice: Notice, words: tuple[str, ...], subject: str) -> None:
+        """Run the notice's own script, then `notify` with the change as arguments."""
+        if notice in _MOVES:
+            self.notifier.forget(subject)
         own = scripts.by_notice.get(notice)
-        if own is not None:
-            self._start(replace(self._job(own, ()), queue=queue))
+        if own is not None and own.argv:
+            self.notifier.run(subject, _name_keyword(notice), self._job(own, ()))
         if scripts.always is not None and words:
-            self._start(replace(self._job(scripts.always, words), queue=queue))
+            self.notifier.run(subject, "notify", self._job(scripts.always, words))
 
     def _mail(self, mail: Mail | None) -> None:
         if mail is not None:
             self._start(Job((), mail=mail))
-
-    def _read(self, fifo: NotifyPipe) -> None:
-        if fifo.reader is not None:
-            self._start(replace(self._job(fifo.reader, (fifo.path,)), keep=True))
 
     def _job(self, script: model.Script, words: tuple[str, ...]) -> Job:
         user, owners_group = script.user, script.group
         if self._process is not None and user is None and self._process.script_user is not None:
             user, owners_group = self._process.script_user.user, self._process.script_user.group
         return Job((*script.argv, *words), user, owners_group)
+
+
+def _name_keyword(notice: Notice) -> str:
+    return f"notify_{notice.name.lower()}"
+
+
+def _list_keywords(scripts: Scripts) -> list[str]:
+    keywords = [_name_keyword(notice) for notice in scripts.by_notice]
+    if scripts.always is not None:
+        keywords.append("notify")
+    return keywords

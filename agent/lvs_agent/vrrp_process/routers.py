@@ -145,7 +145,7 @@ class Routers:
         self.plan, self.members = plan, plan.members
         self.view.start()
         self.view.configure(plan.delays, routes=plan.has_routes)
-        self.notices.configure(plan.process)
+        self.notices.configure(plan)
         self._configure_host()
         self._configure_tracking(presumed=bool(states))
         self._add_routers(plan, tuple(plan.instances))
@@ -194,7 +194,7 @@ class Routers:
         self.plan, self.members = plan, plan.members
         self._configure_host()
         self._configure_tracking(presumed=True)
-        self.notices.configure(plan.process)
+        self.notices.configure(plan, names)
         new = tuple(name for name in plan.instances if name not in self.routers)
         changed = [name for name, router in self.routers.items() if plan.instances[name] != router.plan]
         for name in changed:

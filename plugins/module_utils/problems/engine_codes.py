@@ -165,4 +165,18 @@ CODES = (
         "An agent lacks a drain or a run-time weight that another has.",
         "run lvs.cluster.drain or lvs.cluster.weight for that server again, on all directors",
     ),
+    Code(
+        "notify-script-failed",
+        WARNING,
+        Source.AGENT,
+        "The notify or quorum script for the present state failed or hangs, so its work may not have been done.",
+        "correct the script and run it by hand; the problem ends at the next change of state or `lvs-agent restart`",
+    ),
+    Code(
+        "notify-fifo-failed",
+        WARNING,
+        Source.AGENT,
+        "A notify FIFO cannot be opened, or the script that reads it has exited.",
+        "correct the path or the script, and reload",
+    ),
 )
