@@ -29,9 +29,9 @@ from .programs_io import run_program
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Segment
 
     from .ipc.channel import Channel
-    from .status_types import Segment
 
 log = logging.getLogger("lvs-agent")
 

@@ -107,6 +107,7 @@ director:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import observer, present_io, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import describe_instance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
@@ -126,7 +127,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     view = observer.read_engine(ask_keepalived=False)
-    engine, problems, instances = view.engine, view.problems, dict(view.instances)
+    engine = view.engine
     try:
         document = read_file(module.params["path"], ask_machine=False).document
     except OSError:
@@ -154,8 +155,8 @@ def main() -> None:
                 "engine": engine,
                 "revision": standing.revision if standing.engine else "",
                 "pending": standing.pending,
-                "problems": list(problems),
-                "instances": instances,
+                "problems": [finding.cause for finding in view.stuck],
+                "instances": {name: describe_instance(view, name) for name in view.instances},
                 "holds": [address for address in dict.fromkeys(virtual) if address in own],
                 "real_server_of": owners(read_record(module)),
                 "servers": {

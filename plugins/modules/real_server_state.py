@@ -107,7 +107,7 @@ real_servers:
 import ipaddress
 import time
 from collections.abc import Container
-from typing import Any, Optional
+from typing import TYPE_CHECKING, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import observer
@@ -116,6 +116,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io impo
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain
 
 Texts = tuple[Optional[str], Optional[str]]
 """What a file says and what it is to say; None: it is not there."""
@@ -133,7 +136,7 @@ def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan
         module.fail_json(msg=reason, real_servers=list(dict.fromkeys(destination for _service, destination in places)))
 
 
-def by_agent(module: AnsibleModule, target: plan.Target, drains: list[dict[str, Any]]) -> dict[str, object]:
+def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) -> dict[str, object]:
     """Let the agent drain the server or return it to service, for each of its addresses that the agent knows."""
     if target.service:
         module.fail_json(msg="service: the agent takes a server out of all its services; say port instead")

@@ -67,12 +67,15 @@ real_servers:
 """
 
 import ipaddress
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import plan, records_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Response
 
 
 def refuse(module: AnsibleModule, places: list[plan.Place], target: plan.Target, reason: str) -> None:
@@ -93,7 +96,7 @@ def list_places_of_file() -> list[plan.Place]:
     ]
 
 
-def send_requests(module: AnsibleModule, names: list[str], *, dry_run: bool) -> dict[str, dict[str, Any]]:
+def send_requests(module: AnsibleModule, names: list[str], *, dry_run: bool) -> dict[str, Response]:
     """The agent's answer for each of these servers that it knows. Fails if it refuses one."""
     weight = module.params["weight"] if module.params["state"] == "present" else None
     answers = {}
@@ -106,7 +109,7 @@ def send_requests(module: AnsibleModule, names: list[str], *, dry_run: bool) -> 
     return answers
 
 
-def read_weights(answer: dict[str, Any]) -> dict[str, int]:
+def read_weights(answer: Response) -> dict[str, int]:
     """The weights in an answer of the agent, by server."""
     return {row["server"]: row["weight"] for row in answer["weights"]}
 

@@ -20,10 +20,10 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Weight
 
     from lvs_agent.ipvs.diff import Change
     from lvs_agent.ipvs.table import Table
-    from lvs_agent.status_types import Weight
 
 MAX_WATCHED_SERVICES = 50
 """The largest number of watched service addresses that no virtual router has. Each costs ARP requests on the

@@ -24,10 +24,10 @@ from . import bird_io, drain_file
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Announced
 
     from ..plan.checks import Service
     from ..pool import state
-    from ..status_types import Announced
 
 log = logging.getLogger("checker")
 

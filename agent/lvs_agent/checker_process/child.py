@@ -66,6 +66,7 @@ from .sync_daemons import FLUSH_TIME, SyncDaemons
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost
 
     from ..checks import scheduler
     from ..checks.outcome import AgentAnswer, Outcome
@@ -74,7 +75,6 @@ if TYPE_CHECKING:
     from ..ipc.events import StateEvent
     from ..ipvs.table import Entry, Table
     from ..plan.checkers import CheckKey
-    from ..status_types import CheckerHost
     from .announcements_io import Announcements
     from .ha_suspend import Presence
 

@@ -20,13 +20,14 @@ from ..pool import drain, state
 from . import drain_file
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain
+
     from ..control.requests import DrainWords
     from ..ipvs.connections import Connection
     from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Destination, Entry
     from ..loop import Loop
     from ..plan.checks import Service
-    from ..status_types import Drain
 
 log = logging.getLogger("checker")
 

@@ -15,9 +15,10 @@ from ..pool import state as pool_state
 from ..pool import weights
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Load
+
     from ..checks.outcome import AgentAnswer
     from ..plan.checks import Service
-    from ..status_types import Load
 
 log = logging.getLogger("checker")
 

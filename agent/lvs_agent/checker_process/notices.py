@@ -19,9 +19,10 @@ from ..pool import events
 from ..pool import state as pool_state
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Pipe
+
     from ..notify.mail import Mail
     from ..plan.checks import Service
-    from ..status_types import Pipe
 
 SCRIPT_TIMEOUT = 300.0
 """Seconds a notify or quorum script may run."""

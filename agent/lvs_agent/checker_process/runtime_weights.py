@@ -16,8 +16,9 @@ from ..pool import overrides
 from . import drain_file
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Weight
+
     from ..plan.checks import Service
-    from ..status_types import Weight
 
 log = logging.getLogger("checker")
 

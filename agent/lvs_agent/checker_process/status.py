@@ -20,12 +20,13 @@ from ..pool import events as pool_events
 from ..pool import state as pool_state
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost, Pool
+
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
     from ..checks.task import LastAttempt
     from ..plan.checkers import CheckKey
     from ..plan.checks import Service
-    from ..status_types import CheckerHost, Pool
     from .loads import Loads
 
 _JSON_BOOLEANS = {True: "true", False: "false"}

@@ -28,9 +28,9 @@ from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import SyncDaemon
 
     from ..ipvs.netlink_io import Ipvs
-    from ..status_types import SyncDaemon
 
 log = logging.getLogger("checker")
 

@@ -23,8 +23,9 @@ from .check import ERRORS, OK, UNREADABLE, WARNED, print_findings, print_skipped
 from .operate import request_parser, served_file
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
+
     from ..config.load import Config
-    from ..status_types import Status
 
 _SCRIPT_REMEDY = "make the script exist, begin with #!, and belong to root: chown root: FILE; chmod 755 FILE"
 _FILE_REMEDIES = {

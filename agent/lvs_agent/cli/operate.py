@@ -23,7 +23,7 @@ from ..text import printable_within
 from .parser import parser
 
 if TYPE_CHECKING:
-    from ..status_types import Drain, Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain, Status
 
 DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'

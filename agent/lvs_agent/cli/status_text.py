@@ -15,7 +15,18 @@ from ..monitoring import problems, status_tracking
 from ..monitoring.status_words import duration, list_drain_names, name_service
 
 if TYPE_CHECKING:
-    from ..status_types import Announced, Checker, Drain, Group, Instance, Request, Server, Service, Share, Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
+        Announced,
+        Checker,
+        Drain,
+        Group,
+        Instance,
+        Request,
+        Server,
+        Service,
+        Share,
+        Status,
+    )
 
 _COLOURS = {"good": "32", "bad": "1;31", "doubt": "33", "quiet": "2", "head": "1"}
 CLEAR, RESTORE = "\033[?1049h\033[?25l", "\033[?25h\033[?1049l"

@@ -25,11 +25,11 @@ from .bus_io import connect, machine
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
     from jeepney.low_level import Message
 
     from ..ipc.channel import Channel
     from ..ipc.events import StateEvent
-    from ..status_types import Status
 
 log = logging.getLogger("lvs-agent")
 

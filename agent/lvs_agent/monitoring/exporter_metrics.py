@@ -14,8 +14,7 @@ from .metrics import escape_label
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-
-    from ..status_types import Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
 COUNTED = {
     "advertisements_received_total": ("advert_rcvd", "Advertisements received."),

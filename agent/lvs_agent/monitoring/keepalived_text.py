@@ -14,9 +14,9 @@ from ..plan import devices
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server
 
     from ..link.state import Address
-    from ..status_types import Server
 
 
 class AddressEntry(NamedTuple):

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from ..text import printable
 
 if TYPE_CHECKING:
-    from ..status_types import Group, Instance, Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Group, Instance, Status
 
 
 def judge(status: Status, name: str) -> tuple[bool, str]:

@@ -18,7 +18,13 @@ from ..text import printable
 from .status_parts import read_announced, read_instances, read_services
 
 if TYPE_CHECKING:
-    from ..status_types import Check, Server, Service, Status, Tracked
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
+        Check,
+        Server,
+        Service,
+        Status,
+        Tracked,
+    )
 
 FINDINGS = (
     "answers-for-vip",

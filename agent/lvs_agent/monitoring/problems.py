@@ -17,7 +17,7 @@ from .status_parts import read_instances
 from .status_words import name_service
 
 if TYPE_CHECKING:
-    from ..status_types import Service, Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Service, Status
 
 
 def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:

@@ -21,8 +21,9 @@ from . import problems
 from .status_parts import read_instances, read_services, read_trackers
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LastRun, PublicStatus, Status
+
     from ..control.recent import Entry
-    from ..status_types import LastRun, PublicStatus, Status
 
 _QUERY = re.compile(r"\?\S*[^\s:]")
 _PLACE_AND_CODE = re.compile(r".*?: (?:error|warning)\[[a-z0-9-]+\]")

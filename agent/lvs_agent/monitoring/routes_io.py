@@ -21,10 +21,10 @@ from .http_io import PROBE_PREFIX, Reply, Request, Response, make_text_response
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import PublicStatus, Status
 
     from ..control.recent import Entry
     from ..loop import Loop
-    from ..status_types import PublicStatus, Status
 
 log = logging.getLogger("lvs-agent")
 

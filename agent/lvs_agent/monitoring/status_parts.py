@@ -8,7 +8,13 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from ..status_types import Announced, Instance, Service, Status, Tracker
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
+        Announced,
+        Instance,
+        Service,
+        Status,
+        Tracker,
+    )
 
 
 def read_instances(status: Status) -> Mapping[str, Instance]:

@@ -7,12 +7,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
+
 from ..problem import Finding, make_finding
-from ..status_types import LEFT_OUT, NOT_STARTED_TEXT
 from ..text import printable
 
 if TYPE_CHECKING:
-    from ..status_types import Instance, Tracked
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Tracked
 
 _DOUBTFUL = ("not known yet", LEFT_OUT)
 

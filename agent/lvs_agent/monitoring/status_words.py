@@ -8,7 +8,7 @@ import functools
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from ..status_types import Pool
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Pool
 
 
 def name_service(service: Pool) -> str:

@@ -11,10 +11,11 @@ from ..ipvs.stats import Counters
 from .status_parts import read_services
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
+
     from ..ipvs.stats import DestinationStats, ServiceStats
     from ..ipvs.table import ServiceKey
     from ..plan.checks import Service
-    from ..status_types import Status
 
 
 class TableCounters(NamedTuple):

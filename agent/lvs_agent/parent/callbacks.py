@@ -12,11 +12,11 @@ from ..plan.parent import ParentSettings
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
     from ..config.load import Config
     from ..loop import Loop
     from ..plan.checks import Service
-    from ..status_types import Status
     from .child import ChildKind
 
 WatchSuccessors = Callable[["Loop", Any, Callable[[Sequence[str]], None]], Callable[[], None]]

@@ -46,7 +46,8 @@ from .supervisor import Hooks, Supervisor
 from .watchdog import Watchdog
 
 if TYPE_CHECKING:
-    from .. import status_types
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
+
     from ..config.load import Config
     from ..control.client import Answer
     from .callbacks import Callbacks

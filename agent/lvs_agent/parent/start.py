@@ -39,10 +39,10 @@ if TYPE_CHECKING:
     from types import SimpleNamespace
 
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
     from ..loop import Loop
     from ..plan import checks as plan_checks
-    from ..status_types import Status
 
 log = logging.getLogger("lvs-agent")
 

@@ -18,10 +18,11 @@ from ..shares.fallback import REPORT_TTL, Election, SharesReport, VrrpReport
 from .shared_address import BEACON_TTL, RENEW_INTERVAL, Context, SharedAddress
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Share
+
     from ..ipc.direct_io import DirectLine
     from ..loop import Loop
     from ..plan.shares import SharedRouter
-    from ..status_types import Share
     from .sharing_io import Kernel
 
 UPDATE_INTERVAL = 0.25
@@ -219,5 +220,6 @@ class Sharing:
                 "agreed": share.agreed,
                 "drained": self._is_drained(one),
                 "trouble": self._explain_trouble(key),
+                "broken": bool(one.error),
             }
         return status

@@ -11,7 +11,8 @@ from ..peers import returning, two_masters
 from ..problem import Finding, lower_to_warning, make_finding
 
 if TYPE_CHECKING:
-    from ..status_types import Director, Peers
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Director, Peers
+
     from .directors import Directors
 
 

@@ -18,9 +18,9 @@ from .requested import with_weights
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Weight
 
     from ..ipvs.table import Table
-    from ..status_types import Weight
 
 
 def kernel_table() -> Table:

@@ -19,9 +19,9 @@ from ..snmp.tree import Column, Reading, Rows, nested, numbered, scalar
 from .snapshot import KEEPALIVED, family, pack_address
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from .. import status_types
     from ..ipvs.stats import Counters
     from ..plan.checks import Service
     from .snapshot import Snapshot

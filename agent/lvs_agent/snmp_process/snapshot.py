@@ -17,9 +17,9 @@ from ..monitoring.traffic import TableCounters
 from ..plan import devices
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from .. import status_types
     from ..plan.checks import Service
     from ..plan.devices import Own
 

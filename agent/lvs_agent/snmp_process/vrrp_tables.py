@@ -19,9 +19,9 @@ from ..snmp.tree import Column, Rows, nested, numbered
 from .snapshot import KEEPALIVED, Router, family, pack_address, state
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from .. import status_types
     from ..link import state as link
     from .snapshot import Snapshot
 

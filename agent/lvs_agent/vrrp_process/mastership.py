@@ -21,8 +21,9 @@ from ..vrrp.events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
 from ..vrrp.router import State
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Request
+
     from ..loop import Loop
-    from ..status_types import Request
     from .instance import VirtualRouter
 
 log = logging.getLogger("lvs-agent")

@@ -11,7 +11,8 @@ from ..vrrp.router import State
 from .interface import text
 
 if TYPE_CHECKING:
-    from ..status_types import Instance, Tracked, VrrpRouters
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Tracked, VrrpRouters
+
     from .instance import VirtualRouter
     from .routers import Routers
 

@@ -13,15 +13,17 @@ import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
+
 from ..bfd_process.sessions import BfdSessions
 from ..link import state as link
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
-from ..status_types import LEFT_OUT, NOT_STARTED_TEXT
 from ..vrrp import track
 from .watching import Files, Processes
 
 if TYPE_CHECKING:
-    from .. import status_types
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
+
     from ..ipc.messages import TrackedChecks
     from ..loop import Loop
     from ..plan.tracking import LeftOut, Tracks, TrackScript

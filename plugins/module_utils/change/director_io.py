@@ -26,7 +26,7 @@ from ..paths import UNIT_FOLDER
 from ..text import from_octets, octets
 from . import addresses_io, adverts, history_io, install_io, present_io, state_io, undo, watch
 from .history_io import STORE
-from .judge import SELF, holders
+from .judge import SELF, describe_instance, holders
 from .observer import Observer
 from .revision import push
 from .standing import compare_routers
@@ -178,9 +178,8 @@ class Director:
                 return
             if not any(holders(view, one) - {SELF} for one in self._bridge.places):
                 self._bridge.announce_missing()
-        states = ", ".join(
-            f"{name} is {state}" for name, state in self.observe(watch.OBSERVATION_TIME).instances.items()
-        )
+        view = self.observe(watch.OBSERVATION_TIME)
+        states = ", ".join(f"{name} is {describe_instance(view, name)}" for name in view.instances)
         raise watch.ApplyError(f"the engine did not take {', '.join(self._bridge.places)} again ({states})")
 
     def revert(self, reasons: tuple[str, ...]) -> list[str]:

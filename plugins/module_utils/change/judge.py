@@ -14,6 +14,9 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from ..network import format_endpoint
+from ..problems.catalogue import look_up
+from ..problems.declaration import FOREVER, Source
+from ..problems.finding import Finding, drop_covered, make_finding
 from ..segment.frames import SHARED_MAC
 from ..service_key import ServiceKey
 
@@ -22,10 +25,8 @@ SELF = "this host"
 FAULT = "FAULT"
 HOLD_NAME = "lvs_cluster_hold"
 """The name of the track_file that keeps an instance in FAULT during a hold."""
-RIVALS, ABANDONED = "holders", "abandoned"
-"""The first words in the codes of the complaints about an address with two holders, and with none."""
-FOREVER = float("inf")
-"""The patience for complaints that only count at the end of the watch."""
+RIVALS, ABANDONED = "two-masters", "no-holder"
+"""The codes of the complaints about an address with two holders, and with none."""
 
 
 class RouterKey(NamedTuple):
@@ -43,8 +44,8 @@ class RouterKey(NamedTuple):
 class View:
     """The state of a director and its network segment at one time.
 
-    engine: the running engine, or ''. deaths: how often it or one of its child processes has died. problems: those
-    that the engine reports. instances: the VRRP state by name, if the engine reports it; FAULT includes the reasons.
+    engine: the running engine, or ''. deaths: how often it or one of its child processes has died. stuck: its parts
+    that do not work. instances: the VRRP state by name, if the engine reports it.
     holders: the MAC addresses that answer for a virtual address, and SELF for this host, by `address interface`.
     adverts: the source addresses that send adverts for a virtual router. up: the real
     servers that accept connections, by virtual service. local: the services for which this host is a real server.
@@ -56,7 +57,7 @@ class View:
 
     engine: str = ""
     deaths: int = 0
-    problems: tuple[str, ...] = ()
+    stuck: tuple[Finding, ...] = ()
     instances: Mapping[str, str] = field(default_factory=dict)
     holders: Mapping[str, frozenset[str]] = field(default_factory=dict)
     adverts: Mapping[RouterKey, frozenset[str]] = field(default_factory=dict)
@@ -66,6 +67,10 @@ class View:
     scripts: Mapping[str, bool] = field(default_factory=dict)
     checks: Mapping[str, bool] = field(default_factory=dict)
     waiting: Mapping[str, frozenset[str]] = field(default_factory=dict)
+    faults: Mapping[str, str] = field(default_factory=dict)
+    """The interface and the reasons of each instance in FAULT, if the engine reports any besides a hold."""
+    problems: tuple[Finding, ...] | None = None
+    """The agent's list of problems. None if there is no complete one."""
 
 
 @dataclass(frozen=True)
@@ -118,66 +123,85 @@ class ExpectedState:
         }
 
 
-class Complaint(NamedTuple):
-    """One thing that is worse than before. patience: if it lasts longer than this many seconds, the change is
-    reverted."""
-
-    code: str
-    text: str
-    patience: float
-
-
-def complaints(before: View, started: View, after: View, expected: ExpectedState) -> tuple[Complaint, ...]:
+def complaints(before: View, started: View, after: View, expected: ExpectedState) -> tuple[Finding, ...]:
     """Everything that is worse in `after` than in `before`. started: the first view after the change."""
-    basic = [*_engine(started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
+    basic = [*_engine(before, started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
     return (*basic, *_services(before, after, expected))
 
 
-def _engine(started: View, after: View, expected: ExpectedState) -> Iterator[Complaint]:
+def find_patience(complaint: Finding, expected: ExpectedState) -> float:
+    """Return the seconds for which a complaint may last before the change is reverted."""
+    declared = look_up(complaint.code)
+    patience = FOREVER if declared.patience is None else declared.patience
+    if declared.ends_with_election:
+        return min(patience, 3 * expected.advert_int + 1.0)
+    return patience
+
+
+def describe_instance(view: View, name: str) -> str:
+    """Format the state of a virtual router with the reasons of a FAULT."""
+    return f"{view.instances[name]} {view.faults.get(name, '')}".rstrip()
+
+
+def _engine(before: View, started: View, after: View, expected: ExpectedState) -> Iterator[Finding]:
     if after.engine != expected.engine:
-        yield Complaint("engine", f"the engine {expected.engine} does not run", 0.5)
+        yield make_finding("no-engine", "", f"the engine {expected.engine} does not run")
     elif after.deaths > started.deaths:
-        yield Complaint("deaths", f"the engine {expected.engine} died and was started again", 0.0)
-    for text in after.problems:
-        yield Complaint(f"ill {text}", text, 2.0)
+        yield make_finding("process-died", "", f"the engine {expected.engine} died and was started again")
+    yield from after.stuck
+    yield from drop_covered(_list_new_problems(before, after), after.stuck)
 
 
-def _routers(before: View, after: View, expected: ExpectedState) -> Iterator[Complaint]:
+def _list_new_problems(before: View, after: View) -> Iterator[Finding]:
+    """List the agent's problems that came with the change, and that are declared to revert it."""
+    if before.problems is None:
+        return  # nothing shows that they are new
+    known = {(problem.code, problem.subject) for problem in before.problems}
+    # A backup cannot know what the kernel will refuse it as master.
+    switched = {name for name, state in before.instances.items() if after.instances.get(name) != state}
+    for problem in after.problems or ():
+        declared = look_up(problem.code)
+        if declared.patience is None or Source.GUARD in declared.sources:
+            continue  # the second kind is observed for both engines, with regard to holds and elections
+        if (problem.code, problem.subject) not in known and problem.subject not in switched:
+            yield problem
+
+
+def _routers(before: View, after: View, expected: ExpectedState) -> Iterator[Finding]:
     # A director without an engine served nothing, so a FAULT of its first start is no regression.
     for name, state in after.instances.items() if before.engine else ():
-        was_faulty = before.instances.get(name, "").startswith(FAULT)
+        if state != FAULT or before.instances.get(name) == FAULT:
+            continue
         # During a hold, only a FAULT with a reason of its own counts.
-        if state.startswith(f"{FAULT} " if expected.held else FAULT) and not was_faulty:
-            why = state[len(FAULT) :]
-            yield Complaint(f"fault {name}", f"vrrp_instance {name} is in FAULT state{why}", 1.5)
-    handover = 3 * expected.advert_int + 1.0
+        reasons = after.faults.get(name, "")
+        if reasons or not expected.held:
+            yield make_finding("vrrp-fault", name, f"vrrp_instance {name} is in FAULT state {reasons}".rstrip())
     for address in expected.addresses:
         for place, now in sorted(after.holders.items()):
             # Each interface is compared separately, because a host can answer on one interface for an address of
             # another.
             if place.split()[0] == address and _rivals(now) and not _rivals(before.holders.get(place, NOBODY)):
                 who = " and ".join(sorted(now))
-                # A planned takeover ends sooner than that, so this is a second holder.
-                yield Complaint(f"{RIVALS} {place}", f"{place} has two holders: {who}", min(handover, 2.0))
+                yield make_finding(RIVALS, place, f"{place} has two holders: {who}")
         if holders(before, address) and not holders(after, address):
-            yield Complaint(f"{ABANDONED} {address}", f"nobody holds {address} any more", handover)
+            yield make_finding(ABANDONED, address, f"nobody holds {address} any more")
     for router in () if expected.held else expected.routers:
         was, now = before.adverts.get(router, NOBODY), after.adverts.get(router, NOBODY)
         if len(now) > 1 and len(was) <= 1:
             text = f"virtual router {router} has two masters: {' and '.join(sorted(now))}"
-            yield Complaint(f"adverts {router}", text, handover)
+            yield make_finding("adverts-changed", str(router), text)
         elif was and not now:
-            yield Complaint(f"adverts {router}", f"nobody advertises virtual router {router} any more", handover)
+            yield make_finding("adverts-changed", str(router), f"nobody advertises virtual router {router} any more")
 
 
-def _scripts(before: View, after: View) -> Iterator[Complaint]:
+def _scripts(before: View, after: View) -> Iterator[Finding]:
     """A script or check with a weight causes no FAULT, so they are compared by themselves."""
     for name, succeeds in after.scripts.items():
         if not succeeds and before.scripts.get(name):
-            yield Complaint(f"script {name}", f"vrrp_script {name} fails, it succeeded before", 1.5)
+            yield make_finding("tracker-down", f"script {name}", f"vrrp_script {name} fails, it succeeded before")
     for name, succeeds in after.checks.items():
         if not succeeds and before.checks.get(name):
-            yield Complaint(f"check {name}", f"vrrp_track_check {name} fails, it succeeded before", 1.5)
+            yield make_finding("tracker-down", f"check {name}", f"vrrp_track_check {name} fails, it succeeded before")
 
 
 def _rivals(who: frozenset[str]) -> bool:
@@ -190,14 +214,16 @@ def holders(view: View, address: str) -> frozenset[str]:
     return NOBODY.union(*(who for place, who in view.holders.items() if place.split()[0] == address))
 
 
-def _services(before: View, after: View, expected: ExpectedState) -> Iterator[Complaint]:
+def _services(before: View, after: View, expected: ExpectedState) -> Iterator[Finding]:
     for service, servers in expected.servers.items():
         had, have = before.up.get(service, NOBODY) & servers, after.up.get(service, NOBODY) & servers
         waiting = after.waiting.get(expected.pools.get(service, ""), NOBODY)
         if had and not have:
-            yield Complaint(f"up {service}", f"{service} has no server any more, it had {_format_servers(had)}", 0.3)
+            yield make_finding(
+                "no-server", str(service), f"{service} has no server any more, it had {_format_servers(had)}"
+            )
         elif lost := frozenset(server for server in had - have if not _is_waiting(server, waiting)):
-            yield Complaint(f"up {service}", f"{service} lost {_format_servers(lost)}", FOREVER)
+            yield make_finding("server-lost", str(service), f"{service} lost {_format_servers(lost)}")
     local = before.local | after.local
     for probe in expected.probes:
         address = probe.address
@@ -211,7 +237,7 @@ def _services(before: View, after: View, expected: ExpectedState) -> Iterator[Co
         if has_it and probe in expected.direct:
             continue
         if before.reached.get(probe) and not after.reached.get(probe) and not moved:
-            yield Complaint(f"probe {probe}", f"{address} {probe.port} answers no more", 2.5)
+            yield make_finding("service-lost", str(probe), f"{address} {probe.port} answers no more")
 
 
 def _is_waiting(server: str, waiting: frozenset[str]) -> bool:

@@ -14,7 +14,7 @@ import os
 import select
 import socket
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..director_files import file_io as configuration
@@ -22,6 +22,7 @@ from ..engine import commands
 from ..engine import systemd_io as service
 from ..engine.commands import ENGINES
 from ..engine.systemd_io import ask_agent
+from ..health import engine_state
 from ..host import ipvs_table
 from ..host.real_server import LINKS
 from ..programs_io import ProgramResult, run_program
@@ -33,6 +34,7 @@ from .judge import HOLD_NAME, NOBODY, SELF, ExpectedState, RouterKey, View, list
 
 if TYPE_CHECKING:
     from ..segment.listener import Log
+    from ..status_types import Instance, Status, Tracker, Weight
 
 IP_VS = "/proc/net/ip_vs"
 REQUEST_INTERVAL = 0.4
@@ -44,6 +46,7 @@ COMMAND_TIMEOUT = 100
 """Seconds. systemd itself waits 90 for a unit, and then says what is wrong."""
 RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x10, 0x100
 _PROPERTIES = ("Id", "ActiveState", "MainPID", "NRestarts")
+_HOLDING = f"file {HOLD_NAME}"
 _FOLLOWING = "sync group"  # the agent's name for the fault of a member whose group has one
 
 
@@ -124,7 +127,7 @@ class Observer:
         return View(
             engine.engine,
             engine.deaths,
-            engine.problems,
+            engine.stuck,
             engine.instances,
             holders,
             {router: self._masters(router, now, window) for router in self.expected.routers},
@@ -134,6 +137,8 @@ class Observer:
             engine.scripts,
             engine.checks,
             engine.waiting,
+            engine.faults,
+            engine.problems,
         )
 
     def _refresh_unit(self) -> None:
@@ -233,31 +238,33 @@ def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = Non
     if engine != "agent":
         states, scripts = keepalived_io.read_states(pid) if ask_keepalived and pid else ({}, {})
         return View(engine, deaths, instances=states, scripts=scripts)
-    answer = ask_agent("status")
-    if not answer or not answer.get("ok"):
-        return View(engine, deaths, ("lvs-agent does not answer on its socket",))
-    status = answer["status"]
-    problems = []
-    for name, process in status.get("processes", {}).items():
-        deaths += process.get("deaths", 0)
-        if process.get("silent") or not process.get("ready"):
-            problems.append(f"lvs-agent's {name} process is not ready")
-    instances = (status.get("vrrp") or {}).get("instances") or {}
-    kernel = (status.get("checker") or {}).get("kernel", "ok")
-    if kernel != "ok":
-        problems.append(f"lvs-agent cannot set the kernel's table: {kernel}")
-    for address, share in ((status.get("peers") or {}).get("shares") or {}).items():
-        if share.get("trouble", "").startswith("nft"):
-            problems.append(f"active_active does not work for {address}: {share['trouble']}")
-    is_held = any(HOLD_NAME in str(fault) for each in instances.values() for fault in each.get("faults", ()))
-    states = {name: _state(each, is_held=is_held) for name, each in instances.items()}
-    tracking = (status.get("vrrp") or {}).get("tracking") or {}
-    scripts, checks = _verdicts(tracking, "script"), _verdicts(tracking, "check")
-    waiting = list_waiting((status.get("checker") or {}).get("services", ()))
-    return View(engine, deaths, tuple(problems), states, scripts=scripts, checks=checks, waiting=waiting)
+    return parse_status(service.extract_status(ask_agent("status")), deaths)
 
 
-def _verdicts(tracking: dict[str, Any], kind: str) -> dict[str, bool]:
+def parse_status(status: Status | None, restarts: int = 0) -> View:
+    """Return the part of a View that the agent's status has. restarts: how often systemd has restarted the agent."""
+    stuck = tuple(engine_state.list_stuck_parts(status))
+    if status is None:
+        return View("agent", restarts, stuck)
+    vrrp, checker = status.get("vrrp"), status.get("checker")
+    instances = vrrp.get("instances", {}) if vrrp else {}
+    tracking = vrrp.get("tracking", {}) if vrrp else {}
+    processes = status.get("processes", {}).values()
+    is_complete = "problems" in status and not any(process.get("silent") for process in processes)
+    return View(
+        "agent",
+        restarts + sum(int(process.get("deaths") or 0) for process in processes),
+        stuck,
+        {name: instance["state"] for name, instance in instances.items()},
+        scripts=_verdicts(tracking, "script"),
+        checks=_verdicts(tracking, "check"),
+        waiting=list_waiting(checker.get("services", ()) if checker else ()),
+        faults=_describe_faults(instances),
+        problems=tuple(engine_state.list_problems(status)) if is_complete else None,
+    )
+
+
+def _verdicts(tracking: Mapping[str, Tracker], kind: str) -> dict[str, bool]:
     """Whether each tracked object of this kind succeeds, for those that have a verdict."""
     return {
         name.partition(" ")[2]: each["verdict"] == "up"
@@ -266,11 +273,16 @@ def _verdicts(tracking: dict[str, Any], kind: str) -> dict[str, bool]:
     }
 
 
-def _state(instance: dict[str, Any], *, is_held: bool) -> str:
-    """The state with its faults, but for the hold itself, and for following a sync group into it."""
-    state, reasons = str(instance.get("state", "")), map(str, instance.get("faults", ()))
-    faults = ", ".join(one for one in reasons if HOLD_NAME not in one and not (is_held and one.startswith(_FOLLOWING)))
-    return f"{state} on {instance.get('interface')} ({faults})" if faults else state
+def _describe_faults(instances: Mapping[str, Instance]) -> dict[str, str]:
+    """Return `View.faults`: without the hold itself, and without following a sync group into the hold."""
+    is_held = any(fault.startswith(_HOLDING) for instance in instances.values() for fault in instance["faults"])
+    intended = (_HOLDING, _FOLLOWING) if is_held else ()
+    described = {}
+    for name, instance in instances.items():
+        faults = [fault for fault in instance["faults"] if not fault.startswith(intended)]
+        if faults:
+            described[name] = f"on {instance.get('interface')} ({', '.join(faults)})"
+    return described
 
 
 def _unit() -> tuple[str, int, int]:
@@ -304,7 +316,7 @@ def saved_table() -> str | None:
 _FOLDERS = ("/usr/local/sbin", "/usr/sbin", "/sbin")
 
 
-def read_weights() -> list[dict[str, object]]:
+def read_weights() -> list[Weight]:
     """The weights that the running agent has from `lvs-agent weight`."""
     return list((ask_agent("weights") or {}).get("weights", ()))
 

@@ -9,9 +9,16 @@ All access to the director goes through `World`, so that the tests can run with 
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol
 
-from .judge import ABANDONED, FOREVER, RIVALS, SELF, Complaint, ExpectedState, View, complaints
+from ..problems.declaration import FOREVER
+from .judge import ABANDONED, RIVALS, SELF, ExpectedState, View, complaints, find_patience
+
+if TYPE_CHECKING:
+    from ..problems.finding import Finding
+
+Sightings = dict[tuple[str, str], list[float]]
+"""The times at which a complaint was observed, by its code and subject."""
 
 OBSERVATION_TIME = 0.5
 """The length of one observation in seconds."""
@@ -149,8 +156,8 @@ def _is_second_holder(world: World, before: View, expected: ExpectedState, secon
     ends, count = world.now() + seconds, 0
     while count < 2 and world.now() < ends:
         view = world.observe(OBSERVATION_TIME)
-        codes = {one.code for one in complaints(before, view, view, expected)}
-        is_rival = any(SELF in who and f"{RIVALS} {place}" in codes for place, who in view.holders.items())
+        places = [found.subject for found in complaints(before, view, view, expected) if found.code == RIVALS]
+        is_rival = any(SELF in view.holders[place] for place in places)
         count = count + 1 if is_rival else 0
     return count >= 2
 
@@ -158,19 +165,19 @@ def _is_second_holder(world: World, before: View, expected: ExpectedState, secon
 def _watch(world: World, before: View, expected: ExpectedState, times: Times, *, confirms: bool) -> None:
     """Watch the change until it is confirmed, or until it is good if it needs no confirmation. Raises Regression."""
     ends, good, had_rivals = world.now() + times.watch, 0.0, False
-    since: dict[str, list[float]] = {}
+    since: Sightings = {}
     started = after = world.observe(OBSERVATION_TIME)
     while True:
         now = world.now()
         current = complaints(before, started, after, expected)
         if good and expected.held:
             # The holder is being changed now, and has a guard of its own. This director steps in if it is gone.
-            current = tuple(one for one in current if one.code.startswith(ABANDONED))
-        has_rivals = any(one.code.startswith(RIVALS) for one in current)
+            current = tuple(complaint for complaint in current if complaint.code == ABANDONED)
+        has_rivals = any(complaint.code == RIVALS for complaint in current)
         if had_rivals and not has_rivals:
             world.announce()
         since, had_rivals = _record_complaints(since, current, now), has_rivals
-        _check_patience(current, since, now, over=now >= ends)
+        _check_patience(current, since, expected, now, over=now >= ends)
         if current and not good and now >= ends + GRACE_TIME:
             raise Regression(*(f"{complaint.text}, on and off" for complaint in current))
         if not current and now >= ends and not good:
@@ -188,20 +195,21 @@ def _watch(world: World, before: View, expected: ExpectedState, times: Times, *,
         after = world.observe(OBSERVATION_TIME)
 
 
-def _record_complaints(
-    since: dict[str, list[float]], current: tuple[Complaint, ...], now: float
-) -> dict[str, list[float]]:
+def _record_complaints(since: Sightings, current: tuple[Finding, ...], now: float) -> Sightings:
     """The times of the first observations in which each current complaint has lasted."""
-    return {complaint.code: [*since.get(complaint.code, ()), now][:MIN_OBSERVATIONS] for complaint in current}
+    keys = [(complaint.code, complaint.subject) for complaint in current]
+    return {key: [*since.get(key, ()), now][:MIN_OBSERVATIONS] for key in keys}
 
 
-def _check_patience(current: tuple[Complaint, ...], since: dict[str, list[float]], now: float, *, over: bool) -> None:
+def _check_patience(
+    current: tuple[Finding, ...], since: Sightings, expected: ExpectedState, now: float, *, over: bool
+) -> None:
     """Raises Regression with all complaints that have lasted longer than their patience."""
-    overdue = [
-        complaint.text
-        for complaint in current
-        if (over if complaint.patience == FOREVER else _has_lasted(since[complaint.code], now, complaint.patience))
-    ]
+    overdue = []
+    for complaint in current:
+        patience = find_patience(complaint, expected)
+        if over if patience == FOREVER else _has_lasted(since[complaint.code, complaint.subject], now, patience):
+            overdue.append(complaint.text)
     if overdue:
         raise Regression(*overdue)
 

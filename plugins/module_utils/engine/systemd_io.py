@@ -11,11 +11,14 @@ import os
 import socket
 import time
 from collections.abc import Sequence
-from typing import Any, Callable
+from typing import TYPE_CHECKING, Callable, cast
 
 from ..paths import CONTROL_SOCKET, SYSTEMD_MARKER
 from . import alias, layout
 from .commands import ADD_ALIAS, ENGINES, REMOVE_ALIAS, Command, Unit
+
+if TYPE_CHECKING:
+    from ..status_types import Response, Status
 
 Run = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
@@ -77,7 +80,7 @@ def read_units(run: Run) -> dict[str, Unit]:
     return units
 
 
-def ask_agent(command: str, path: str = CONTROL, **words: object) -> dict[str, Any] | None:
+def ask_agent(command: str, path: str = CONTROL, **words: object) -> Response | None:
     """The answer of the running agent to a command. None if no agent answers. words: the arguments of the command."""
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as control:
@@ -88,10 +91,15 @@ def ask_agent(command: str, path: str = CONTROL, **words: object) -> dict[str, A
                 answer = json.loads(lines.readline() or b"null")
     except (OSError, ValueError):
         return None
-    return answer if isinstance(answer, dict) else None
+    return cast("Response", answer) if isinstance(answer, dict) else None
 
 
-def is_stale(answer: dict[str, Any] | None) -> bool:
+def extract_status(response: Response | None) -> Status | None:
+    """Return the status in the agent's response to `status`, or None if there is none."""
+    return response.get("status") if response and response.get("ok") else None
+
+
+def is_stale(answer: Response | None) -> bool:
     """Whether the configuration file has changed since the agent loaded it. answer: the agent's answer to `status`."""
     if not answer or not answer.get("ok"):
         return False
@@ -103,7 +111,7 @@ def is_stale(answer: dict[str, Any] | None) -> bool:
         return False
 
 
-def is_outdated(answer: dict[str, Any] | None) -> bool:
+def is_outdated(answer: Response | None) -> bool:
     """Whether the running agent is another version than the installed one. That is so if a play ended before the
     restart."""
     if not answer or not answer.get("ok"):
@@ -147,7 +155,7 @@ def _restart_agent(run: Run) -> None:
     raise ServiceError(f"lvs-agent does not come back as the program on disk within {_ANSWER_TIMEOUT:g} s")
 
 
-def _ready(status: dict[str, Any]) -> bool:
+def _ready(status: Status) -> bool:
     return all(process.get("ready") for process in status.get("processes", {}).values())
 
 

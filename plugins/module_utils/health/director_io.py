@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import os
 import time
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ..director_files import file_io
-from ..engine.systemd_io import ask_agent
+from ..engine.systemd_io import ask_agent, extract_status
 from ..host.service_rules import SNAT_TABLE
 from ..paths import REVISION_FILE, UNDO_SCRIPT
 from ..segment.observe import ROUTE_PROTOCOL
@@ -18,6 +18,7 @@ from . import director_checks, engine_state, facts_io, host_io, neighbours_io, r
 from .records import WARNING, Finding, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
+    from ..status_types import Status
     from .records import DirectorReport, Instance, Link, Neighbours, Requirements, Service
 
 LISTEN_TIME, NEW_ADDRESS_LISTEN_TIME, MAX_ADVERT_LISTEN_TIME = 0.1, 0.6, 5.0
@@ -56,7 +57,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
             break
         time.sleep(POLL_INTERVAL)
     facts = facts_io.collect_facts(expected, links)
-    status = (ask_agent("status") or {}).get("status") if engine == "agent" else None
+    status = extract_status(ask_agent("status")) if engine == "agent" else None
     instances, findings = _read_engine(engine, expected, status)
     table, reasons = (
         _examine_servers(expected, table, engine_state.explain_servers(status or {})) if engine else (table, {})
@@ -158,7 +159,7 @@ def _is_settled(
 
 
 def _read_engine(
-    engine: str, expected: Requirements, status: dict[str, Any] | None
+    engine: str, expected: Requirements, status: Status | None
 ) -> tuple[dict[str, Instance], list[Finding]]:
     """(the virtual routers, findings about the engine). status: the agent's, if it answers."""
     if engine == "keepalived" and expected["routers"]:

@@ -6,13 +6,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from ..problems.catalogue import look_up
+from ..problems.finding import make_finding, parse_status_row
 from ..text import printable
-from .records import ERROR, WARNING, Finding, format_endpoint
+from .records import WARNING, Finding, format_endpoint
 
 if TYPE_CHECKING:
+    from ..status_types import Status
     from .records import Instance, Router
 
 _STATE = re.compile(r"\((\S+)\):? Entering (MASTER|BACKUP|FAULT) STATE")
@@ -24,7 +27,6 @@ _JUDGED_ELSEWHERE = (
     *("mark-not-set", "snat-missing", "forwarding-off", "answers-blocked", "conntrack"),
 )
 """The agent's own problems that have a finding of their own."""
-_RESTART = "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause"
 _RESTORE = "restore the script's file; until then it counts as a success"
 
 
@@ -50,19 +52,34 @@ def _explain_faults(instance: Mapping[str, Any]) -> list[str]:
     return [f"{one}: {printable(results[one])}" if results.get(one) else one for one in instance["faults"]]
 
 
-def check_status(status: Mapping[str, Any] | None) -> list[Finding]:
-    """Findings about a running agent itself. status None: it does not answer."""
+def list_stuck_parts(status: Status | None) -> Iterator[Finding]:
+    """List the parts of a running agent that do not work. status None: the agent does not respond."""
     if status is None:
-        return [Finding(ERROR, "engine-stuck", "lvs-agent does not answer on its socket", _RESTART)]
-    findings = [
-        Finding(ERROR, "engine-stuck", f"the {name} process of lvs-agent does not work", _RESTART)
-        for name, process in status.get("processes", {}).items()
-        if name in ("vrrp", "checker") and (process.get("silent") or not process.get("ready"))
-    ]
-    kernel = (status.get("checker") or {}).get("kernel", "ok")
-    if kernel != "ok":
-        cause = f"lvs-agent cannot set the kernel's table: {kernel}"
-        findings.append(Finding(ERROR, "engine-stuck", cause, "`journalctl -u lvs-agent` has the details"))
+        yield make_finding("engine-stuck", "", "lvs-agent does not answer on its socket")
+        return
+    for name, process in status.get("processes", {}).items():
+        if process.get("silent") or not process.get("ready"):
+            yield make_finding("engine-stuck", name, f"lvs-agent's {name} process is not ready")
+    checker, peers = status.get("checker"), status.get("peers")
+    if checker and checker.get("kernel", "ok") != "ok":
+        cause = f"lvs-agent cannot set the kernel's table: {checker['kernel']}"
+        yield make_finding("engine-stuck", "", cause, look_up("no-ipvs").remedy)
+    for address, share in peers.get("shares", {}).items() if peers else ():
+        if share.get("broken"):
+            cause = f"active_active does not work for {address}: {share['trouble']}"
+            yield make_finding("engine-stuck", address, cause, look_up("share-failed").remedy)
+
+
+def list_problems(status: Status) -> list[Finding]:
+    """List the problems that the agent reports."""
+    return [parse_status_row(row) for row in status.get("problems", ())]
+
+
+def check_status(status: Any) -> list[Finding]:
+    """Findings about a running agent itself. status None: it does not answer."""
+    findings = [finding for finding in list_stuck_parts(status) if finding.subject in ("", "vrrp", "checker")]
+    if status is None:
+        return findings
     findings += [
         Finding(WARNING, "tracked-unchecked", f"{name} tracks script {one['name']}, which {one['last']}", _RESTORE)
         for name, instance in (status.get("vrrp") or {}).get("instances", {}).items()

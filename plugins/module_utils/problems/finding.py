@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Literal, NamedTuple, TypedDict
 
 from .catalogue import look_up
@@ -85,3 +86,17 @@ def parse_status_row(row: ProblemRow) -> Finding:
     """Return the finding for a problem in the agent's status."""
     level = ERROR if row["severity"] == CRITICAL else WARNING
     return make_finding(row["code"], row["subject"], row["text"])._replace(level=level)
+
+
+def drop_covered(findings: Iterable[Finding], listed: Iterable[Finding]) -> list[Finding]:
+    """Return the findings whose fault is not among `listed`.
+
+    A listed finding covers one with the same subject whose code is the same, an alias, or declared as `covered_by` it.
+    """
+    known = {(look_up(finding.code).name, finding.subject) for finding in listed}
+    kept = []
+    for finding in findings:
+        declared = look_up(finding.code)
+        if not any((name, finding.subject) in known for name in (declared.name, *declared.covered_by)):
+            kept.append(finding)
+    return kept

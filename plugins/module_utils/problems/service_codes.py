@@ -118,6 +118,7 @@ CODES = (
         Source.AGENT,
         "The agent cannot use the kernel's IPVS table.",
         "load the module ip_vs, and give the agent CAP_NET_ADMIN",
+        covered_by=("engine-stuck",),
         no_outage=OBSERVED,
         patience=2.0,
     ),

@@ -16,7 +16,7 @@ CODES = (
         "let IP protocol 112 pass between the directors; `lvs-agent segment` shows where it is lost",
         aliases=("two-holders", "split-brain"),
         no_outage=OBSERVED,
-        patience=2.0,
+        patience=2.0,  # a planned takeover ends sooner
         ends_with_election=True,
     ),
     Code(

@@ -22,7 +22,7 @@ from ..change import (
     undo,
     watch,
 )
-from ..change.judge import FAULT, ExpectedState
+from ..change.judge import FAULT, ExpectedState, describe_instance
 from ..change.observer import DirectorState
 from ..director_files import file_io, output, scripts, validate
 from ..drain import records_io
@@ -206,8 +206,10 @@ def apply_step(task: Task) -> Values:
 
 def warn_of_faults(task: Task) -> None:
     """A FAULT at the first start is no reason to revert, but the operator must know of it."""
-    for name, state in observer.read_engine(ask_keepalived=True).instances.items():
-        if state.startswith(FAULT):
+    view = observer.read_engine(ask_keepalived=True)
+    for name in view.instances:
+        if view.instances[name] == FAULT:
+            state = describe_instance(view, name)
             task.warn(f"vrrp_instance {name} is in {state}: this director takes no address until that ends")
 
 

@@ -12,13 +12,13 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import status_types
 from failover_pair import established
 from netns import Host, becomes, plug, wait
 from open_downloads import Downloads
 from sharing import CLIENTS, NAMES, VIP, Segment
 from typed_json import find_mismatches
 
-from lvs_agent import status_types
 from lvs_agent.control import unix
 
 pytestmark = pytest.mark.uml(limit=500)

@@ -7,24 +7,25 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
 
-from lvs_agent.vrrp.group import CAUSE
+from lvs_agent.vrrp.group import CAUSE, UNKNOWN
 
 HOLD = f"file {judge.HOLD_NAME}"
 
 
 @pytest.mark.parametrize(
-    ("first", "second", "held", "codes"),
+    ("first", "second", "held", "faulty"),
     [
         ([HOLD, CAUSE], [HOLD, CAUSE], ("A", "B"), []),
         ([HOLD], [CAUSE], ("A",), []),
-        ([HOLD, CAUSE], ["script db", CAUSE], ("A",), ["fault B"]),
-        ([CAUSE], ["script db"], (), ["fault A", "fault B"]),
+        ([HOLD + UNKNOWN], [CAUSE + UNKNOWN], ("A",), []),
+        ([HOLD, CAUSE], ["script db", CAUSE], ("A",), ["B"]),
+        ([CAUSE], ["script db"], (), ["A", "B"]),
     ],
 )
-def test_only_a_fault_of_its_own_counts_during_a_hold(first, second, held, codes, monkeypatch):
+def test_only_a_fault_of_its_own_counts_during_a_hold(first, second, held, faulty, monkeypatch):
     instances = {name: {"state": "FAULT", "faults": faults} for name, faults in (("A", first), ("B", second))}
     monkeypatch.setattr(observer, "ask_agent", lambda _what: {"ok": True, "status": {"vrrp": {"instances": instances}}})
     before = judge.View("agent", instances={"A": "BACKUP", "B": "BACKUP"})
     after = observer.read_engine(ask_keepalived=False, unit=("agent", 0, 1))
     expected = judge.ExpectedState("agent", held=held)
-    assert [one.code for one in judge.complaints(before, after, after, expected)] == codes
+    assert [fault.subject for fault in judge.complaints(before, after, after, expected)] == faulty

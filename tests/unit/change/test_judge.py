@@ -14,7 +14,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import (
     RouterKey,
     View,
     complaints,
+    find_patience,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 WEB, VIP, ROUTER = ServiceKey.parse("TCP 192.0.2.80:80"), "192.0.2.80", RouterKey("eth0", 4, 51)
@@ -49,7 +51,7 @@ AILING = replace(
         (HEALTHY, replace(HEALTHY, engine=""), "the engine agent does not run", 0.5),
         (HEALTHY, replace(HEALTHY, engine="keepalived"), "the engine agent does not run", 0.5),
         (HEALTHY, replace(HEALTHY, deaths=1), "the engine agent died and was started again", 0),
-        (HEALTHY, replace(HEALTHY, problems=("it is silent",)), "it is silent", 2),
+        (HEALTHY, replace(HEALTHY, stuck=(make_finding("engine-stuck", "it is silent", "it is silent"),)), "it is silent", 2),
         (HEALTHY, replace(HEALTHY, instances={"V": "BACKUP"}), None, 0),
         (
             replace(HEALTHY, scripts={"check": True}),
@@ -58,11 +60,11 @@ AILING = replace(
             1.5,
         ),
         (HEALTHY, replace(HEALTHY, scripts={"check": False}), None, 0),
-        (View(), replace(HEALTHY, instances={"V": "FAULT on eth0 (script)"}), None, 0),  # a first install
+        (View(), replace(HEALTHY, instances={"V": "FAULT"}, faults={"V": "on eth0 (script)"}), None, 0),  # a first install
         (HEALTHY, replace(HEALTHY, instances={"V": "FAULT"}), "vrrp_instance V is in FAULT state", 1.5),
         (
             HEALTHY,
-            replace(HEALTHY, instances={"V": "FAULT on eth9 (no interface)"}),
+            replace(HEALTHY, instances={"V": "FAULT"}, faults={"V": "on eth9 (no interface)"}),
             "vrrp_instance V is in FAULT state on eth9 (no interface)",
             1.5,
         ),
@@ -104,7 +106,9 @@ AILING = replace(
 )  # fmt: skip
 def test_complaints(before: View, after: View, text: str | None, patience: float) -> None:
     actual = complaints(before, HEALTHY, after, WANTED)
-    assert [(complaint.text, complaint.patience) for complaint in actual] == ([(text, patience)] if text else [])
+    assert [(complaint.text, find_patience(complaint, WANTED)) for complaint in actual] == (
+        [(text, patience)] if text else []
+    )
 
 
 @pytest.mark.parametrize(("holder", "count"), [(SELF, 0), (MAC, 1)])

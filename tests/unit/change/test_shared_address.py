@@ -19,9 +19,9 @@ def test_only_a_stranger_is_a_second_holder(others, count):
         assert len(judge.complaints(earlier, after, after, judge.ExpectedState(addresses=("192.0.2.80",)))) == count
 
 
-@pytest.mark.parametrize(("trouble", "count"), [("nft: not supported", 1), ("", 0), ("the switch does not send", 0)])
+@pytest.mark.parametrize(("trouble", "count"), [("not supported", 1), ("", 0), ("the switch does not send", 0)])
 def test_rules_that_the_kernel_refuses_revert_the_change(monkeypatch, trouble, count):
-    status = {"peers": {"shares": {"192.0.2.80": {"trouble": trouble}}}}
+    status = {"peers": {"shares": {"192.0.2.80": {"trouble": trouble, "broken": bool(count)}}}}
     monkeypatch.setattr(observer, "_unit", lambda: ("agent", 0, 0))
     monkeypatch.setattr(observer, "ask_agent", lambda _command: {"ok": True, "status": status})
-    assert len(observer.read_engine(ask_keepalived=False).problems) == count
+    assert len(observer.read_engine(ask_keepalived=False).stuck) == count

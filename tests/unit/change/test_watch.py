@@ -20,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import (
     guard,
     guard_held,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 WEB = ServiceKey.parse("TCP 192.0.2.80:80")
@@ -82,7 +83,7 @@ NO_ENGINE = replace(GOOD_VIEW, engine="")
 
 
 def problems(text: str) -> View:
-    return replace(GOOD_VIEW, problems=(text,))
+    return replace(GOOD_VIEW, stuck=(make_finding("engine-stuck", text, text),))
 
 
 GONE = "the change was not confirmed within 5 s after its watch: whoever made it is gone"
@@ -104,7 +105,7 @@ GONE = "the change was not confirmed within 5 s after its watch: whoever made it
         # Something else each second: no complaint ever stands long enough, and there is an end to that too.
         (Fake({float(3 + n): problems(f"child {n % 2} is away") for n in range(60)}), BACK, 30, "child 1 is away, on and off"),
         # Ill when the watch ends: it is neither good nor lost before its patience is over.
-        (Fake({9.5: replace(GOOD_VIEW, problems=("silent",))}, confirms=9), BACK, 11.5, "silent"),
+        (Fake({9.5: replace(GOOD_VIEW, stuck=(make_finding("engine-stuck", "silent", "silent"),))}, confirms=9), BACK, 11.5, "silent"),
         # It gets worse while it waits for its confirmation.
         (Fake({12: EMPTY}, confirms=NEVER), BACK, 12.5, f"{WEB} has no server any more, it had a:80, b:80"),
     ],
@@ -129,7 +130,13 @@ WITH_ADDRESS = replace(WANTED, addresses=("192.0.2.80",))
     ("world", "state", "back", "released", "reason"),
     [
         (Fake({0: HELD, 12.5: SERVED}, confirms=12), CONFIRMED, -1, 12, ""),
-        (Fake({0: replace(HELD, instances={"V": "FAULT on eth0 (script)"})}), BACK, 2, -1, "is in FAULT state"),
+        (
+            Fake({0: replace(HELD, instances={"V": "FAULT"}, faults={"V": "on eth0 (script)"})}),
+            BACK,
+            2,
+            -1,
+            "is in FAULT state",
+        ),
         (Fake({0: replace(HELD, up={})}), BACK, 1, -1, "has no server any more"),
         # The controller is gone. The holder has the old adverts, or the new ones.
         (Fake({0: HELD, 15.5: SERVED}, confirms=NEVER), BACK, 15, -1, "was not confirmed"),

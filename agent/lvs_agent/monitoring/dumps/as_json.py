@@ -14,8 +14,7 @@ from . import vrrp
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-
-    from ...status_types import Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
 
 def as_json(document: model.Document, status: Status, cleared: vrrp.Counts) -> str:

@@ -16,11 +16,11 @@ from ..keepalived_text import last_address, weight
 from ..status_parts import read_services, read_trackers
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server, Status
 
-    from ... import status_types
     from ...plan.checks import Service
-    from ...status_types import Server, Status
 
 _Value = TypeVar("_Value")
 _ON = {True: "ON", False: "OFF"}

@@ -20,9 +20,9 @@ from .checker import file_name
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
     from ...plan.checks import Service
-    from ...status_types import Status
 
 log = logging.getLogger("lvs-agent")
 

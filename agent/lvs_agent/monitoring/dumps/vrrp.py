@@ -27,9 +27,9 @@ from .checker import general
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Status
 
     from ...plan.devices import Own
-    from ...status_types import Instance, Status
 
 _SCOPES = {0: "global", 200: "site", 253: "link", 254: "host", 255: "nowhere"}
 _WORDS = {

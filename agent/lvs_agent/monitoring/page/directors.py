@@ -7,13 +7,22 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from ...status_types import LEFT_OUT
+from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT
+
 from ..status_parts import read_announced
 from ..status_words import duration
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, join, note, section, table, tag
 
 if TYPE_CHECKING:
-    from ...status_types import Announced, Director, Instance, Share, Status, Tracked, Vrrp
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
+        Announced,
+        Director,
+        Instance,
+        Share,
+        Status,
+        Tracked,
+        Vrrp,
+    )
 
 Row = tuple[State, Sequence[object]]
 _KINDS = {"MASTER": GOOD, "BACKUP": QUIET, "FAULT": BAD}

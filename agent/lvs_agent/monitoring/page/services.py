@@ -13,7 +13,7 @@ from ..status_words import duration, list_drain_names, name_service
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, badge, count, join, note, table, tag
 
 if TYPE_CHECKING:
-    from ... import status_types
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
 
 MAX_SERVICES, MAX_SERVERS = 50, 300
 """The most on one page; the filter finds the others."""

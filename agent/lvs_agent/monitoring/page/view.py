@@ -15,7 +15,7 @@ from . import directors, services
 from .markup import BAD, DOUBT, GOOD, RANKS, SIGNS, Html, State, badge, count, join, note, section, tag
 
 if TYPE_CHECKING:
-    from ...status_types import PublicStatus
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import PublicStatus
 
 MAX_PROBLEMS, MAX_WORDS = 20, 8
 """The most problems on the page, and the most words of the filter."""

@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types of the status, shared by the processes that write it and the screen that reads it.
+"""The types of the status, shared by the processes that write it and the commands and modules that read it.
+
+Long because the status has many parts, and this is their one declaration.
 
 They are typed dictionaries, because the status travels as JSON and its keys are an interface. Times are in seconds.
 """
@@ -11,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, TypedDict
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import ProblemRow
+    from .problems.finding import ProblemRow
 
 NOT_STARTED_TEXT = "could not be started"
 """The `last` of a tracked script whose program is gone or not executable."""
@@ -309,7 +312,7 @@ class Director(TypedDict):
 
 
 class Share(TypedDict):
-    """A shared address. Parts of the clients are from 0 to 1."""
+    """A shared address. Parts of the clients are from 0 to 1. `broken`: the kernel refuses what sharing needs."""
 
     instance: str
     share: float
@@ -317,6 +320,7 @@ class Share(TypedDict):
     agreed: bool
     drained: bool
     trouble: str
+    broken: bool
 
 
 class Peers(TypedDict):
@@ -387,3 +391,17 @@ class PublicStatus(Status, total=False):
     host: str
     cluster: str
     events: list[Event]
+
+
+class Response(TypedDict, total=False):
+    """The agent's response on its control socket. Beside `ok`, it has the keys that belong to the command."""
+
+    ok: bool
+    error: str
+    unknown: bool
+    """The request names a server that the agent does not have."""
+    findings: list[str]
+    notes: list[str]
+    status: Status
+    drains: list[Drain]
+    weights: list[Weight]
