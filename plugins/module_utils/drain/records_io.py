@@ -16,13 +16,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..change import observer
 from ..host.linux_io import write_file
+from ..paths import DRAINED_WEIGHTS_FILE, MAINTENANCE_FILE
 
 if TYPE_CHECKING:
     from ..conf import model
     from .plan import Target
 
-WEIGHTS = "/run/lvs-cluster/drained.json"
-FILES = "/var/lib/lvs-cluster/maintenance.json"
+WEIGHTS = DRAINED_WEIGHTS_FILE
+FILES = MAINTENANCE_FILE
 
 
 class HoldRecord(NamedTuple):

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import connection_table, forwarded
-from . import rule_checks, ruleset
+from . import response_checks, rule_checks, ruleset
 from .records import ERROR, WARNING, Finding, list_addresses, list_ports
 from .ruleset import Packet
 
@@ -23,15 +23,16 @@ PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing", "no-s
 FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
 CONNTRACK, CONNTRACK_COUNT = "net/ipv4/vs/conntrack", "net/netfilter/nf_conntrack_count"
 CONNTRACK_MAX, RP_FILTER = "net/netfilter/nf_conntrack_max", "net/ipv4/conf/{}/rp_filter"
+ACCEPT_LOCAL, LINK_FORWARDING = "net/ipv4/conf/{}/accept_local", "net/ipv4/conf/{}/forwarding"
 MAX_CHAIN_LENGTH = 16
 """The connections for each bucket of the IPVS hash table from which the table counts as too small."""
 MAX_CONNTRACK_SHARE = 0.9
-_TRACK_CONNECTIONS = "run lvs.cluster.site, or sysctl -w net.ipv4.vs.conntrack=1 with `notrack` for DR and TUN services"
 
 
 class Facts(NamedTuple):
     """The state of the host. firewall None: not known. connections: by service. engines: the running programs that
-    manage addresses or the IPVS table. sysctls: '' for one that the kernel lacks."""
+    manage addresses or the IPVS table. sysctls: '' for one that the kernel lacks. uplinks: the interfaces with
+    routes to other networks, if there are NAT servers and a firewall."""
 
     links: dict[str, Link]
     missing_modules: list[str]
@@ -44,6 +45,7 @@ class Facts(NamedTuple):
     missing_units: tuple[str, ...] = ()
     table_size: connection_table.Facts = connection_table.Facts()
     has_nft: bool = True
+    uplinks: tuple[str, ...] = ()
 
 
 def check_director(expected: Requirements, facts: Facts) -> list[Finding]:
@@ -51,10 +53,15 @@ def check_director(expected: Requirements, facts: Facts) -> list[Finding]:
     findings = [*_check_prerequisites(expected, facts), *_check_host(expected, facts)]
     for router in expected["routers"]:
         findings += [*_check_router(router, facts), *_check_networks(router, expected, facts)]
+    is_tracked = facts.sysctls.get(CONNTRACK) == "1"
+    forwarder = response_checks.Forwarder(
+        facts.firewall or (), facts.links, facts.uplinks, expected["routers"], is_tracked
+    )
     for service in expected["services"]:
         findings += _check_service(service, facts)
         by_port = (_check_firewall(service, port, expected, facts) for port in list_ports(service))
         findings += {one.code: one for each in by_port for one in each}.values()
+        findings += response_checks.check_responses(service, forwarder)
     return list(dict.fromkeys(findings))
 
 
@@ -239,13 +246,6 @@ def _check_firewall(service: Service, port: int, expected: Requirements, facts: 
             yield Finding(
                 ERROR if is_tracked else WARNING, "conntrack", f"{table} drops {lost} as invalid", remedy, name
             )
-    state = "established" if is_tracked else "invalid" if protocol == "tcp" else "new"
-    for source in {one["port"] for one in service["servers"] if one["method"] == "NAT"}:
-        answer = Packet(service["family"], protocol, sport=source, states=(state,))
-        table = ruleset.find_dropping_table(tables, "forward", answer) if _has_remote(service, "NAT", facts) else ""
-        if table:
-            remedy = "accept established connections in forward" if is_tracked else _TRACK_CONNECTIONS
-            yield Finding(ERROR, "answers-blocked", f"{table} drops the answers of the NAT servers", remedy, name)
 
 
 def _find_ingress(service: Service, expected: Requirements, facts: Facts) -> str:

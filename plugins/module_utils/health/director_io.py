@@ -5,17 +5,20 @@
 
 from __future__ import annotations
 
+import json
 import os
 import time
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
+from .. import network
 from ..director_files import file_io
 from ..engine.systemd_io import ask_agent, extract_status
 from ..host.service_rules import SNAT_TABLE
-from ..paths import REVISION_FILE, UNDO_SCRIPT
+from ..paths import DRAINED_WEIGHTS_FILE, MAINTENANCE_FILE, REVISION_FILE, UNDO_SCRIPT
 from ..segment.observe import ROUTE_PROTOCOL
+from ..service_key import format_destination
 from . import director_checks, engine_state, facts_io, host_io, neighbours_io, rule_checks, ruleset, server_checks
-from .records import WARNING, Finding, format_endpoint, list_addresses
+from .records import WARNING, Finding, format_endpoint, identify_service, list_addresses
 
 if TYPE_CHECKING:
     from ..status_types import Status
@@ -46,16 +49,8 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     virtual = [item["address"] for router in expected["routers"] for item in router["addresses"]]
     configured = [address for address in virtual if address in words]
     engine = next((_ENGINES[name] for name in facts_io.list_engines() if name in _ENGINES), "")
-    interval = max((router["advert_int"] for router in expected["routers"]), default=0.0)
-    deadline = time.monotonic() + min(MAX_ELECTION_TIME, 4 * interval + ELECTION_MARGIN)
-    while True:
-        neighbours = _ask_neighbours(expected, options.peers, set(virtual) - set(configured), interval)
-        links = host_io.read_links()
-        holds, table = _list_held(expected, links), _read_weights(expected)
-        is_settled = _is_settled(expected, holds, _count_other_holders(neighbours, links, options.peers), table)
-        if is_settled or not (options.wait and engine) or time.monotonic() > deadline:
-            break
-        time.sleep(POLL_INTERVAL)
+    new = set(virtual) - set(configured)
+    neighbours, links, holds, table = _await_election(expected, options.peers, new, wait=options.wait and bool(engine))
     facts = facts_io.collect_facts(expected, links)
     status = extract_status(ask_agent("status")) if engine == "agent" else None
     instances, findings = _read_engine(engine, expected, status)
@@ -66,23 +61,10 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         findings += engine_state.check_first_results(status or {})
     findings += director_checks.check_director(expected, facts)
     findings += _check_ports(expected, options.ports, facts)
-    revision, _space, confirmed = host_io.read_text(REVISION_FILE).partition(" ")
     digest = file_io.digest(file_io.content(options.path) or b"")
-    if os.path.exists(UNDO_SCRIPT):
-        cause = "a change is not confirmed, and will be reverted unless a play finishes it"
-        findings.append(Finding(WARNING, "change-pending", cause, "run lvs.cluster.site"))
-    elif revision and not os.path.exists(options.path):
-        cause = f"{options.path} is missing, so the engine cannot reload or start"
-        findings.append(Finding(WARNING, "file-edited", cause, "run lvs.cluster.site, which writes it again"))
-        revision = ""
-    elif revision and digest != confirmed:
-        cause = f"{options.path} was changed after revision {revision}, and the next play will overwrite it"
-        findings.append(Finding(WARNING, "file-edited", cause, "put the change into the description, or drop it"))
-        revision = ""
+    revision, file_findings = _read_revision(options.path, digest)
+    findings += file_findings
     is_floating = all(service["address"] in virtual for service in expected["services"])
-    announced = host_io.read_routes("table", "all", "protocol", str(ROUTE_PROTOCOL)) if expected["routed"] else []
-    foreign = [table for table in facts.firewall or () if not rule_checks.is_named(table, SNAT_TABLE)]
-    postrouting = [ruleset.predict(foreign, "postrouting", ruleset.Packet(one, "")) for one in (4, 6)]
     return links, {
         "engine": engine,
         "revision": revision,
@@ -90,16 +72,93 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "holds": holds,
         "configured": configured,
         "local": [] if is_floating else host_io.read_local_networks(),
-        "announced": [row["dst"] for row in announced if row.get("type") == "blackhole"],
+        "announced": _list_announced() if expected["routed"] else [],
         "instances": instances,
         "table": table,
         "reasons": reasons,
         "overrides": engine_state.list_overrides(status or {}),
         "neighbours": neighbours,
-        "masquerades": facts.sysctls[director_checks.CONNTRACK] == "1"
-        and any(ruleset.SNAT in one for one in postrouting),
+        "masquerades": _may_masquerade(facts),
+        "drained": _list_drained(expected, status),
+        "sysctls": facts.sysctls,
         "findings": findings,
     }
+
+
+def _await_election(
+    expected: Requirements, peers: list[str], new: set[str], *, wait: bool
+) -> tuple[Neighbours, dict[str, Link], list[str], dict[str, dict[str, int]]]:
+    """Return the neighbours, the interfaces, this host's VIPs and the weights.
+
+    new: the VIPs that the present file lacks.
+    wait: give each virtual router time to get one master, and each service a server.
+    """
+    interval = max((router["advert_int"] for router in expected["routers"]), default=0.0)
+    deadline = time.monotonic() + min(MAX_ELECTION_TIME, 4 * interval + ELECTION_MARGIN)
+    while True:
+        neighbours = _ask_neighbours(expected, peers, new, interval)
+        links = host_io.read_links()
+        holds = _list_held(expected, links)
+        table = _read_weights(expected)
+        is_settled = _is_settled(expected, holds, _count_other_holders(neighbours, links, peers), table)
+        if is_settled or not wait or time.monotonic() > deadline:
+            return neighbours, links, holds, table
+        time.sleep(POLL_INTERVAL)
+
+
+def _read_revision(path: str, digest: str) -> tuple[str, list[Finding]]:
+    """Return the revision of the configuration file, or '' if it was edited, and the findings about that."""
+    revision, _space, confirmed = host_io.read_text(REVISION_FILE).partition(" ")
+    if os.path.exists(UNDO_SCRIPT):
+        cause = "a change is not confirmed, and will be reverted unless a play finishes it"
+        return revision, [Finding(WARNING, "change-pending", cause, "run lvs.cluster.site")]
+    if revision and not os.path.exists(path):
+        cause = f"{path} is missing, so the engine cannot reload or start"
+        return "", [Finding(WARNING, "file-edited", cause, "run lvs.cluster.site, which writes it again")]
+    if revision and digest != confirmed:
+        cause = f"{path} was changed after revision {revision}, and the next play will overwrite it"
+        return "", [Finding(WARNING, "file-edited", cause, "put the change into the description, or drop it")]
+    return revision, []
+
+
+def _list_announced() -> list[str]:
+    """List the addresses that the agent offers to the routing daemon."""
+    routes = host_io.read_routes("table", "all", "protocol", str(ROUTE_PROTOCOL))
+    return [route["dst"] for route in routes if route.get("type") == "blackhole"]
+
+
+def _may_masquerade(facts: director_checks.Facts) -> bool:
+    """Return whether a rule of the operator may replace the source address of what IPVS forwards."""
+    if facts.sysctls[director_checks.CONNTRACK] != "1":
+        return False
+    foreign = [table for table in facts.firewall or () if not rule_checks.is_named(table, SNAT_TABLE)]
+    return any(ruleset.SNAT in ruleset.predict(foreign, "postrouting", ruleset.Packet(family, "")) for family in (4, 6))
+
+
+def _list_drained(expected: Requirements, status: Status | None) -> list[str]:
+    """List the drained servers as `service address`. status: the agent's; without it the play's records count."""
+    if status:
+        checker = status.get("checker")
+        names = {row["server"] for row in checker.get("drains") or ()} if checker else set()
+    else:
+        names = set(_read_record(DRAINED_WEIGHTS_FILE))
+        for servers, *_contents in _read_record(MAINTENANCE_FILE).values():
+            names.update(servers)
+    drained = []
+    for service in expected["services"]:
+        key = identify_service(service)
+        for server in service["servers"]:
+            endpoint = network.format_endpoint(server["address"], server["port"])
+            if names & {server["address"], endpoint, format_destination(key, endpoint)}:
+                drained.append(f"{service['name']} {format_endpoint(server['address'], server['port'])}")
+    return drained
+
+
+def _read_record(path: str) -> dict[str, Any]:
+    try:
+        return dict(json.loads(host_io.read_text(path)))
+    except (ValueError, TypeError):
+        return {}
 
 
 def _read_lines(path: str) -> list[str]:

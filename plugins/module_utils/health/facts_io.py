@@ -27,14 +27,16 @@ _TIMEX_SIZE = 512  # more than struct timex has; all zeros ask without setting a
 def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Facts:
     """The facts of this host. Only root can read its firewall."""
     names = [*checks.FORWARDING.values(), checks.CONNTRACK, checks.CONNTRACK_COUNT, checks.CONNTRACK_MAX]
-    names += [checks.RP_FILTER.format(link) for link in ("all", *links)]
-    names += [f"net/ipv4/conf/{link}/forwarding" for link in links]
+    for pattern in (checks.RP_FILTER, checks.ACCEPT_LOCAL, checks.LINK_FORWARDING):
+        names += [pattern.format(link) for link in ("all", *links)]
+    firewall = host_io.read_firewall()
+    has_nat = any(server["method"] == "NAT" for service in expected["services"] for server in service["servers"])
     size = re.search(r"size=(\d+)", host_io.read_text("/proc/net/ip_vs"))
     return checks.Facts(
         links=links,
         missing_modules=[name for name in expected["modules"] if not host_io.is_module_available(name)],
         sysctls={name: host_io.read_sysctl(name) for name in names},
-        firewall=host_io.read_firewall(),
+        firewall=firewall,
         connections={
             name: sum(one["active_connections"] + one["inactive_connections"] for one in servers)
             for name, servers in read_table(expected).items()
@@ -45,7 +47,15 @@ def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Fact
         missing_units=tuple(name for name in expected["units"] if host_io.is_unit_missing(name)),
         table_size=connection_table_io.read_facts(),
         has_nft=host_io.find_program("nft") is not None,
+        uplinks=_list_uplinks() if firewall and has_nat else (),
     )
+
+
+def _list_uplinks() -> tuple[str, ...]:
+    """List the interfaces that have other routes than those which the kernel adds for their addresses."""
+    routes = [route for route in host_io.read_routes("table", "all") if route.get("protocol") != "kernel"]
+    hops = [hop for route in routes if "type" not in route for hop in route.get("nexthops", [route])]
+    return tuple(sorted({hop["dev"] for hop in hops if "dev" in hop}))
 
 
 def read_table(expected: Requirements) -> dict[str, list[ipvs_table.RealServer]]:

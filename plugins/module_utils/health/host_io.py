@@ -162,9 +162,12 @@ def _read_iptables(variant: str, families: tuple[int, ...]) -> list[Table] | Non
     tables = []
     for family in families:
         program = "ip6tables" if family == 6 else "iptables"
-        text = run(f"{program}-{variant}-save")
-        text = run(f"{program}-save") if text is None else text
+        suffix = f"-{variant}"
+        text = run(f"{program}{suffix}-save")
+        if text is None:
+            suffix = ""
+            text = run(f"{program}-save")
         if text is None:
             return None
-        tables += ruleset_iptables.parse(text, family)
+        tables += ruleset_iptables.parse(text, family, suffix)
     return tables

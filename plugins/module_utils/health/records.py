@@ -136,6 +136,7 @@ class DirectorReport(TypedDict):
     digest: that of its present file. configured: the virtual addresses that this file has. local: networks that it
     accepts by a route. table: the weights in the kernel, by service and server address. reasons: why a server fails, by
     `service address`. overrides: the drains and run-time weights in words, None if no agent reports them.
+    drained: the drained servers, as `service address`. sysctls: those that were examined, by their path.
     """
 
     engine: str
@@ -151,11 +152,13 @@ class DirectorReport(TypedDict):
     overrides: list[str] | None
     neighbours: Neighbours
     masquerades: bool
+    drained: list[str]
+    sysctls: dict[str, str]
     findings: list[Finding]
 
 
 class Path(TypedDict):
-    """What a real server knows about one service. gateway: for NAT, the next hop of its answers, '' without a route.
+    """What a real server knows about one service. gateway: the next hop of its answers, '' without a route.
     routes: its gateways to single networks."""
 
     service: str

@@ -48,12 +48,14 @@ class Rule(NamedTuple):
 
 
 class Table(NamedTuple):
-    """families: the IP versions that it sees. hooks: (hook, chain, policy) of its base chains."""
+    """families: the IP versions that it sees. hooks: (hook, chain, policy) of its base chains.
+    program: the iptables command that changes it, '' for nftables."""
 
     name: str
     families: tuple[int, ...]
     hooks: list[tuple[str, str, str]]
     chains: dict[str, list[Rule]]
+    program: str = ""
 
 
 class Packet(NamedTuple):
@@ -72,26 +74,35 @@ class Packet(NamedTuple):
     vport: int = 0
     mark: int = 0
     way_back: str = ""
+    saddr: str = ""
+    oif: str = ""
 
 
 def find_dropping_table(tables: Iterable[Table], hook: str, packet: Packet) -> str:
     """The name of a table that certainly drops the packet at this hook, or ''."""
+    found = find_dropping_chain(tables, hook, packet)
+    return found[0].name if found else ""
+
+
+def find_dropping_chain(tables: Iterable[Table], hook: str, packet: Packet) -> tuple[Table, str] | None:
+    """Return a table and its base chain that certainly drop the packet at this hook or in prerouting."""
     tables = list(tables)
     earlier = predict(tables, "prerouting", packet)
-    if DNAT in earlier:
-        return ""
+    if DNAT in earlier and hook != "forward":  # the packet may never reach this host's input
+        return None
     if NOTRACK in earlier:
         packet = packet._replace(states=(*packet.states, "untracked"))
     for table in tables:
-        for each in ("prerouting", hook):
-            if any(ACCEPT not in outcomes for outcomes in _walk_hook(table, each, packet)):
-                return table.name
-    return ""
+        for stage in ("prerouting", hook):
+            for chain, outcomes in _walk_hook(table, stage, packet).items():
+                if ACCEPT not in outcomes:
+                    return table, chain
+    return None
 
 
 def predict(tables: Iterable[Table], hook: str, packet: Packet) -> set[str]:
     """All actions that the packet can meet at this hook."""
-    return {action for table in tables for outcomes in _walk_hook(table, hook, packet) for action in outcomes}
+    return {action for table in tables for outcomes in _walk_hook(table, hook, packet).values() for action in outcomes}
 
 
 def can_set_mark(tables: Iterable[Table], family: int, mark: int) -> bool:
@@ -101,13 +112,13 @@ def can_set_mark(tables: Iterable[Table], family: int, mark: int) -> bool:
     return any(value and value | mark == mark for value in values)
 
 
-def _walk_hook(table: Table, hook: str, packet: Packet) -> list[set[str]]:
+def _walk_hook(table: Table, hook: str, packet: Packet) -> dict[str, set[str]]:
     bases = [(chain, policy) for name, chain, policy in table.hooks if name == hook and packet.family in table.families]
     cache: dict[str, set[str]] = {}
-    return [
-        {policy if action == RETURN else action for action in _walk(table, chain, packet, cache, 0)}
+    return {
+        chain: {policy if action == RETURN else action for action in _walk(table, chain, packet, cache, 0)}
         for chain, policy in bases
-    ]
+    }
 
 
 def _walk(table: Table, chain: str, packet: Packet, cache: dict[str, set[str]], depth: int) -> set[str]:
@@ -145,7 +156,7 @@ def _compare(field: str, values: tuple[str, ...], packet: Packet) -> bool | None
     if field == "states":
         results = {state in values for state in packet.states}
         return results.pop() if len(results) == 1 else None
-    if field == "iif" and not packet.iif:
+    if field in ("iif", "oif") and not getattr(packet, field):
         return False if values == ("lo",) else None
     own = getattr(packet, field, None)
     return any(_has_value(field, value, str(own)) for value in values) if own else None
@@ -155,9 +166,9 @@ def _has_value(field: str, value: str, own: str) -> bool:
     if field in ("dport", "sport", "vport"):
         low, _dash, high = value.partition("-")
         return int(low) <= int(own) <= int(high or low)
-    if field in ("daddr", "vaddr"):
+    if field in ("saddr", "daddr", "vaddr"):
         network = ipaddress.ip_network(value, strict=False)
         return ipaddress.ip_address(own) in network
-    if field == "iif" and value.endswith(("*", "+")):
+    if field in ("iif", "oif") and value.endswith(("*", "+")):
         return own.startswith(value[:-1])
     return own == (_PROTOCOLS.get(value, value) if field == "protocol" else value)

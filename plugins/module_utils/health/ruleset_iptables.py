@@ -28,6 +28,8 @@ _TARGETS = {
 _FIELDS = {
     "-p": "protocol",
     "-d": "daddr",
+    "-s": "saddr",
+    "-o": "oif",
     "-i": "iif",
     "--dport": "dport",
     "--dports": "dport",
@@ -38,12 +40,16 @@ _FIELDS = {
 }
 
 
-def parse(text: str, family: int) -> list[Table]:
-    """The tables of one IP version. Raises ValueError for a line with an unclosed quote."""
+def parse(text: str, family: int, suffix: str = "") -> list[Table]:
+    """The tables of one IP version. Raises ValueError for a line with an unclosed quote.
+
+    suffix: `-legacy` or `-nft`, if the text comes from that variant of the program.
+    """
+    program = "ip6tables" if family == 6 else "iptables"
     tables: list[Table] = []
     for line in text.splitlines():
         if line.startswith("*"):
-            tables.append(Table(f"{'ip6tables' if family == 6 else 'iptables'} table {line[1:]}", (family,), [], {}))
+            tables.append(Table(f"{program} table {line[1:]}", (family,), [], {}, program + suffix))
         elif line.startswith(":") and tables:
             chain, policy = line[1:].split()[:2]
             tables[-1].chains[chain] = []

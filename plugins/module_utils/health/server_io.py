@@ -50,12 +50,15 @@ def examine_paths(clusters: Mapping[str, Description], links: dict[str, Link]) -
         host_io.read_firewall(),
         {RP_FILTER.format(name): host_io.read_sysctl(RP_FILTER.format(name)) for name in ("all", *links)},
     )
-    rows = host_io.read_routes() if any(one[2]["method"] == "NAT" for one in roles) else []
+    gateways = [_find_gateway(service, server, own) for _cluster, service, server in roles]
+    has_nat = any(server["method"] == "NAT" for _cluster, _service, server in roles)
+    rows = host_io.read_routes() if has_nat or any(gateways) else []
     routes = sorted({row["gateway"] for row in rows if "gateway" in row and row["dst"] != "default"})
     paths: dict[str, list[Path]] = {}
-    for cluster, service, server in roles:
-        gateway = _find_gateway(service, server) if server["method"] == "NAT" else ""
-        has_other_route = bool(gateway and host.firewall) and _find_route(server).get("dev") != own[server["address"]]
+    for (cluster, service, server), gateway in zip(roles, gateways):
+        has_other_route = False
+        if server["method"] == "NAT" and gateway and host.firewall:
+            has_other_route = _find_route(server["address"]).get("dev") != own[server["address"]]
         paths.setdefault(cluster, []).append(
             {
                 "service": service["name"],
@@ -74,14 +77,17 @@ def _list_services(description: Description) -> list[Service]:
     return [service for at, services in enumerate(lists) if services not in lists[:at] for service in services]
 
 
-def _find_gateway(service: Service, server: Server) -> str:
+def _find_gateway(service: Service, server: Server, own: Mapping[str, str]) -> str:
     """The next hop of the server's answers to a distant client. The role's rules select them by address and port."""
+    source = server["address"] if server["method"] == "NAT" else service["address"]
+    if source not in own:
+        return ""
     has_port = service["protocol"] and server["port"]
     ports = ["ipproto", _PROTOCOLS[service["protocol"]], "sport", str(server["port"])] if has_port else []
-    return str(_find_route(server, *ports).get("gateway", ""))
+    return str(_find_route(source, *ports).get("gateway", ""))
 
 
-def _find_route(server: Server, *selectors: str) -> Mapping[str, object]:
-    """The route from the server's address to a distant client; empty if there is none."""
-    client = DISTANT_CLIENT[6 if ":" in server["address"] else 4]
-    return next(iter(host_io.run_ip("route", "get", client, "from", server["address"], *selectors)), {})
+def _find_route(source: str, *selectors: str) -> Mapping[str, object]:
+    """The route from one of this host's addresses to a distant client; empty if there is none."""
+    client = DISTANT_CLIENT[6 if ":" in source else 4]
+    return next(iter(host_io.run_ip("route", "get", client, "from", source, *selectors)), {})

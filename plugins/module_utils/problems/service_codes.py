@@ -184,8 +184,8 @@ CODES = (
         "no-way-back",
         ERROR,
         Source.PLAY | Source.SEGMENT,
-        "The responses of a NAT server do not pass the director.",
-        "make a VIP of the directors the gateway of that server, or use snat",
+        "The responses of a NAT server do not pass the director, or a director drops those of a DR or TUN server.",
+        "NAT: make a VIP the server's gateway, or use snat. DR and TUN: use another gateway, or accept_local",
         aliases=("route-back",),
     ),
 )

@@ -9,11 +9,21 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import DIRECTOR, SERVER, STRANGER, Problem
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import (
+    DIRECTOR,
+    ROUTER,
+    SERVER,
+    STRANGER,
+    Problem,
+)
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Router
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Owner, Survey
+
+_ADD_OR_STOP = "add that host to the directors, or stop its engine"
 
 
 class Holding(NamedTuple):
@@ -30,39 +40,110 @@ def judge_address(survey: Survey, address: str, routers: Mapping[str, Router], *
     examined = [host for host in survey.directors if host in routers]
     owners = [] if address.startswith("fe80:") else survey.list_owners(address, router)
     holders = [host for host in examined if address in survey.directors[host]["holds"]]
-    if after_change and not router["shared"]:  # the address may have moved between the reports of two hosts
-        holders = [host for host in holders if _is_sole_holder(survey, host, address, holders)][:1] or holders
-        holders = holders or [one.name for one in owners if one.kind == DIRECTOR and one.name in examined][:1]
+    if after_change and not router["shared"]:
+        holders = _follow_move(survey, address, holders, owners, {host: routers[host] for host in examined})
     states = {host: _describe_state(survey, host, routers[host]) for host in examined if host not in holders}
     backups = [host for host, state in states.items() if not state]
     problems = list(_check_owners(address, owners, is_conflict=bool(holders) or not (backups or survey.missing)))
-    absent = [one.name for one in owners if one.kind == DIRECTOR and one.name in survey.missing]
-    others = [one.name for one in owners if one.kind != SERVER and one.name not in examined]
-    was_asked = any(address in survey.directors[host]["neighbours"]["answers"] for host in examined)
+    others = [owner for owner in owners if owner.kind != SERVER and owner.name not in examined]
     if holders:
-        text = f"held by {' and '.join(holders + absent)}"
-        if len(holders + absent) > 1 and not router["shared"]:
-            cause = f"{' and '.join(holders + absent)} each hold {address}: they do not receive each other's adverts"
-            remedy = f"ansible-playbook -i INVENTORY lvs.cluster.segment -e segment_address={address}"
-            problems.append(Problem("", Finding(ERROR, "two-holders", cause, remedy)))
-    elif (others and not problems) or (survey.missing and not was_asked):
-        text = f"held by {' and '.join(others) or ' or '.join(survey.missing)}, which was not examined"
-        if not survey.missing:
-            cause = f"no director of the inventory holds {address}, but {others[0]} answers for it"
-            problems.append(Problem("", Finding(WARNING, "unknown-holder", cause, "add that host to the directors")))
+        masters = holders + [owner.name for owner in others if owner.kind == DIRECTOR and owner.name in survey.missing]
+        text = f"held by {' and '.join(masters)}"
+        problems += _check_split_brain(survey, address, router, masters, others)
+    elif (others and not problems) or _is_unobserved(survey, address, examined):
+        names = " and ".join(owner.name for owner in others) or " or ".join(survey.missing)
+        text = f"held by {names}, which was not examined"
+        problems += _check_unknown_master(survey, address, router, others)
     else:
-        reasons = "; ".join(f"{host} {state or 'is backup'}" for host, state in states.items())
-        remedy = "`lvs-agent status` or the engine's journal on these directors has the details"
-        finding = Finding(ERROR, "no-holder", f"no director holds {address}: {reasons}", remedy)
-        return Holding([], "held by nobody", [Problem("", finding), *problems])
+        return Holding([], "held by nobody", [_explain_vacancy(address, states), *problems])
     for host in holders:
         problems += _check_trackers(survey, host, routers[host], address)
+    problems += _check_backups(states, routers)
+    if backups:
+        text += f"; backup: {', '.join(_describe_backup(survey, host, routers[host]) for host in backups)}"
+    return Holding(holders, text, problems)
+
+
+def _follow_move(
+    survey: Survey, address: str, holders: list[str], owners: list[Owner], routers: Mapping[str, Router]
+) -> list[str]:
+    """Return the masters of a VIP that may have moved between the reports. routers: of the examined directors."""
+    if holders:
+        return [host for host in holders if _is_sole_holder(survey, host, address, holders)][:1] or holders
+    responding = [owner.name for owner in owners if owner.kind == DIRECTOR and owner.name in routers]
+    if any(owner.kind == ROUTER for owner in owners):  # a virtual MAC address does not name its host
+        for host, router in routers.items():
+            instance = survey.directors[host]["instances"].get(router["name"])
+            if instance and instance["state"] == "MASTER":
+                responding.append(host)
+    return responding[:1]
+
+
+def _is_unobserved(survey: Survey, address: str, examined: list[str]) -> bool:
+    """Return whether a director that was not examined could have the VIP without the others noticing."""
+    was_asked = any(address in survey.directors[host]["neighbours"]["answers"] for host in examined)
+    return bool(survey.missing) and not was_asked
+
+
+def _check_split_brain(
+    survey: Survey, address: str, router: Router, masters: list[str], others: list[Owner]
+) -> Iterator[Problem]:
+    """Report a second master, in the inventory or outside it."""
+    if len(masters) > 1 and not router["shared"]:
+        cause = f"{' and '.join(masters)} each hold {address}: they do not receive each other's adverts"
+        remedy = f"ansible-playbook -i INVENTORY lvs.cluster.segment -e segment_address={address}"
+        yield Problem("", Finding(ERROR, "two-holders", cause, remedy))
+    known = {link["mac"] for host in survey.directors for link in survey.reports[host]["links"].values()}
+    for owner in others:
+        if owner.kind == ROUTER and owner.name not in known and not _is_virtual(owner):
+            cause = f"{owner.name}, which is no examined director, is master of {address} beside {masters[0]}"
+            yield Problem("", Finding(ERROR, "unknown-holder", cause, _ADD_OR_STOP))
+
+
+def _check_unknown_master(survey: Survey, address: str, router: Router, others: list[Owner]) -> Iterator[Problem]:
+    """Report a master that cannot be one of the directors that were not examined."""
+    for owner in others:
+        if not any(_may_be(survey, owner, host, router) for host in survey.missing):
+            cause = f"no director of the inventory holds {address}, but {owner.name} answers for it"
+            yield Problem("", Finding(ERROR, "unknown-holder", cause, _ADD_OR_STOP))
+
+
+def _may_be(survey: Survey, owner: Owner, director: str, router: Router) -> bool:
+    """Return whether the host that responds for a VIP can be this director, which was not examined."""
+    if owner.kind == DIRECTOR or owner.name in survey.reports:
+        return owner.name == director
+    if _is_virtual(owner) or router["own_device"]:
+        return True
+    # With an address on the VIP's segment, the director would have been recognised by its MAC address.
+    for interface in {vip["interface"] for vip in router["addresses"]}:
+        links = [survey.reports[host]["links"].get(interface) for host in survey.directors]
+        networks = [network for link in links if link for network in link["addresses"]]
+        try:
+            if not any(is_within(address, networks) for address in survey.addresses[director]):
+                return True
+        except ValueError:  # lvs_address is not an address
+            return True
+    return False
+
+
+def _is_virtual(owner: Owner) -> bool:
+    return owner.name[:14] in frames.VIRTUAL_MAC or owner.name.startswith(frames.SHARED_MAC)
+
+
+def _explain_vacancy(address: str, states: Mapping[str, str]) -> Problem:
+    """Say why no director is master of a VIP. states: the results of `_describe_state`."""
+    reasons = "; ".join(f"{host} {state or 'is backup'}" for host, state in states.items())
+    remedy = "`lvs-agent status` or the engine's journal on these directors has the details"
+    return Problem("", Finding(ERROR, "no-holder", f"no director holds {address}: {reasons}", remedy))
+
+
+def _check_backups(states: Mapping[str, str], routers: Mapping[str, Router]) -> Iterator[Problem]:
+    """Warn of each director that could not take over. states: the results of `_describe_state`."""
     for host, state in states.items():
-        remedy = "`lvs-agent status` or the engine's journal there has the details"
-        cause = f"cannot take over {routers[host]['name']}: it {state}"
-        problems += [Problem(host, Finding(WARNING, "no-backup", cause, remedy))] if state else []
-    standby = [_describe_backup(survey, host, routers[host]) for host in backups]
-    return Holding(holders, text + (f"; backup: {', '.join(standby)}" if standby else ""), problems)
+        if state:
+            cause = f"cannot take over {routers[host]['name']}: it {state}"
+            remedy = "`lvs-agent status` or the engine's journal there has the details"
+            yield Problem(host, Finding(WARNING, "no-backup", cause, remedy))
 
 
 def _is_sole_holder(survey: Survey, host: str, address: str, holders: list[str]) -> bool:

@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     list_addresses,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import return_path
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
 if TYPE_CHECKING:
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
 MAX_NAMES = 6
+DRAINED = "drained"
 Paths = dict[tuple[str, str], tuple[str, "Path"]]
 """The host and its report, by service and server."""
 
@@ -34,6 +36,24 @@ class Result(NamedTuple):
     text: str
     problems: list[Problem]
     unchecked: list[str]
+
+
+class Pool(NamedTuple):
+    """The servers of a service as one director sees them.
+
+    active: the pool that gets the clients, primary or backup.
+    idle: the other pool.
+    failures: why a server gets no clients, by its address and port.
+    """
+
+    director: str
+    active: list[Server]
+    idle: list[Server]
+    failures: dict[str, str]
+
+    def list_up(self, servers: list[Server]) -> list[Server]:
+        """List those of `servers` that are neither down nor drained."""
+        return [server for server in servers if _name_server(server) not in self.failures]
 
 
 def index_paths(survey: Survey) -> Paths:
@@ -56,41 +76,100 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
 
     serving: the directors that get its clients. Without any, the best table of a backup is shown.
     """
-    failures = {host: _list_failures(survey, host, service, paths) for host in serving or survey.directors}
-    pools = {host: _find_serving_pool(survey, host, service) for host in failures}
-    left_up = {host: [one for one in pools[host] if _name_server(one) not in failures[host]] for host in failures}
-    director = (min if serving else max)(left_up, key=lambda host: len(left_up[host]))
-    servers, down, up = pools[director], failures[director], left_up[director]
-    is_backup = any(server["backup"] for server in servers)
-    text = f"{len(up)} of {len(servers)} {'BACKUP ' * is_backup}servers up"
-    text += "" if serving else f" at {director}, which gets no clients"
-    idle = [server for server in service["servers"] if not server["sorry"] and server["backup"] != is_backup]
-    waiting = [server for server in idle if _name_server(server) not in down]
-    names = {endpoint: paths.get((service["name"], endpoint), (endpoint,))[0] for endpoint in down}
-    reasons = join_names([f"{names[endpoint]} ({reason})" for endpoint, reason in down.items()])
-    runs_checks = not service["suspended"] and any(report["engine"] for report in survey.directors.values())
-    latent = _list_latent_problems(
-        survey, service, [one for one in servers if _name_server(one) in down], serving, paths
-    )
-    if not up and (serving or runs_checks):
-        table = survey.directors[director]["table"]
-        has_sorry = any(one["sorry"] and find_weight(table, service, one) for one in service["servers"])
-        left = "only its sorry server" if has_sorry else "no server"
-        cause = f"{service['name']} has {left}: {reasons or 'none is listed'}"
-        remedy = _suggest_repair(survey, [paths[key][1] for one in down if (key := (service["name"], one)) in paths])
-        return Result(text, [Problem(director, Finding(ERROR, "no-server", cause, remedy)), *latent], [])
-    problems, results = _judge_paths(survey, service, up, serving, paths)
-    problems += [one for host in serving for one in _list_dead_servers(survey, host, service, failures[host])]
+    pools = [_read_pool(survey, host, service, paths) for host in serving or survey.directors]
+    choose = min if serving else max
+    pool = choose(pools, key=lambda pool: len(pool.list_up(pool.active)))
+    up = pool.list_up(pool.active)
+    text = _count_servers(pool, has_clients=bool(serving))
+    down = [server for server in pool.active if _name_server(server) in pool.failures]
+    if not up and (serving or _runs_checks(survey, service)):
+        latent = _list_latent_problems(survey, service, down, serving, paths)
+        return Result(text, [_explain_outage(survey, service, pool, paths), *latent], [])
+    used = _list_used_servers(survey, service, pools) if serving else up
+    problems, results = _judge_paths(survey, service, used, serving, paths)
+    if serving:
+        for seen in pools:
+            problems += _list_dead_servers(survey, seen.director, service, seen.failures)
+    problems += _list_latent_problems(survey, service, _exclude(down, used), serving, paths)
     # A server of the other pool has no clients yet, so its faults are warnings.
-    faults, _results = _judge_paths(survey, service, waiting, serving, paths)
-    latent += [Problem(host, one._replace(level=WARNING)) for host, one in faults]
-    parts = [
-        text,
-        f"{len(waiting)} of {len(idle)} {'primary' if is_backup else 'backup'} servers ready" if idle else "",
-        f"down: {reasons}" if down else "",
-        *(f"{words} {join_names(each)}" for words, each in results if each),
-    ]
-    return Result("; ".join(filter(None, parts)), problems + latent, results[-1][1])
+    faults, _results = _judge_paths(survey, service, _exclude(pool.list_up(pool.idle), used), serving, paths)
+    problems += [Problem(host, finding._replace(level=WARNING)) for host, finding in faults]
+    parts = [text, *_describe_unused(service, pool, paths)]
+    parts += [f"{words} {join_names(hosts)}" for words, hosts in results if hosts]
+    return Result("; ".join(parts), problems, results[-1][1])
+
+
+def _read_pool(survey: Survey, director: str, service: Service, paths: Paths) -> Pool:
+    active = _find_serving_pool(survey, director, service)
+    idle = _exclude([server for server in service["servers"] if not server["sorry"]], active)
+    return Pool(director, active, idle, _list_failures(survey, director, service, paths))
+
+
+def _exclude(servers: list[Server], others: list[Server]) -> list[Server]:
+    names = set(map(_name_server, others))
+    return [server for server in servers if _name_server(server) not in names]
+
+
+def _runs_checks(survey: Survey, service: Service) -> bool:
+    """Return whether a director checks the service's servers without being its master."""
+    return not service["suspended"] and any(report["engine"] for report in survey.directors.values())
+
+
+def _count_servers(pool: Pool, *, has_clients: bool) -> str:
+    kind = "BACKUP servers" if any(server["backup"] for server in pool.active) else "servers"
+    text = f"{len(pool.list_up(pool.active))} of {len(pool.active)} {kind} up"
+    return text if has_clients else f"{text} at {pool.director}, which gets no clients"
+
+
+def _name_failures(service: Service, pool: Pool, paths: Paths) -> list[tuple[str, str]]:
+    """List each server without clients by its host's name, or else its address, and the reason."""
+    return [(paths.get((service["name"], server), (server,))[0], reason) for server, reason in pool.failures.items()]
+
+
+def _describe_unused(service: Service, pool: Pool, paths: Paths) -> Iterator[str]:
+    """Describe the idle pool, the servers that are down, and those that are drained."""
+    if pool.idle:
+        kind = "backup" if pool.idle[0]["backup"] else "primary"
+        yield f"{len(pool.list_up(pool.idle))} of {len(pool.idle)} {kind} servers ready"
+    failures = _name_failures(service, pool, paths)
+    if down := [f"{name} ({reason})" for name, reason in failures if reason != DRAINED]:
+        yield f"down: {join_names(down)}"
+    if drained := [name for name, reason in failures if reason == DRAINED]:
+        yield f"drained: {join_names(drained)}"
+
+
+def _explain_outage(survey: Survey, service: Service, pool: Pool, paths: Paths) -> Problem:
+    """Say why a service has no server, and how to get one back."""
+    table = survey.directors[pool.director]["table"]
+    has_sorry = any(server["sorry"] and find_weight(table, service, server) for server in service["servers"])
+    reasons = join_names([f"{name} ({reason})" for name, reason in _name_failures(service, pool, paths)])
+    cause = (
+        f"{service['name']} has {'only its sorry server' if has_sorry else 'no server'}: {reasons or 'none is listed'}"
+    )
+    drained = [server["address"] for server in service["servers"] if pool.failures.get(_name_server(server)) == DRAINED]
+    down = [(service["name"], server) for server, reason in pool.failures.items() if reason != DRAINED]
+    remedies = []
+    if drained:
+        remedies.append(f"end the drain: run lvs.cluster.drain -e drain_server={drained[0]} -e drain_state=serving")
+    if down or not drained:
+        remedies.append(_suggest_repair(survey, [paths[key][1] for key in down if key in paths]))
+    return Problem(pool.director, Finding(ERROR, "no-server", cause, "; or ".join(remedies)))
+
+
+def _list_used_servers(survey: Survey, service: Service, pools: list[Pool]) -> list[Server]:
+    """List the servers that get clients from any of these directors, but for those that are certainly dead."""
+    used = []
+    for server in service["servers"]:
+        for pool in pools:
+            is_dead = _name_server(server) in pool.failures and _is_checked_like_clients(service, server)
+            if find_weight(survey.directors[pool.director]["table"], service, server) and not is_dead:
+                used.append(server)
+                break
+    return used
+
+
+def _is_checked_like_clients(service: Service, server: Server) -> bool:
+    return (service["protocol"], server["port"]) == ("TCP", server["check_port"])
 
 
 def _list_dead_servers(survey: Survey, director: str, service: Service, down: Mapping[str, str]) -> Iterator[Problem]:
@@ -98,7 +177,7 @@ def _list_dead_servers(survey: Survey, director: str, service: Service, down: Ma
     for server in service["servers"]:
         name = _name_server(server)
         if name in down and find_weight(survey.directors[director]["table"], service, server):
-            level = ERROR if (service["protocol"], server["port"]) == ("TCP", server["check_port"]) else WARNING
+            level = ERROR if _is_checked_like_clients(service, server) else WARNING
             cause = f"{service['name']} still sends clients to {name} ({down[name]})"
             remedy = "start or drain that server; with a shorter delay_loop its check takes it out sooner"
             yield Problem(director, Finding(level, "dead-server", cause, remedy))
@@ -122,7 +201,7 @@ def _find_serving_pool(survey: Survey, director: str, service: Service) -> list[
 def _list_latent_problems(
     survey: Survey, service: Service, down: list[Server], serving: list[str], paths: Paths
 ) -> list[Problem]:
-    """Warnings about NAT servers that are down, and that would lose their clients as soon as their checks pass."""
+    """Warnings about servers that are down, and that would lose their clients as soon as their checks pass."""
     problems, _results = _judge_paths(survey, service, down, serving, paths)
     return [Problem(host, one._replace(level=WARNING)) for host, one in problems if one.code == "no-way-back"]
 
@@ -139,12 +218,16 @@ def _list_failures(survey: Survey, director: str, service: Service, paths: Paths
     for server in service["servers"]:
         endpoint = _name_server(server)
         reason = report["reasons"].get(f"{service['name']} {endpoint}", "")
-        lacks_weight = endpoint in needs_weight and not find_weight(report["table"], service, server)
-        if not server["sorry"] and (reason or lacks_weight):
+        weight = find_weight(report["table"], service, server)
+        if server["sorry"]:
+            continue
+        if not weight and f"{service['name']} {endpoint}" in report["drained"]:
+            failures[endpoint] = DRAINED
+        elif reason or (endpoint in needs_weight and not weight):
             known = paths.get((service["name"], endpoint))
             findings = survey.list_findings(known[1]["findings"] if known else ())
             causes = [finding.cause for finding in findings if finding.level == ERROR]
-            unexplained = "drained, weight 0, or its check fails" if report["engine"] else f"{director} runs no engine"
+            unexplained = "its weight is 0, or its check fails" if report["engine"] else f"{director} runs no engine"
             failures[endpoint] = next(iter(causes), reason or unexplained)
     return failures
 
@@ -166,8 +249,10 @@ def _judge_paths(
             is_known = service["snat"] == MASQUERADE and (is_known or is_checked)
             is_known = is_known or (path is not None and _is_near(survey, host, service["snat"]))
         elif path and server["method"] == "NAT" and host not in serving:
-            way_back = _check_way_back(survey, host, path, server, serving)
+            way_back = return_path.check_nat(survey, host, path, server, serving)
             is_known, findings = way_back is not None, findings + survey.list_findings(way_back or ())
+        if path and server["method"] != "NAT":
+            findings += survey.list_findings(return_path.check_direct(survey, host, path, service))
         problems += [Problem(host, one._replace(cause=f"{service['name']}: {one.cause}")) for one in findings]
         is_broken = any(one.level == ERROR for one in findings)
         (broken if is_broken else good if is_known and not findings else unchecked).append(host)
@@ -179,26 +264,6 @@ def _is_near(survey: Survey, host: str, source: str) -> bool:
     """Whether a real server has the address of `snat_address` in one of its networks."""
     networks = [address for link in survey.reports[host]["links"].values() for address in link["addresses"]]
     return source != MASQUERADE and is_within(source, networks)
-
-
-def _check_way_back(survey: Survey, host: str, path: Path, server: Server, serving: list[str]) -> list[Finding] | None:
-    """Findings if a NAT server's answers do not pass the director. None if that cannot be decided."""
-    gateway = path["gateway"]
-    links = [survey.reports[director]["links"] for director in serving]
-    addresses = {address for each in links for address in list_addresses(each)}
-    is_own = gateway in list_addresses(survey.reports[host]["links"])
-    if (gateway in addresses and not is_own) or any(survey.directors[one]["masquerades"] for one in serving):
-        return []
-    networks = [address for each in links for link in each.values() for address in link["addresses"]]
-    if not serving or (not is_own and (addresses & set(path["routes"]) or not is_within(server["address"], networks))):
-        return None  # it has a route for some clients, or a router between them may lead to the director
-    way = f"go to {gateway}{', an address of its own,' if is_own else ''}" if gateway else "have no gateway"
-    cause = f"its answers {way} and do not pass {' or '.join(serving)}, as NAT needs"
-    remedy = (
-        f"the directors need a virtual address without services in the network of {server['address']} as the gateway,"
-        f" and this host needs {server['address']} in its lvs_address; then run lvs.cluster.site"
-    )
-    return [Finding(ERROR, "no-way-back", cause, remedy)]
 
 
 def find_receivers(

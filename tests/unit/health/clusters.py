@@ -56,7 +56,8 @@ class Cluster:
         report = {"user": "root", "root": True, "director": None, "paths": {}}
         report["links"] = links(f"{ADDRESSES[host]}/24", mac=MACS[host])
         if host not in self.directors:
-            path = {"address": f"{ADDRESSES[host]}:80", "gateway": ADDRESSES["d1"], "routes": []}
+            has_nat = any(server["method"] == "NAT" for service in services for server in service["servers"])
+            path = {"address": f"{ADDRESSES[host]}:80", "gateway": ADDRESSES["d1"] if has_nat else "", "routes": []}
             report["paths"] = {"default": [{**path, "service": one["name"], "findings": []} for one in services]}
             return report
         answers = {ADDRESSES[other]: [MACS[other]] if other != host else [] for other in self.directors}
@@ -68,7 +69,7 @@ class Cluster:
                 for one in services
             },
             "neighbours": {"answers": answers, "adverts": []}, "masquerades": False, "revision": "r", "findings": [],
-            "overrides": [],
+            "overrides": [], "drained": [], "sysctls": {},
         }  # fmt: skip
         return report
 

@@ -215,3 +215,33 @@ def test_the_probe_gives_a_failed_server_a_limited_time_to_leave_the_table(monke
     monkeypatch.setattr(director_io.neighbours_io, "find_unreachable", lambda _ports: {("192.0.2.12", 80): "refused"})
     table, reasons = director_io._examine_servers(expect(DR), read_weights(None), {})
     assert (table[WEB]["192.0.2.12:80"], reasons) == (weight, {f"{WEB} 192.0.2.12:80": "port 80: refused"})
+
+
+@pytest.mark.parametrize(
+    ("rule", "is_blocked"),
+    [
+        *((rule, True) for rule in ("-i docker0", "-o br-+", "-s 10.88.0.0/16", "! -i eth0")),
+        *((rule, False) for rule in ("-i eth0", "-o eth+", "-o wg0", "-s 192.0.2.0/24", "-d 10.0.0.0/8")),
+    ],
+)
+@pytest.mark.parametrize("head", [f"{VIP} 80", "fwmark 3"])
+def test_only_rules_on_their_path_accept_nat_responses(head, rule, is_blocked):
+    published = "*nat\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -p tcp --dport 8080 -j DNAT --to 172.17.0.2\n"
+    rules = firewall(published, f"*filter\n:FORWARD DROP [0:0]\n-A FORWARD {rule} -j ACCEPT\n")
+    findings = check_director(
+        expect(router() + service("NAT", head)), HEALTHY._replace(firewall=rules, uplinks=("wg0",))
+    )
+    assert ("answers-blocked" in [finding.code for finding in findings]) == is_blocked
+
+
+@pytest.mark.parametrize(
+    ("status", "files"),
+    [
+        ({"checker": {"drains": [{"server": "192.0.2.11"}, {"server": "192.0.2.12:81"}]}}, {}),
+        (None, {director_io.DRAINED_WEIGHTS_FILE: f'{{"{WEB} -> 192.0.2.11:80": 1}}'}),
+        (None, {director_io.MAINTENANCE_FILE: '{"/run/a": [["192.0.2.11:80"], "1", null]}'}),
+    ],
+)
+def test_drains_are_known_with_either_engine(monkeypatch, status, files):
+    monkeypatch.setattr(host_io, "read_text", lambda path: files.get(path, ""))
+    assert director_io._list_drained(expect(DR), status) == [f"{WEB} 192.0.2.11:80"]

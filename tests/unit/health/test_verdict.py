@@ -97,7 +97,10 @@ def test_a_closed_port_fails_on_the_holder_and_warns_on_a_backup(host, result):
         (("d1",), ("00:00:5e:00:01:33",), (), (True, [])),
         (("d1",), (), ("d1",), (True, [])),
         (("d1",), (), ("d2", "r1"), (True, [])),
-        ((), (STRANGER,), (), (True, ["warning unknown-holder"])),
+        ((), (STRANGER,), (), (False, ["error unknown-holder"])),
+        ((), (STRANGER,), ("d1",), (False, ["error unknown-holder"])),
+        ((), ("00:00:5e:00:01:33",), (), (False, ["error unknown-holder"])),
+        ((), ("00:00:5e:00:01:33",), ("d1",), (True, [])),
         (("d1",), (), ("d1", "d2"), (None, [])),
     ],
 )
@@ -216,3 +219,64 @@ def test_a_director_that_lacks_a_drain_is_named(stored, problems):
     cluster = Cluster()
     cluster.director("d1")["overrides"], cluster.director("d2")["overrides"] = ["the drain of r2"], stored
     assert judge(cluster) == (True, problems)
+
+
+def test_an_unknown_second_master_is_an_error():
+    cluster = Cluster()
+    cluster.give_address("d1", others=[STRANGER])
+    cluster.director("d2")["neighbours"]["adverts"] = [(STRANGER, "192.0.2.9", 51)]
+    assert judge(cluster) == (False, ["error unknown-holder"])
+
+
+def test_a_director_that_is_known_by_another_network_may_be_the_master():
+    cluster = Cluster()
+    cluster.give_address(others=[STRANGER])
+    survey = cluster.survey(without=["d1"])
+    survey.addresses["d1"] = ["10.9.9.1"]
+    assert judge_cluster(survey).serves
+
+
+@pytest.mark.parametrize("situation", ["only one of two masters uses it", "its check of another port fails"])
+def test_an_unprepared_server_with_clients_is_an_error(situation):
+    cluster = Cluster(router() + service().replace("TCP_CHECK {", "TCP_CHECK {\nconnect_port 81"))
+    cluster.path("r2")["findings"] = [Finding(ERROR, "address-missing", "it lacks the VIP", "run site")]
+    if "masters" in situation:
+        cluster.expected["routers"][0]["shared"] = True
+        cluster.give_address("d1", "d2")
+        del cluster.director("d1")["table"][WEB]["192.0.2.12:80"]
+    else:
+        cluster.director("d1")["reasons"][f"{WEB} 192.0.2.12:80"] = "port 81: connection refused"
+    assert "r2 error address-missing" in judge(cluster)[1]
+
+
+def test_a_drained_server_is_not_called_down():
+    cluster = Cluster()
+    master = cluster.director("d1")
+    master["reasons"][f"{WEB} 192.0.2.11:80"] = "port 80: connection refused"
+    master["drained"] = [f"{WEB} {server}" for server in master["table"][WEB]]
+    master["table"][WEB]["192.0.2.11:80"] = 0
+    assert "1 of 2 servers up; drained: r1; clients' path OK on r2" in judge_cluster(cluster.survey()).lines[2]
+    master["table"][WEB] = {}
+    ((_host, finding),) = judge_cluster(cluster.survey()).problems
+    assert finding.cause.endswith("r1 (drained), r2 (drained)")
+    assert finding.remedy.endswith("-e drain_server=192.0.2.11 -e drain_state=serving")
+
+
+@pytest.mark.parametrize("method", ["DR", "TUN"])
+@pytest.mark.parametrize(
+    ("gateway", "routes", "sysctls", "problems"),
+    [
+        ("192.0.2.254", [], {}, []),
+        ("192.0.2.1", [], {}, ["r1 error no-way-back"]),
+        ("192.0.2.1", ["192.0.2.254"], {}, ["r1 warning no-way-back"]),
+        ("192.0.2.2", [], {}, ["r1 warning no-way-back"]),
+        ("192.0.2.1", [], {"all/accept_local": "1", "all/rp_filter": "1"}, []),
+        ("192.0.2.1", [], {"eth0/accept_local": "1", "eth0/forwarding": "0"}, ["r1 error no-way-back"]),
+    ],
+)
+def test_a_director_as_the_gateway_of_a_direct_server(method, gateway, routes, sysctls, problems):
+    cluster = Cluster(router() + service(method))
+    cluster.reports["d1"]["links"]["eth0"]["addresses"].append(f"{VIP}/24")
+    cluster.director("d1")["sysctls"] = {f"net/ipv4/conf/{name}": value for name, value in sysctls.items()}
+    cluster.path("r1").update(gateway=gateway, routes=routes)
+    assert judge(cluster)[1] == problems
