@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The HTTP listener: GET and HEAD over HTTP/1.1 without keep-alive, in the parent's loop. routes_io.py has the answers.
+"""The HTTP listener: HTTP/1.1 without keep-alive, in the parent's loop. routes_io.py has the responses.
 
 Off unless the file enables it (`@lvs_agent metrics ADDRESS PORT` in global_defs). It is read-only and never blocks.
 Clients that send or read nothing give way to others, and probes do not queue behind those that wait for the status.
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import logging
+import re
 import select
 import socket
 from collections.abc import Sequence
@@ -32,6 +33,12 @@ MAX_READERS = 16
 """The most connections that wait for an answer or read it, probes apart. If there are too many, the one that has not
 read for the longest time is closed."""
 PROBE_PREFIX = "/master/"
+RETRY_INTERVAL = 1.0
+"""Seconds between two attempts to listen, while the address is missing or the port is in use."""
+_METHODS = (b"GET", b"HEAD", b"OPTIONS")
+"""OPTIONS gets the response to GET, because HAProxy probes with it by default."""
+_END_OF_HEADER = re.compile(rb"\n\r?\n")
+_ORIGIN = re.compile(r"\Ahttps?://[^/?]*/?", re.IGNORECASE)  # of a target in absolute form (RFC 9112, 3.2.2)
 
 
 class Request(NamedTuple):
@@ -87,19 +94,19 @@ class _Client:
         self.inbox += part
         if not part or len(self.inbox) > LONGEST:
             self.listener.drop(self)
-        elif b"\r\n\r\n" in self.inbox or b"\n\n" in self.inbox:
-            self.request(bytes(self.inbox).split(b"\n", 1)[0].split())
+        elif _END_OF_HEADER.search(self.inbox.lstrip()):
+            self.request(bytes(self.inbox).lstrip().split(b"\n", 1)[0].split())
 
     def request(self, words: list[bytes]) -> None:
         self.has_request = True
         self.listener.loop.watch(self.sock.fileno(), select.EPOLLHUP, self.ready)
         if len(words) != 3 or not words[2].startswith(b"HTTP/1."):
             self.answer(make_text_response(400, "this is no request"))
-        elif words[0] not in (b"GET", b"HEAD"):
-            self.answer(make_text_response(405, "GET and HEAD only", "Allow: GET, HEAD"))
+        elif words[0] not in _METHODS:
+            self.answer(make_text_response(405, "GET, HEAD and OPTIONS only", "Allow: GET, HEAD, OPTIONS"))
         else:
-            self.wants_body = words[0] == b"GET"
-            path, _mark, query = from_octets(words[1]).partition("?")
+            self.wants_body = words[0] != b"HEAD"
+            path, _mark, query = _ORIGIN.sub("/", from_octets(words[1])).partition("?")
             path = unquote(path, errors="surrogateescape")
             self.listener.ask(self, Request(path, dict(parse_qsl(query)), lambda: self.sock.fileno() >= 0))
 
@@ -143,12 +150,14 @@ class _Client:
 
 
 class Listener:
-    """The listening socket and its clients. `configure` opens, moves and closes it; errors are only logged."""
+    """The listening socket and its clients. `configure` opens, moves and closes it."""
 
     def __init__(self, loop: Loop, serve: Serve) -> None:
         self.loop, self._serve = loop, serve
         self.place: tuple[str, int] | None = None
         self.sock: socket.socket | None = None
+        self.trouble = ""
+        """Why the socket cannot be opened; it is tried again meanwhile."""
         self.clients: dict[int, _Client] = {}
         self._allowed: Sequence[IPv4Network | IPv6Network] = ()
 
@@ -159,18 +168,20 @@ class Listener:
             return
         self.close()
         self.place = place
-        if place is None:
-            return
-        family = socket.AF_INET6 if ip_address(place[0]).version == 6 else socket.AF_INET
-        sock = socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK | socket.SOCK_CLOEXEC)
+        if place is not None:
+            self._listen(place)
+
+    def _listen(self, place: tuple[str, int]) -> None:
         try:
-            sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            sock.bind(place)
-            sock.listen(CLIENTS)
+            sock = _open_socket(place)
         except OSError as error:
-            log.error("no metrics on %s port %d: %s", *place, error.strerror)
-            sock.close()
+            trouble = f"{error.strerror}; it is tried again every {RETRY_INTERVAL:g} s"
+            if trouble != self.trouble:
+                log.error("no metrics on %s port %d: %s", *place, trouble)
+            self.trouble = trouble
+            self.loop.wake(self, self.loop.now() + RETRY_INTERVAL, lambda _now: self._listen(place))
             return
+        self.trouble = ""
         self.sock = sock
         self.loop.watch(sock.fileno(), select.EPOLLIN, self._accept)
         log.info("metrics on %s port %d", *place)
@@ -223,6 +234,8 @@ class Listener:
 
     def close(self) -> None:
         """Close the listener and all connections."""
+        self.loop.cancel(self)
+        self.trouble = ""
         for client in list(self.clients.values()):
             self.drop(client)
         if self.sock is not None:
@@ -237,6 +250,20 @@ class Listener:
                 client.sock.close()
         if self.sock is not None:
             self.sock.close()
+
+
+def _open_socket(place: tuple[str, int]) -> socket.socket:
+    """Return a socket that listens on an address and port. Raises OSError."""
+    family = socket.AF_INET6 if ip_address(place[0]).version == 6 else socket.AF_INET
+    sock = socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK | socket.SOCK_CLOEXEC)
+    try:
+        sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        sock.bind(place)
+        sock.listen(CLIENTS)
+    except OSError:
+        sock.close()
+        raise
+    return sock
 
 
 def _parse_peer(peer: str) -> IPv4Address | IPv6Address:

@@ -24,6 +24,8 @@ def watchers(children: Iterable[Child], exposition: Listener, pid_file: str | No
     if exposition.place is not None:
         state = "listening" if exposition.sock is not None else "away"
         states["metrics"] = {"state": state, "where": "{} port {}".format(*exposition.place)}
+        if exposition.trouble:
+            states["metrics"]["trouble"] = exposition.trouble
     if pid_file:
         states["signals"] = {"state": "ready", "where": pid_file}
     return states

@@ -12,7 +12,8 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
 from lvs_agent.loop import Loop
-from lvs_agent.monitoring import http_io, routes_io
+from lvs_agent.monitoring import http_io, problems, routes_io
+from lvs_agent.parent.observers import watchers
 from lvs_agent.plan.monitoring import http_settings
 
 STATUS = {
@@ -103,6 +104,11 @@ def served():
         (b"GET /master/a%20b HTTP/1.1\r\n\r\n", b"200", b"text/plain"),
         (b"GET /master/%ff%0d%0a HTTP/1.1\r\n\r\n", b"503", b"text/plain"),
         (b"GET /master/ HTTP/1.1\r\n\r\n", b"503", b"text/plain"),
+        (b"OPTIONS /master/a%20b HTTP/1.0\r\n\r\n", b"200", b"text/plain"),
+        (b"OPTIONS /master/other HTTP/1.0\r\n\r\n", b"503", b"text/plain"),
+        (b"GET http://[::1]:9650/master/a%20b HTTP/1.1\r\n\r\n", b"200", b"text/plain"),
+        (b"GET HTTP://director?q=a HTTP/1.1\r\n\r\n", b"200", b"text/html"),
+        (b"\r\nGET /master/a%20b HTTP/1.1\n\r\n", b"200", b"text/plain"),
         (b"GET /page.css HTTP/1.1\r\n\r\n", b"404", b"text/plain"),
         (b"POST /metrics HTTP/1.1\r\n\r\n", b"405", b"text/plain"),
         (b"nonsense\r\n\r\n", b"400", b"text/plain"),
@@ -129,6 +135,22 @@ def test_a_listener_that_cannot_listen_stops_nothing(served) -> None:
     served.listener.configure(("192.0.2.1", 9650))
     assert served.listener.sock is None
     served.listener.configure(None)
+
+
+def test_a_listener_retries_and_is_a_problem_meanwhile(served, monkeypatch, reserve_port, caplog) -> None:
+    def list_problems():
+        return problems.collect({**STATUS, "watchers": watchers((), served.listener, None)})
+
+    monkeypatch.setattr(http_io, "RETRY_INTERVAL", 0)
+    place = ("127.0.0.1", reserve_port())
+    with socket.create_server(place):
+        served.listener.configure(place)
+        served.loop.turn(0)
+        assert [problem.code for problem in list_problems()] == ["monitoring-down"]
+    served.turn_until(lambda: served.listener.sock)
+    assert served.get("/metrics") == 200
+    assert not list_problems()
+    assert caplog.text.count("no metrics on") == 1
 
 
 def test_the_page_can_be_turned_off(served) -> None:
