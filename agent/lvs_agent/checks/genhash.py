@@ -16,7 +16,7 @@ from .endpoint import Endpoint
 from .protocols.http import HttpConversation, Url, encode_request
 from .stream_io import run_blocking
 from .tls_io import TlsConversation, create_context
-from .tls_settings import Tls
+from .tls_settings import Tls, extract_server_name
 
 if TYPE_CHECKING:
     from .outcome import Conversation, Outcome, Step
@@ -34,7 +34,10 @@ def main(arguments: list[str]) -> int:
     conversation: Conversation = page
     if options.use_ssl:
         conversation = TlsConversation(
-            create_context(Tls()), options.use_virtualhost if options.use_sni else None, page, Tls()
+            create_context(Tls()),
+            extract_server_name(options.use_virtualhost) if options.use_sni else None,
+            page,
+            Tls(),
         )
     try:
         outcome = run_blocking(endpoint, conversation)
@@ -67,9 +70,8 @@ class _Page(HttpConversation):
 
     def ended(self) -> Outcome:
         """Separate header and body."""
-        header, separator, body = self.body.partition(b"\r\n\r\n")
-        if separator:
-            self.header, self.body = header + separator, body
+        if self.has_final_header and not self.header:
+            self.header, self.body = self.body[: self.header_size], self.body[self.header_size :]
         return super().ended()
 
     def report(self) -> str:

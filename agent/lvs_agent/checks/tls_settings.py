@@ -36,4 +36,15 @@ class TlsCheck:
 
     def server_name(self, _step: int) -> str | None:
         """The server name to send and to verify in the certificate, or None."""
-        return self.tls.sni_name if self.tls is not None else None
+        return extract_server_name(self.tls.sni_name) if self.tls is not None else None
+
+
+def extract_server_name(host: str | None) -> str | None:
+    """Return a host without port, brackets and final dot (RFC 6066, 3). ssl verifies an address, but sends none."""
+    if host is None:
+        return None
+    if host.startswith("["):
+        host = host[1:].partition("]")[0]
+    elif host.count(":") == 1:
+        host = host.partition(":")[0]
+    return host.removesuffix(".") or None

@@ -90,6 +90,12 @@ def test_the_proxy_header():
     ("answer", "ok", "text"),
     [
         (SETTINGS + OK, True, "200"),
+        (SETTINGS + fields(":status=200", "x-policy=\tself; ", end=True), True, "200"),
+        (SETTINGS + fields(":status=200", "connection=close", end=True), False, "'connection' is not allowed"),
+        (SETTINGS + fields(":status=200", "X-Up=1", end=True), False, "'X-Up' has an invalid name"),
+        (SETTINGS + fields(":status=200", "x-a=1\n2", end=True), False, "'x-a' has a line break"),
+        (SETTINGS + fields(":status=503", ":status=200", end=True), False, "':status' is not allowed"),
+        (SETTINGS + fields("x-a=1", end=True), False, "does not begin with a status code"),
         (SETTINGS + fields(":status=103") + OK, True, "200"),
         (SETTINGS + goaway(1, 0) + OK, True, "200"),
         (SETTINGS + OK + goaway(1, 2), True, "200"),

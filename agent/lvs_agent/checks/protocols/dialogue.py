@@ -8,6 +8,7 @@ import re
 from typing import NamedTuple
 
 from ..outcome import Conversation, Outcome, Step
+from .excerpt import make_excerpt
 
 MAX_REPLY_SIZE = 65536
 """The longest reply in bytes, all its lines together."""
@@ -33,9 +34,11 @@ ANY = re.compile(rb"")
 class Dialogue(Conversation):
     """Runs the turns in order; it succeeds if all answers are good. With ANY the last answer does not matter."""
 
-    __slots__ = ("_buffer", "_consumed", "_index", "_turns", "_verdict")
+    __slots__ = ("_buffer", "_consumed", "_index", "_password", "_turns", "_verdict")
 
-    def __init__(self, turns: tuple[Turn, ...], verdict: str) -> None:
+    def __init__(self, turns: tuple[Turn, ...], verdict: str, password: str | None = None) -> None:
+        """password: is masked where an outcome quotes the server."""
+        self._password = password
         self._turns, self._verdict = turns, verdict
         self._index = self._consumed = 0
         self._buffer = b""
@@ -58,7 +61,7 @@ class Dialogue(Conversation):
                 return b"", None
             line = self._buffer[start:end].rstrip(b"\r")
             start = end + 1
-            if turn.last.match(line):
+            if self._consumed + start <= MAX_REPLY_SIZE and self._ends_reply(turn, line):
                 self._buffer, self._consumed = self._buffer[start:], 0
                 return self._answer(turn, line)
         return b"", Outcome(False, "reply without an end")
@@ -70,9 +73,18 @@ class Dialogue(Conversation):
             return Outcome(True, self._verdict)
         return Outcome(False, f"closed instead of answering {turn.name}")
 
+    def on_read_error(self, text: str) -> Outcome:
+        """Fail, unless the server resets the connection in response to QUIT or LOGOUT."""
+        return self.ended() if self._turns[self._index].good is ANY else super().on_read_error(text)
+
+    def _ends_reply(self, turn: Turn, line: bytes) -> bool:
+        return turn.last.match(line) is not None
+
     def _answer(self, turn: Turn, line: bytes) -> Step:
         if not turn.good.match(line):
-            return b"", Outcome(False, f"{turn.name}: {line[:80].decode('ascii', 'replace')}")
+            return b"", Outcome(
+                False, f"{turn.name}: {make_excerpt(line, 80, self._password).decode('ascii', 'replace')}"
+            )
         self._index += 1
         if turn.skip_next is not None and turn.skip_next.match(line):
             self._index += 1

@@ -20,7 +20,9 @@ if TYPE_CHECKING:
     from ..outcome import Conversation
     from ..tls_settings import Tls
 
-_LAST = re.compile(rb"[1-5][0-9][0-9](?: |\Z)")
+_FIRST = re.compile(rb"[1-5][0-9][0-9]-")
+_LAST = re.compile(rb"[2-5][0-9][0-9](?: |\Z)")  # another reply follows a preliminary one (1xx)
+_ANONYMOUS = "anonymous@"
 
 
 @dataclass(frozen=True)
@@ -29,7 +31,7 @@ class FtpCheck(TlsCheck):
 
     endpoint: Endpoint
     login: str = "anonymous"
-    passwd: str = "anonymous@"  # noqa: S105 - the usual one for anonymous
+    passwd: str = _ANONYMOUS
     file: str | None = None
     tls: Tls | None = None
     name = "FTP_CHECK"
@@ -46,7 +48,20 @@ class FtpCheck(TlsCheck):
             turns.append(Turn("TYPE", b"TYPE I\r\n", _LAST, _code("200")))
             turns.append(Turn("SIZE", octets(f"SIZE {self.file}\r\n"), _LAST, _code("213")))
         turns.append(Turn("QUIT", b"QUIT\r\n", _LAST, ANY))
-        return Dialogue(tuple(turns), "takes the login" if self.file is None else "has the file")
+        secret = None if self.passwd == _ANONYMOUS else self.passwd
+        return _Session(tuple(turns), "takes the login" if self.file is None else "has the file", secret)
+
+
+class _Session(Dialogue):
+    """A reply of several lines ends with the code of its first line. The lines between may begin with any number."""
+
+    _open_code = b""
+
+    def _ends_reply(self, turn: Turn, line: bytes) -> bool:
+        if self._open_code and line[:4].rstrip() != self._open_code:
+            return False
+        self._open_code = line[:3] if _FIRST.match(line) else b""
+        return super()._ends_reply(turn, line)
 
 
 def _code(codes: str) -> re.Pattern[bytes]:

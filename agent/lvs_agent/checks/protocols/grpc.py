@@ -56,7 +56,8 @@ class GrpcCheck(TlsCheck):
         """Start one call."""
         from .http2 import Http2Conversation  # noqa: PLC0415 - h2 takes time and memory, and few files need it
 
-        host = self.virtualhost or self.server_name(0) or format_endpoint(self.endpoint.address, self.endpoint.port)
+        tls_name = self.tls.sni_name if self.tls is not None else None
+        host = self.virtualhost or tls_name or format_endpoint(self.endpoint.address, self.endpoint.port)
         headers = (("content-type", "application/grpc"), ("te", "trailers"), *self.headers)
         fields = list_http2_fields("POST", host, _PATH, headers, secured=self.tls is not None)
         name = octets(self.service)

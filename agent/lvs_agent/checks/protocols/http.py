@@ -5,7 +5,8 @@
 The request is keepalived's (request line and headers, HTTP/1.0 by default). The body is hashed as received, up to
 Content-Length, without decoding chunks or compression, so digests made with genhash stay valid. tls_io.py adds TLS. RFC
 9112 for the message, RFC 3986 3.2.2 for the brackets around IPv6 hosts, RFC 7617 for the login. With `http2` the
-request goes through http2.py, and the answer is evaluated alike.
+request goes through http2.py, and the answer is evaluated alike. The regular expression searches the decoded
+body (http_body.py).
 """
 
 from __future__ import annotations
@@ -20,6 +21,8 @@ from typing import TYPE_CHECKING
 from ...network import format_endpoint
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
+from ..tls_settings import extract_server_name
+from .http_body import Body, choose_body
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -27,14 +30,14 @@ if TYPE_CHECKING:
     from .match import Match
 
 MAX_HEADER_SIZE = 65536
-"""The longest header in bytes."""
+"""The longest header in bytes, including interim responses before it."""
 
 Headers = tuple[tuple[str, str], ...]
 
 _USER_AGENT = "KeepAliveClient"
 _METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 _STATUS_LINE = re.compile(rb"HTTP/[0-9.]+ ([0-9]{3})(?: |\r\n)")
-_LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*([0-9]+)[ \t]*(?=\r\n)", re.IGNORECASE)
+_LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*0*([0-9]{1,18})[ \t]*(?=\r\n)", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
@@ -100,7 +103,7 @@ class HttpCheck:
         """The TLS server name for the url number `step`; None for none."""
         if self.tls is None or not (self.tls.enable_sni or self.tls.verify):
             return None
-        return self.tls.sni_name or self.urls[step].virtualhost or self.virtualhost
+        return extract_server_name(self.tls.sni_name or self.urls[step].virtualhost or self.virtualhost)
 
 
 def make_login_header(username: str, password: str) -> tuple[str, str]:
@@ -142,57 +145,99 @@ def list_http2_fields(
 
 
 class HttpConversation(Conversation):
-    """One request; as in keepalived the answer is read until the peer closes the connection."""
+    """One request. As in keepalived the server closes the connection, so that TIME_WAIT takes no port of the director.
+    A complete response also counts if the server resets the connection or leaves it open.
+    """
 
-    __slots__ = ("_body", "_digest", "_header", "_remaining", "_request", "_status", "_url")
+    __slots__ = ("_body", "_content", "_digest", "_header", "_remaining", "_request", "_status", "_url", "header_size")
 
     def __init__(self, url: Url, request: bytes) -> None:
         self._url = url
         self._request = request
-        self._header: bytes | None = b""
+        self._header = b""
+        self.header_size = 0
+        """The bytes of all complete headers so far."""
         self._status = 0
         self._remaining: int | None = None
         self._digest = hashlib.md5(usedforsecurity=False) if url.digest else None
-        self._body = b""
+        self._body: Body | None = None
+        self._content = b""
 
     def opened(self) -> Step:
         """Send the request."""
         return self._request, None
 
     def received(self, data: bytes) -> Step:
-        """Part of the answer."""
-        if self._header is not None:
-            return b"", self._read_header(self._header + data)
-        self._read_body(data)
+        """Take part of the response."""
+        if self._body is None:
+            return b"", self._read_headers(self._header + data)
+        self._read_body(self._body, data)
         return b"", None
 
     def ended(self) -> Outcome:
-        """Evaluate the complete answer."""
-        if self._header is not None:
-            return Outcome(False, "closed without an answer" if not self._header else "answer is not HTTP")
-        return evaluate_response(self._url, self._status, self.hexdigest(), self._body)
+        """Evaluate the response. A broken body is only a warning, as in keepalived, unless a text must be absent."""
+        if self._body is None:
+            if self.header_size:
+                return Outcome(False, "closed after an interim response")
+            return Outcome(False, "answer is not HTTP" if self._header else "closed without an answer")
+        url = self._url
+        outcome = evaluate_response(url, self._status, self.hexdigest(), self._content)
+        fault = self._body.find_fault()
+        if not fault:
+            return outcome
+        if outcome.ok and url.match is not None and url.match.no_match:
+            return Outcome(False, f"{url.path}: {fault}")
+        return outcome._replace(warning=f"{url.path}: {fault}")
+
+    def on_timeout(self) -> Outcome | None:
+        """Evaluate the response if it is complete."""
+        return self.ended() if self._body is not None and self._body.is_complete else None
+
+    def on_read_error(self, text: str) -> Outcome:
+        """Evaluate the response if it is complete, else fail."""
+        return self.on_timeout() or super().on_read_error(text)
+
+    @property
+    def has_final_header(self) -> bool:
+        """Whether the header of the final response has arrived."""
+        return self._body is not None
 
     def hexdigest(self) -> str:
         """The MD5 of the body so far, '' if the check has no digest."""
         return self._digest.hexdigest() if self._digest is not None else ""
 
-    def _read_header(self, data: bytes) -> Outcome | None:
-        end = data.find(b"\r\n\r\n")
-        if end < 0:
-            self._header = data
-            return Outcome(False, "header without an end") if len(data) > MAX_HEADER_SIZE else None
-        self._header = None
-        status = _STATUS_LINE.match(data)
-        self._status = int(status.group(1)) if status else 0
-        length = _LENGTH.search(data, 0, end + 2) if self._digest is not None else None  # it ends what is hashed
+    def _read_headers(self, data: bytes) -> Outcome | None:
+        while True:
+            header, end, rest = data.partition(b"\r\n\r\n")
+            header += end
+            if self.header_size + len(header) > MAX_HEADER_SIZE:
+                return Outcome(False, "header without an end")
+            if not end:
+                self._header = header
+                return None
+            self.header_size += len(header)
+            status = _STATUS_LINE.match(header)
+            self._status = int(status.group(1)) if status else 0
+            if not self._is_interim():
+                break
+            data = rest
+        length = _LENGTH.search(header) if self._digest is not None else None  # it ends what is hashed
         self._remaining = int(length.group(1)) if length else None
-        self._read_body(data[end + 4 :])
+        self._body = choose_body(self._url.method, self._status, header)
+        self._read_body(self._body, rest)
         return None
 
-    def _read_body(self, data: bytes) -> None:
+    def _is_interim(self) -> bool:
+        """Whether to wait for another response (RFC 9110, 15.2). A url that accepts only 1xx asks for the first."""
+        if self._status // 100 != 1 or self._status == 101:
+            return False
+        return any(high >= 200 for _low, high in self._url.status_codes)
+
+    def _read_body(self, body: Body, data: bytes) -> None:
+        content = body.decode(data)
         match = self._url.match
-        if match is not None and len(self._body) < match.search_length:
-            self._body += data
+        if match is not None and len(self._content) < match.search_length:
+            self._content += content
         if self._digest is None:
             return
         if self._remaining is None:

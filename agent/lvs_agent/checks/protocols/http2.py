@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import logging
+import re
 from collections.abc import Sequence
 from typing import Protocol
 
@@ -25,6 +26,9 @@ _MAX_FRAME_SIZE = 16384
 _SETTINGS, _GOAWAY = 4, 7
 _STREAM = 1
 _OUR_SETTINGS = {SettingCodes.ENABLE_PUSH: 0, SettingCodes.MAX_HEADER_LIST_SIZE: 65536}
+_FIELD_NAME = re.compile(rb"[!-9;-@\[-~]+")
+_FORBIDDEN_IN_VALUE = re.compile(rb"[\0\r\n]")
+_CONNECTION_FIELDS = (b"connection", b"keep-alive", b"proxy-connection", b"transfer-encoding", b"upgrade")
 
 
 class Response(Protocol):
@@ -44,7 +48,7 @@ class Http2Conversation(Conversation):
 
     def __init__(self, request: Fields, body: bytes, response: Response) -> None:
         self._request, self._body, self._response = request, body, response
-        self._connection = H2Connection(H2Configuration(client_side=True))
+        self._connection = H2Connection(H2Configuration(client_side=True, validate_inbound_headers=False))
         self._connection.local_settings = Settings(client=True, initial_values=_OUR_SETTINGS)
         self._buffer = b""
         self._fields: dict[bytes, bytes] = {}
@@ -75,7 +79,8 @@ class Http2Conversation(Conversation):
             if outcome is not None:
                 self._connection.close_connection()
         except (H2Error, ValueError) as error:  # ValueError: a field that should be a number
-            outcome = Outcome(False, f"answer is not valid HTTP/2: {type(error).__name__}")
+            reason = str(error).partition(":")[0][:80]  # what follows may quote the value of a header
+            outcome = Outcome(False, f"answer is not valid HTTP/2: {type(error).__name__} ({reason})")
         return self._connection.data_to_send(), outcome
 
     def ended(self) -> Outcome:
@@ -106,7 +111,11 @@ class Http2Conversation(Conversation):
 
     def _handle(self, event: object) -> Outcome | None:
         if isinstance(event, (events.ResponseReceived, events.TrailersReceived)):
-            self._fields.update(event.headers)
+            fields = [(name, value.strip(b" \t")) for name, value in event.headers]
+            fault = _find_malformed_field(fields, is_trailer=isinstance(event, events.TrailersReceived))
+            if fault:
+                return Outcome(False, f"answer is not valid HTTP/2: {fault}")
+            self._fields.update(fields)
         elif isinstance(event, events.DataReceived):
             self._response.add_body(event.data)
             self._connection.acknowledge_received_data(event.flow_controlled_length, event.stream_id)
@@ -115,3 +124,23 @@ class Http2Conversation(Conversation):
         elif isinstance(event, (events.StreamReset, events.ConnectionTerminated)):
             return Outcome(False, f"HTTP/2 request refused: {getattr(event.error_code, 'name', event.error_code)}")
         return None
+
+
+def _find_malformed_field(fields: Fields, *, is_trailer: bool) -> str:
+    """Return why clients refuse a header or trailer (8.2 and 8.3), or ''.
+
+    h2's own validation also refuses a space at the end of a value, which curl accepts, and its errors quote values.
+    """
+    if not is_trailer:
+        if not fields or fields[0][0] != b":status" or not fields[0][1].isdigit():
+            return "the header does not begin with a status code"
+        fields = fields[1:]
+    for name, value in fields:
+        subject = f"the field {name[:40].decode('latin-1')!a}"
+        if name.startswith(b":") or name in _CONNECTION_FIELDS:
+            return f"{subject} is not allowed"
+        if not _FIELD_NAME.fullmatch(name):
+            return f"{subject} has an invalid name"
+        if _FORBIDDEN_IN_VALUE.search(value):
+            return f"{subject} has a line break or NUL"
+    return ""

@@ -87,6 +87,8 @@ MAX_MESSAGE_SIZE = 1 << 20
 _BIND, _BIND_ANSWER = 0x60, 0x61
 _SEARCH, _ENTRY, _DONE, _REFERENCE = 0x63, 0x64, 0x65, 0x73
 _UNBIND = 0x42
+_NOTICE = 0x78  # 4.4.1; the check makes no extended request
+_RESULTS = {_BIND_ANSWER: "bind", _DONE: "search", _NOTICE: "the server disconnects"}
 _SIMPLE, _PRESENT = 0x80, 0x87
 _CODES = {1: "operationsError", 2: "protocolError", 8: "strongerAuthRequired", 10: "referral", 32: "noSuchObject"}
 _CODES.update({48: "inappropriateAuthentication", 49: "invalidCredentials", 50: "insufficientAccessRights"})
@@ -182,11 +184,11 @@ class _Session(Conversation):
             return b"", None if len(self._entries) == 1 else Outcome(False, "search: 2 entries")
         if operation.tag == _REFERENCE:
             return b"", None
-        if operation.tag not in (_BIND_ANSWER, _DONE):
+        if operation.tag not in _RESULTS:
             raise ValueError(f"operation {operation.tag:#x}")
-        name = "bind" if operation.tag == _BIND_ANSWER else "search"
+        name = _RESULTS[operation.tag]
         code = next(elements(operation.content), Element(0, b"\x01")).number
-        if code:
+        if code or operation.tag == _NOTICE:
             return b"", Outcome(False, f"{name}: {_CODES.get(code, f'result code {code}')}")
         if name == "bind":
             return search(self._check.base), None

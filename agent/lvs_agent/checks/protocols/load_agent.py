@@ -91,7 +91,7 @@ class _Session(Conversation):
     def received(self, data: bytes) -> Step:
         """Handle a part of the line."""
         self._received += data
-        line_end = re.search(rb"[\r\n]", self._received)
+        line_end = re.search(rb"[\r\n]", self._received[: MAX_LINE_SIZE + 1])
         if line_end is not None:
             return b"", _outcome(self._received[: line_end.start()])
         if len(self._received) > MAX_LINE_SIZE:

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 _STATUS = re.compile(rb"[+]OK|-ERR")
 _OK = re.compile(rb"[+]OK")
 _GREETING = re.compile(rb"[*] ")
+_LOGGED_IN = re.compile(rb"[*] PREAUTH\b", re.IGNORECASE)  # LOGIN would be an error then
 _READY = re.compile(rb"[*] (?:OK|PREAUTH)\b", re.IGNORECASE)
 
 
@@ -39,14 +40,14 @@ class ImapCheck(TlsCheck):
 
     def converse(self, _step: int) -> Conversation:
         """Start one session."""
-        turns = [Turn("greeting", b"", _GREETING, _READY)]
+        turns = [Turn("greeting", b"", _GREETING, _READY, None if self.login is None else _LOGGED_IN)]
         if self.login is not None:
             words = f"LOGIN {_string(self.login)} {_string(self.passwd or '')}"
             turns.append(_tagged("LOGIN", 1, words))
         else:
             turns.append(_tagged("CAPABILITY", 1, "CAPABILITY"))
         turns.append(Turn("LOGOUT", b"a2 LOGOUT\r\n", re.compile(rb"a2 "), ANY))
-        return Dialogue(tuple(turns), "greets" if self.login is None else "takes the login")
+        return Dialogue(tuple(turns), "greets" if self.login is None else "takes the login", self.passwd)
 
 
 @dataclass(frozen=True)
@@ -67,7 +68,7 @@ class PopCheck(TlsCheck):
             turns.append(Turn("USER", octets(f"USER {self.login}\r\n"), _STATUS, _OK))
             turns.append(Turn("PASS", octets(f"PASS {self.passwd or ''}\r\n"), _STATUS, _OK))
         turns.append(Turn("QUIT", b"QUIT\r\n", _STATUS, ANY))
-        return Dialogue(tuple(turns), "greets" if self.login is None else "takes the login")
+        return Dialogue(tuple(turns), "greets" if self.login is None else "takes the login", self.passwd)
 
 
 def _tagged(name: str, number: int, words: str) -> Turn:

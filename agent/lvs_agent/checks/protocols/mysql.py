@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ...text import octets
 from ..outcome import NO_ROW, Conversation, Outcome, Step
+from .excerpt import make_excerpt
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -103,14 +104,14 @@ class _Session(Conversation):
             if len(self._buffer) < size + 4:
                 # No expected answer needs a packet of this size.
                 if size > 1 << 20:
-                    return b"", Outcome(False, f"answer is not MySQL's: {self._buffer[:40]!r}")
+                    return b"", self._refuse(self._buffer)
                 break
             number, content = self._buffer[3], self._buffer[4 : size + 4]
             self._buffer = self._buffer[size + 4 :]
             try:
                 more, outcome = self._handle(number, content)
             except (struct.error, IndexError):
-                more, outcome = b"", Outcome(False, f"answer is not MySQL's: {content[:40]!r}")
+                more, outcome = b"", self._refuse(content)
             reply += more
             if outcome is not None:
                 return reply, outcome
@@ -124,11 +125,14 @@ class _Session(Conversation):
         """A greeting counts even if the server delays its answer to the login (MySQL's connection_control)."""
         return self._known_outcome
 
+    def _refuse(self, data: bytes) -> Outcome:
+        return Outcome(False, f"answer is not MySQL's: {make_excerpt(data, 40, self._check.passwd)!r}")
+
     def _greeting(self, number: int, content: bytes) -> Step:
         if content[0] == _ERROR:
-            return b"", Outcome(False, f"greeting: {_error(content)}")
+            return b"", Outcome(False, f"greeting: {_error(content, self._check.passwd)}")
         if content[0] != 10:
-            return b"", Outcome(False, f"answer is not MySQL's: {content[:40]!r}")
+            return b"", self._refuse(content)
         version, _zero, rest = content[1:].partition(b"\0")
         if self._check.login is None:
             self._known_outcome = Outcome(True, f"greets: {version[:40].decode('ascii', 'replace')}")
@@ -156,7 +160,7 @@ class _Session(Conversation):
         if kind == _ERROR:
             unrelated_to_user = struct.unpack_from("<H", content, 1)[0] in _NOT_ABOUT_USER
             return b"", (None if unrelated_to_user else self._known_outcome) or Outcome(
-                False, f"login: {_error(content)}"
+                False, f"login: {_error(content, self._check.passwd)}"
             )
         if kind == _SWITCH:
             name, _zero, nonce = content[1:].partition(b"\0")
@@ -188,7 +192,7 @@ class _Session(Conversation):
     def _result(self, _number: int, content: bytes) -> Step:
         """The answer to the query: the number of columns, each column, EOF, each row, EOF."""
         if content[0] == _ERROR:
-            return b"", Outcome(False, f"query: {_error(content)}")
+            return b"", Outcome(False, f"query: {_error(content, self._check.passwd)}")
         last = content[0] == _SWITCH and len(content) <= _MAX_EOF_SIZE
         if self._columns < 0:
             if content[0] in (_OK, _LOCAL_FILE):
@@ -203,10 +207,12 @@ class _Session(Conversation):
         return b"", None
 
 
-def _error(content: bytes) -> str:
+def _error(content: bytes, passwd: str) -> str:
     """The message of an error packet."""
     (code,) = struct.unpack_from("<H", content, 1)
     text = content[3:]
     if code in _HINTS:
         return f"{code} {_HINTS[code]}"
-    return f"{code} {text[6 if text[:1] == b'#' else 0 :].decode('utf-8', 'replace')[:120]}"
+    if text.startswith(b"#"):  # the SQL state
+        text = text[6:]
+    return f"{code} {make_excerpt(text, 120, passwd).decode('utf-8', 'replace')}"

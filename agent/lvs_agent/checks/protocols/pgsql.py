@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING
 from ...system import md5
 from ...text import octets
 from ..outcome import NO_ROW, Conversation, Outcome, Step
+from .excerpt import make_excerpt
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -72,7 +73,7 @@ class Scram:
         """Verify by the server-final-message that the server knows the password. Raises ScramError."""
         attributes = _attributes(message)
         if "e" in attributes:
-            raise ScramError(attributes["e"])
+            raise ScramError(make_excerpt(octets(attributes["e"]), 120, self._password).decode("utf-8", "replace"))
         try:
             signature = base64.b64decode(attributes.get("v", ""), validate=True)
         except (ValueError, binascii.Error):
@@ -159,7 +160,8 @@ class _Session(Conversation):
         while len(self._buffer) >= 5:
             (size,) = struct.unpack_from("!I", self._buffer, 1)
             if not 4 <= size <= MAX_MESSAGE_SIZE:
-                return b"", Outcome(False, f"answer is not PostgreSQL's: {self._buffer[:40]!r}")
+                excerpt = make_excerpt(self._buffer, 40, self._check.passwd)
+                return b"", Outcome(False, f"answer is not PostgreSQL's: {excerpt!r}")
             if len(self._buffer) < size + 1:
                 break
             kind, content = self._buffer[:1], self._buffer[5 : size + 1]
@@ -179,7 +181,8 @@ class _Session(Conversation):
 
     def _message(self, kind: bytes, content: bytes) -> Step:
         if kind == b"E":
-            return b"", Outcome(False, f"{'query' if self._logged_in else 'login'}: {_error(content)}")
+            stage = "query" if self._logged_in else "login"
+            return b"", Outcome(False, f"{stage}: {_error(content, self._check.passwd)}")
         if kind == b"R":
             return self._authenticate(content), None
         if kind == b"D":
@@ -221,7 +224,7 @@ class _Session(Conversation):
         raise ScramError(f"the server wants authentication of kind {method}, which this check has not")
 
 
-def _error(content: bytes) -> str:
+def _error(content: bytes, passwd: str) -> str:
     """The message of an ErrorResponse."""
     fields = {part[:1]: part[1:] for part in content.split(b"\0") if part}
-    return fields.get(b"M", b"error").decode("utf-8", "replace")[:120]
+    return make_excerpt(fields.get(b"M", b"error"), 120, passwd).decode("utf-8", "replace")

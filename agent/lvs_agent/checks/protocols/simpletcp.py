@@ -53,7 +53,7 @@ class _Session(Conversation):
         """Search the answer so far; wait for more if it does not match yet."""
         self._answer += data
         try:
-            if self._receive.search(self._answer) is not None:
+            if self._receive.search(self._answer[:MAX_ANSWER_SIZE]) is not None:
                 return b"", Outcome(True, "the answer matches")
         except ValueError as error:
             return b"", Outcome(False, f"the search for a match is given up: {error}")

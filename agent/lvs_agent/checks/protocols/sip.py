@@ -21,8 +21,9 @@ if TYPE_CHECKING:
 MAX_HEADER_SIZE = 65536
 """The longest header of an answer in bytes, including provisional answers before it."""
 
-_STATUS = re.compile(rb"SIP/2\.0 ([1-6][0-9][0-9])[ \r]")
-_CALL = re.compile(rb"\r\n(?:Call-ID|i)[ \t]*:[ \t]*([^\r\n \t]+)", re.IGNORECASE)
+_STATUS = re.compile(rb"SIP/2\.0 ([1-6][0-9][0-9])[ \r]", re.IGNORECASE)
+_LENGTH = re.compile(rb"\r\n(?:Content-Length|l)[ \t]*:\s*([0-9]{1,18})", re.IGNORECASE)
+_CALL = re.compile(rb"\r\n(?:Call-ID|i)[ \t]*:\s*([^\r\n \t]+)", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
@@ -100,32 +101,33 @@ class _DatagramRequest(Exchange):
 
 
 class _StreamRequest(Conversation):
-    __slots__ = ("_buffer", "_call", "_consumed", "_request")
+    __slots__ = ("_buffer", "_call", "_request", "_start")
 
     def __init__(self, end: Endpoint, user: str | None, transport: str, call: str) -> None:
         self._request, self._call = encode_options(end, user, transport, call), call
         self._buffer = b""
-        self._consumed = 0
+        self._start = 0
+        """The offset of the next message; beyond the buffer while a body is skipped."""
 
     def opened(self) -> Step:
         """OPTIONS."""
         return self._request, None
 
     def received(self, data: bytes) -> Step:
-        """Handle part of an answer. Bodies are not parsed, because provisional answers have none."""
+        """Handle part of a response. Skip empty lines (7.5), and provisional responses with their bodies (18.3)."""
         self._buffer += data
-        while self._consumed <= MAX_HEADER_SIZE:
-            head, end, rest = self._buffer.partition(b"\r\n\r\n")
-            if not end:
-                if self._consumed + len(self._buffer) > MAX_HEADER_SIZE:
-                    break
-                return b"", None
-            self._buffer = rest
-            outcome = evaluate_response(head + b"\r\n", self._call)
+        while (end := self._buffer.find(b"\r\n\r\n", self._start, MAX_HEADER_SIZE)) >= 0:
+            header = self._buffer[self._start : end + 2].lstrip(b"\r\n")
+            outcome = evaluate_response(header, self._call) if header else None
             if outcome is not None:
                 return b"", outcome
-            self._consumed += len(head) + len(end)
-        return b"", Outcome(False, "header without an end")
+            length = _LENGTH.search(header)
+            self._start = end + 4
+            if length:
+                self._start += int(length[1])
+        if len(self._buffer) > MAX_HEADER_SIZE:
+            return b"", Outcome(False, "header without an end")
+        return b"", None
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
