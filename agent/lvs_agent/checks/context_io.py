@@ -53,6 +53,8 @@ class Context:
         """The tasks of failed checks that are run again at once, until they fail again or are up."""
         self.failing: dict[Key, str] = {}
         """The checks whose last attempt could not be made, and why."""
+        self.needs_verdicts = False
+        """Whether an attempt that cannot be made fails, for a command that waits for the verdict of every check."""
         self.slots = Slots(open_files_io.read_limit())
         self.refuse_script: Callable[[str], str | None] | None = None
         """Returns why root must not run a script, or None (enable_script_security); unset: root runs all scripts."""
@@ -78,7 +80,10 @@ class Context:
         self._contexts.clear()
 
     def converse(self, check: StreamCheck, step: int) -> Conversation:
-        """Start a conversation for this check, with TLS if configured. After its last step a run only connects."""
+        """Start a conversation for this check, with TLS if configured. After its last step a run only connects.
+
+        Raises OSError if a certificate or key cannot be loaded, and ValueError if a setting cannot be sent.
+        """
         if step >= check.steps:
             return ACCEPTED
         conversation: Conversation = check.converse(step)

@@ -4,14 +4,16 @@
 
 from __future__ import annotations
 
-import errno
+import fcntl
 import os
 import random
 import select
 import socket
+import termios
 from typing import TYPE_CHECKING
 
 from .outcome import Outcome
+from .route_io import explain_unreachable, find_route
 from .stream_io import bind
 from .task import Task
 from .transports import DatagramCheck
@@ -23,16 +25,8 @@ if TYPE_CHECKING:
 
 _MAX_DATAGRAM_SIZE = 65535
 _IP_RECVERR, _IPV6_RECVERR = 11, 25
-_LOCAL_ERRORS = {
-    errno.EADDRNOTAVAIL,
-    errno.EADDRINUSE,
-    errno.ENODEV,
-    errno.EPERM,
-    errno.EACCES,
-    errno.EINVAL,
-    errno.ENOBUFS,
-}
-"""Errors of this host, which give no verdict on the server: no such source address or interface, no permission."""
+NEIGHBOUR_TIMEOUT = 4.0
+"""Seconds within which a host that is off is reported: ARP and neighbour discovery give up after three."""
 
 
 class DatagramTask(Task[DatagramCheck]):
@@ -65,11 +59,7 @@ class DatagramTask(Task[DatagramCheck]):
             sock.send(exchange.request())
         except OSError as error:
             sock.close()
-            if error.errno in _LOCAL_ERRORS:
-                self.postpone(error)
-                return
-            self.started = now
-            self.end(Outcome(False, error.strerror or str(error)))
+            self.fail_to_start(error, explain_unreachable(endpoint, error))
             return
         self.started = now
         self.sock, self.exchange = sock, exchange
@@ -92,10 +82,20 @@ class DatagramTask(Task[DatagramCheck]):
         if outcome is not None:
             self.close(outcome)
 
-    def on_timeout(self, _now: float) -> None:
-        """Handle the time limit without a decisive answer."""
-        if self.exchange is not None:
-            self.close(self.exchange.silence())
+    def on_timeout(self, now: float) -> None:
+        """Handle the time limit. Silence is no success while an error for a host that is off can still arrive."""
+        if self.sock is None or self.exchange is None or self.started is None:
+            return
+        outcome = self.exchange.silence()
+        if outcome.ok:
+            is_queued = _has_queued_data(self.sock)
+            deadline = self.started + NEIGHBOUR_TIMEOUT
+            if now < deadline and (is_queued or find_route(self.check.endpoint).has_gateway):
+                self.loop.wake(self, deadline, self.on_timeout)
+                return
+            if is_queued:
+                outcome = Outcome(False, "the datagram was not sent: no reply to ARP or neighbour discovery")
+        self.close(outcome)
 
     def close(self, outcome: Outcome) -> None:
         """Close the socket and report the outcome."""
@@ -108,6 +108,11 @@ class DatagramTask(Task[DatagramCheck]):
             self.loop.forget(self.sock.fileno(), closing=True)
             self.sock.close()
             self.sock = self.exchange = None
+
+
+def _has_queued_data(sock: socket.socket) -> bool:
+    """Whether a sent datagram has not left this host, as while it waits for a MAC address (SIOCOUTQ in udp(7))."""
+    return any(fcntl.ioctl(sock, termios.TIOCOUTQ, bytes(4)))
 
 
 def _open(family: int, protocol: int) -> socket.socket:

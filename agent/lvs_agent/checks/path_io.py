@@ -12,14 +12,11 @@ from __future__ import annotations
 
 import logging
 import socket
-import struct
 from ipaddress import ip_address
 from typing import Callable
 
-from ..system import netlink
+from .route_io import look_up_route
 
-_RTM_NEWROUTE, _RTM_GETROUTE = 24, 26
-_RTA_DST, _RTA_OIF = 1, 4
 _DEPRECATED = 0x20
 _ACCEPT_LOCAL_PATH = "/proc/sys/net/ipv4/conf/{}/accept_local"
 
@@ -98,12 +95,5 @@ def _write(name: str, value: str) -> bool:
 
 def interface(toward: str) -> str:
     """The outgoing interface for an IPv4 address (rtnetlink(7)); '' if there is none."""
-    body = struct.pack("=BBBBBBBBI", socket.AF_INET, 32, 0, 0, 0, 0, 0, 0, 0)
-    request = netlink.frame(
-        _RTM_GETROUTE, netlink.REQUEST, 1, body + netlink.attribute(_RTA_DST, socket.inet_aton(toward))
-    )
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, socket.NETLINK_ROUTE) as sock:
-        sock.send(request)
-        answer = next(netlink.messages(sock.recv(4096)))
-    index = netlink.attributes(answer.body[len(body) :]).get(_RTA_OIF) if answer.kind == _RTM_NEWROUTE else None
-    return "" if index is None else socket.if_indextoname(struct.unpack("=I", index)[0])
+    index = look_up_route(toward).interface_index
+    return socket.if_indextoname(index) if index else ""

@@ -17,6 +17,7 @@ from .path_io import Paths
 from .protocols import proxy
 from .protocols.http import HttpCheck
 from .protocols.tcp import CONNECTED, TcpCheck
+from .route_io import explain_unreachable
 from .task import Task
 from .transports import StreamCheck
 
@@ -38,12 +39,6 @@ _EVENTS = _READ_EVENTS | select.EPOLLOUT
 _ERROR_EVENTS = select.EPOLLERR | select.EPOLLHUP
 _CLOSE_EVENTS = select.EPOLLRDHUP | _ERROR_EVENTS
 _READABLE = select.EPOLLIN | _CLOSE_EVENTS
-_SERVER_ERRORS = {
-    errno.ENETUNREACH, errno.EHOSTUNREACH, errno.ECONNREFUSED, errno.EHOSTDOWN, errno.ENETDOWN, errno.ECONNRESET,
-    errno.ECONNABORTED, errno.ETIMEDOUT,
-}  # fmt: skip
-"""Errors of connect that are failures of the server. Others are this host's (no free port, missing source address) and
-give no verdict."""
 
 
 StreamCheckT_co = TypeVar("StreamCheckT_co", bound=StreamCheck, covariant=True)
@@ -96,17 +91,11 @@ class StreamTask(Task[StreamCheckT_co]):
                 # That saves a packet, and wakes the server only once.
                 sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 0)
             error_code = sock.connect_ex(self.target)
+            if error_code and error_code != errno.EINPROGRESS:
+                raise OSError(error_code, os.strerror(error_code))
         except OSError as error:
             sock.close()
-            self.postpone(error)
-            return
-        if error_code and error_code != errno.EINPROGRESS:
-            sock.close()
-            self.started = now  # pylint: disable=assigning-non-slot  # a slot of the generic base class
-            if error_code in _SERVER_ERRORS:
-                self.end(Outcome(False, os.strerror(error_code)))
-            else:
-                self.postpone(OSError(error_code, os.strerror(error_code)))
+            self.fail_to_start(error, explain_unreachable(self.check.endpoint, error))
             return
         self.started = now  # pylint: disable=assigning-non-slot  # a slot of the generic base class
         self.sock = sock
@@ -182,8 +171,10 @@ class StreamTask(Task[StreamCheckT_co]):
                 return
         try:
             conversation = self.conversation = self.context.converse(self.check, self.state.step)
-        except OSError as error:  # also ssl.SSLError
-            self.close(Outcome(False, f"TLS: {error}"))
+        except OSError as error:  # this host's certificate or key says nothing about the server
+            self.abandon()
+            self.postpone(error)
+            self.wake_siblings()
             return
         except ValueError as error:
             # A configured value that cannot be sent, such as a TLS server name with an empty label.

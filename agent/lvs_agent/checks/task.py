@@ -16,12 +16,12 @@ import math
 from functools import partial
 from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 
+from .outcome import Outcome
 from .protocols.tcp import CONNECTED
 from .scheduler import Schedule, State, may_run_early, next_state, postpone
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
-    from .outcome import Outcome
 
 STEPS_PER_SECOND = 64
 """Start times are rounded up to this many steps per second, so that one wake-up serves all checks of a step."""
@@ -150,8 +150,19 @@ class Task(Generic[CheckT_co]):
             for key in self.keys:
                 context.on_result(key, before, after, outcome)
 
+    def fail_to_start(self, error: OSError, server_fault: str) -> None:
+        """End an attempt that sent nothing. server_fault: why the server is down, or '' for an error of this host."""
+        if server_fault:
+            self.started = self.loop.now()
+            self.end(Outcome(False, server_fault))
+        else:
+            self.postpone(error)
+
     def postpone(self, error: OSError) -> None:
         """Handle an attempt that could not be made because of this host."""
+        if self.context.needs_verdicts:
+            self.end(Outcome(False, f"cannot be made on this host: {error}"))
+            return
         self.context.repeating.discard(self)
         self.context.count_local_error(self.check.name, error)
         self.context.failing.update(dict.fromkeys(self.keys, f"{self.check.name}: {error}"))

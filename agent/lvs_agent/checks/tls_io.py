@@ -8,7 +8,10 @@ As in keepalived, a check verifies the certificate only if configured to.
 from __future__ import annotations
 
 import contextlib
+import errno
+import os
 import ssl
+import stat
 import sysconfig
 import time
 from typing import TYPE_CHECKING
@@ -65,6 +68,11 @@ class TlsConversation(Conversation):
     def on_read_error(self, text: str) -> Outcome:
         """Evaluate the data so far, because some servers reset the connection after their answer."""
         return self.ended() if self._open else super().on_read_error(text)
+
+    def on_timeout(self) -> Outcome | None:
+        """Return the outcome that the inner conversation knows already, if any."""
+        outcome = self._inner.on_timeout()
+        return self._check_expiry(outcome) if outcome is not None and outcome.ok else outcome
 
     def _check_expiry(self, outcome: Outcome) -> Outcome:
         """Add a warning to a good outcome if the certificate expires soon."""
@@ -127,7 +135,7 @@ def _use_system_ciphers(tls_context: ssl.SSLContext) -> None:
 def create_context(tls: Tls) -> ssl.SSLContext:
     """Make a client context from the settings, as keepalived does from its SSL block.
 
-    Raises OSError or ssl.SSLError if a file is unreadable or invalid.
+    Raises OSError if a file is unreadable or invalid; its strerror has the file and the reason.
     """
     tls_context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     if sysconfig.get_config_var("PY_SSL_DEFAULT_CIPHERS") == 1:  # this Python has narrowed OpenSSL's list
@@ -138,9 +146,40 @@ def create_context(tls: Tls) -> ssl.SSLContext:
     if tls.alpn:
         tls_context.set_alpn_protocols([tls.alpn])
     if tls.certificate:
-        tls_context.load_cert_chain(tls.certificate, tls.key, tls.password)
+        _load_certificate(tls_context, tls.certificate, tls.key or tls.certificate, tls.password)
     if tls.ca:
-        tls_context.load_verify_locations(tls.ca)
+        _load_authorities(tls_context, tls.ca)
     elif tls.verify:
         tls_context.load_default_certs()
     return tls_context
+
+
+def _load_certificate(tls_context: ssl.SSLContext, certificate: str, key: str, password: str | None) -> None:
+    _require_readable(certificate)
+    _require_readable(key)
+    try:
+        tls_context.load_cert_chain(certificate, key, password or "")  # with None, OpenSSL would ask on the terminal
+    except ssl.SSLError as error:
+        reason = error.reason or "one is not in PEM format, or the password is wrong"
+        if reason in ("KEY_VALUES_MISMATCH", "KEY_TYPE_MISMATCH", "NO_CERTIFICATE_ASSIGNED"):
+            reason = "they do not belong together"
+        raise OSError(errno.EINVAL, f"{certificate} (key in {key}): {reason}") from error
+
+
+def _load_authorities(tls_context: ssl.SSLContext, path: str) -> None:
+    _require_readable(path)
+    try:
+        tls_context.load_verify_locations(path)
+    except ssl.SSLError as error:
+        raise OSError(errno.EINVAL, f"{path}: it has no certificates in PEM format") from error
+
+
+def _require_readable(path: str) -> None:
+    """Raise OSError unless a file can be read. OpenSSL does not name the file, and would wait for a pipe."""
+    try:
+        mode = os.stat(path).st_mode
+        os.close(os.open(path, os.O_RDONLY | os.O_NONBLOCK))
+    except OSError as error:
+        raise OSError(error.errno, f"{path}: {error.strerror}") from error
+    if not stat.S_ISREG(mode):
+        raise OSError(errno.EINVAL, f"{path}: not a regular file")

@@ -23,6 +23,7 @@ from ..text import octets
 from . import prepared_table
 from . import trial_plans as planning
 from .peer_key import check_key_file
+from .tls_files import check_tls_files
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
@@ -140,6 +141,7 @@ def _load(
     if not _has_errors(findings):
         findings += _locate_findings(unsupported(document, path, supported), text, path, config_id)
         findings += check_key_file(document, path, text)
+        findings += _locate_findings(check_tls_files(document, path), text, path, config_id)
         findings = [_check_regex(_check_scheduler(finding)) for finding in findings]
     if not _has_errors(findings):
         try:

@@ -109,6 +109,7 @@ def prove(document: model.Document) -> list[Proof]:
                 loop.stop()
 
     runner = Runner(loop, on_result, lambda: 0.0)
+    runner.context.needs_verdicts = True
     checks = {}
     for number, proof in enumerate(proofs):
         proof.skip_reason = _untestable_reason(proof.check, secure)

@@ -32,6 +32,7 @@ def run_checks_once(document: model.Document) -> dict[CheckKey, Outcome]:
             loop.stop()
 
     runner = Runner(loop, on_result, lambda: 0.0, merge=True)
+    runner.context.needs_verdicts = True
     checks = plan_checks.plan(document, default_user(document)).checks
     scheduled = {key: (_ONCE, check) for key, (_schedule, check) in checks.items()}
     if scheduled:

@@ -225,7 +225,6 @@ def demanding(hosts: tuple[Host, Host], tmp_path: Path) -> Iterator[Path]:
 CERTIFICATE: dict[str, Callable[[bool, str], bool]] = {
     "certificate {0}/cert.pem\n key {0}/key.pem": lambda ok, _text: ok,
     "certificate {0}/cert.pem\n key {0}/locked.pem\n password word": lambda ok, _text: ok,
-    "certificate {0}/cert.pem\n key {0}/locked.pem\n password other": lambda ok, text: not ok and "TLS" in text,
     "ca {0}/ca.pem": lambda ok, _text: not ok,
 }
 

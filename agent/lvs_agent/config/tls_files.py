@@ -1,0 +1,49 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks that the certificates and keys of the health checks can be loaded on this host."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+
+
+def check_tls_files(document: model.Document, path: str) -> list[conf.Finding]:
+    """Return a finding for each unusable file that a check needs. A start tolerates it; `check` and a reload refuse it.
+    For a user who may not read the file it is only a warning.
+    """
+    findings = []
+    for keywords, files in dict.fromkeys(_list_used_files(document)):
+        from ..checks import tls_io, tls_settings  # noqa: PLC0415 - ssl takes time and memory, and few files need it
+
+        tls = tls_settings.Tls(ca=files.ca, certificate=files.certificate, key=files.key, password=files.password)
+        try:
+            tls_io.create_context(tls)
+        except OSError as error:
+            unprivileged = isinstance(error, PermissionError) and os.geteuid() != 0
+            message = f"{keywords} cannot be loaded: {error.strerror}"
+            remedy = "run the check as root" if unprivileged else "correct the path, or finish installing the files"
+            findings.append(
+                conf.Finding(conf.WARNING, "unsupported", message, remedy, path, 1, 0, "", tolerated=not unprivileged)
+            )
+    return findings
+
+
+def _list_used_files(document: model.Document) -> Iterator[tuple[str, model.Ssl]]:
+    """List the files that are loaded together, each with the block and keyword that name them."""
+    checks = [check for block in document.virtual_servers for server in block.all_servers for check in server.checks]
+    for tracked in track_check.list_tracked_checks(document):
+        checks += tracked.checks
+    files = document.ssl
+    if files is not None and any(isinstance(check, model.SslGet) for check in checks):
+        if files.certificate:
+            yield "SSL certificate", model.Ssl(certificate=files.certificate, key=files.key, password=files.password)
+        if files.ca:
+            yield "SSL ca", model.Ssl(ca=files.ca)
+    for check in checks:
+        if isinstance(check, model.TlsCheck) and check.tls and check.tls_ca:
+            yield f"{check.keyword} tls_ca", model.Ssl(ca=check.tls_ca)
