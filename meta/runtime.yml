@@ -5,6 +5,7 @@ action_groups:
   cluster:
     - agent_package
     - arp_probe
+    - client_probe_info
     - cluster_adopt
     - cluster_check
     - cluster_findings

@@ -34,10 +34,38 @@
       lvs.cluster.director_info:
       register: director_inspection
 
+- name: Find out whether clients are served
+  hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
+    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
+    + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
+  gather_facts: false
+  ignore_unreachable: true
+  tags: always
+  vars_files: [vars/health.yml]
+  vars:
+    health_changed: false
+  tasks:
+    - name: Find what the directors run
+      ansible.builtin.import_tasks: tasks/describe.yml
+
+    - name: Examine the hosts
+      ansible.builtin.import_tasks: tasks/probe.yml
+      vars:
+        health_expected: "{{ lvs_running_clusters }}"
+
+    - name: Record which services work
+      lvs.cluster.cluster_verdict:
+        step: baseline
+        expected: "{{ lvs_running_clusters }}"
+        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'health_probed'))) }}"
+        ignore: "{{ health_ignored }}"
+      register: health_preflight
+      run_once: true
+
 - name: Begin the change
   ansible.builtin.import_playbook: plays/begin.yml
 
-- name: Roll the directors back, those that hold no address first
+- name: Roll the directors back, a failing master first and a serving one last
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'turns') }}"
   gather_facts: false
   max_fail_percentage: 0
@@ -73,12 +101,33 @@
         - name: Change no further director
           ansible.builtin.meta: end_play
 
+- name: Release the held directors
+  ansible.builtin.import_playbook: plays/release.yml
+
+- name: Check that clients are still served
+  hosts: "{{ (none if ansible_check_mode else hostvars | default(none)) | lvs.cluster.change_plan(groups, 'judged') }}"
+  gather_facts: false
+  ignore_unreachable: true
+  tags: directors
+  vars_files: [vars/health.yml]
+  vars:
+    health_changed: true
+  tasks:
+    - name: Find what the directors run
+      ansible.builtin.import_tasks: tasks/describe.yml
+
+    - name: Judge the change
+      ansible.builtin.import_tasks: tasks/judge.yml
+      vars:
+        health_expected: "{{ lvs_running_clusters }}"
+
 - name: Finish the change
   ansible.builtin.import_playbook: plays/finish.yml
 
 - name: Report whether the clusters serve
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
-    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
+    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
+    + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
   gather_facts: false
   ignore_unreachable: true
   tags: [directors, real_servers]

@@ -6,8 +6,8 @@
 # 1. All descriptions are checked on the controller, before any host is changed.
 # 2. A change that an earlier play left pending is finished or reverted.
 # 3. The real servers get their new settings.
-# 4. The directors are changed one by one, or together if none serves yet. If one rejects the change, all return to the
-#    previous revision.
+# 4. The directors are changed one by one, or together if none serves yet. If one rejects the change, or a service that
+#    worked fails afterwards, all return to the previous revision.
 # 5. The settings that no director needs any more are removed from the real servers.
 # Hosts that cannot be reached are skipped and named at the end. plugins/plugin_utils/change decides who does what.
 # Tags: real_servers, directors.
@@ -100,6 +100,22 @@
 
         - name: Change no further director
           ansible.builtin.meta: end_play
+
+- name: Release the held directors
+  ansible.builtin.import_playbook: plays/release.yml
+
+- name: Check that clients are still served
+  hosts: "{{ (none if ansible_check_mode else hostvars | default(none)) | lvs.cluster.change_plan(groups, 'judged') }}"
+  gather_facts: false
+  ignore_unreachable: true
+  tags: directors
+  vars_files: [vars/health.yml]
+  vars:
+    health_changed: true
+    health_earlier: "{{ health_unchanged_report }}"
+  tasks:
+    - name: Judge the change
+      ansible.builtin.import_tasks: tasks/judge.yml
 
 - name: Finish the change
   ansible.builtin.import_playbook: plays/finish.yml

@@ -14,7 +14,8 @@
 
 - name: Report whether the clusters serve
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
-    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
+    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
+    + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
   gather_facts: false
   ignore_unreachable: true
   vars_files: [vars/health.yml]

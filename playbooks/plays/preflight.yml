@@ -3,7 +3,8 @@
 # A step of site.yml. It examines every host once, changes nothing, and stops the play for a fault that no play can repair.
 - name: Check the hosts before any of them changes
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
-    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
+    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
+    + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
   gather_facts: false
   max_fail_percentage: 0
   tags: always

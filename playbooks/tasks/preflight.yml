@@ -7,6 +7,7 @@
     version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
     ports: "{{ health_ports }}"
     modules: "{{ director_kernel_modules | default(omit) }}"
+    requests: running
     real_server: "{{ health_real_server | default(omit) }}"
   register: health_probed
 

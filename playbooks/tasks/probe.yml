@@ -7,5 +7,6 @@
     ports: "{{ health_ports }}"
     modules: "{{ director_kernel_modules | default(omit) }}"
     report: "{{ health_earlier | default(omit, true) }}"
+    requests: expected
     wait: "{{ health_changed }}"
   register: health_probed

@@ -1,17 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The verdict on directors that run another revision than the description, as after a rollback.
-- name: Read the files of the directors
-  lvs.cluster.director_info:
-  loop: "{{ groups[hostvars[groups['all'][0]].lvs_directors_group | default('directors')] | select('in', ansible_play_hosts) | list }}"
-  delegate_to: "{{ item }}"
-  register: lvs_running
-  run_once: true
-
-- name: Describe what they run
-  ansible.builtin.set_fact:
-    lvs_running_clusters: "{{ hostvars | lvs.cluster.change_plan(groups, 'running', lvs_running.results) }}"
-  run_once: true
+- name: Find what the directors run
+  ansible.builtin.import_tasks: describe.yml
 
 - name: Examine the hosts and report
   ansible.builtin.import_tasks: examine.yml

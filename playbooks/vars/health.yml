@@ -10,3 +10,7 @@ health_expected: >-
 health_ignored: "{{ lvs_ignore_findings | default([]) }}"
 health_ports: "{{ lvs_verify_ports | default([]) }}"
 health_required: "{{ lvs_require_serving | default(false) | bool and health_verdict.dark | length > 0 }}"
+# The preflight's report still holds for a real server that `site` has not changed.
+health_unchanged_report: >-
+  {{ health_probed.report | default({}) if director_inspection is undefined and real_server_settled is defined
+  and not real_server_settled.changed else {} }}

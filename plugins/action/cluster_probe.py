@@ -5,29 +5,63 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
+from ansible.errors import AnsibleError
+from ansible.module_utils.common.validation import check_type_bool, check_type_list
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import probe_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, real_server_options, steps
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import estimate_election_time, plan_targets
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Target
 
 
 class ActionModule(ActionBase):
-    """Adds the host's name, and explains the error if the host's Python is too old."""
+    """Adds the host's name and the targets of its requests, and explains the error if the host's Python is too old."""
 
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         args = {"host": (task_vars or {})["inventory_hostname"], **self._task.args}
-        if args.get("report"):
-            return {**result, "changed": False, "report": args["report"], "engine": args.get("engine", "agent")}
+        variables = task_vars or {}
+        known, host = inventory.of_task(variables), args["host"]
+        try:
+            as_director, as_client = _plan_requests(args, known)
+        except ValueError as error:
+            return {**result, "failed": True, "msg": str(error)}
         wanted = args.pop("real_server", None)
-        if _is_no_director(args):
-            result.update(self._examine_server(args, wanted, task_vars or {}), engine=args.get("engine", "agent"))
-        else:
-            result.update(steps.run_reading(self, probe_io, args, task_vars))
+        result.update(changed=False, engine=args.get("engine", "agent"))
+        if args.get("report"):
+            result["report"] = args["report"]
+        elif not _is_no_director(args):
+            result.update(steps.run_reading(self, probe_io, {**args, **as_director}, task_vars))
+        elif args.get("requests", "none") == "none" or _is_managed(known, host):
+            result.update(self._examine_server(args, wanted, variables))
+        if as_client and not result.get("failed"):
+            sent = self._send_requests(args, as_client, variables)
+            result.update(sent, measurements=[*result.get("measurements", ()), *sent.get("measurements", ())])
         result.pop("invocation", None)
         return result
+
+    def _send_requests(self, args: dict[str, Any], targets: list[Target], variables: dict[str, Any]) -> dict[str, Any]:
+        """Run the client probe on a probe host. A fault of that host must not stop the play."""
+        source = variables["hostvars"][args["host"]].get("drill_probe_address")
+        waits = check_type_bool(args.get("wait", False))  # type: ignore[no-untyped-call]
+        options = {
+            "targets": targets,
+            "sources": [source] if source else [],
+            "patience": estimate_election_time(args["expected"].values()) if waits else 0.0,
+        }
+        try:
+            answer = self._execute_module("lvs.cluster.client_probe_info", options, task_vars=variables)
+        except AnsibleError as error:
+            answer = {"msg": str(error)}
+        if "measurements" in answer:
+            return {"measurements": answer["measurements"]}
+        return {"probe_error": " ".join(str(old_python.explain_failure(answer).get("msg")).split())}
 
     def _examine_server(self, args: dict[str, Any], wanted: object, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Examine a host that is no director. wanted: the options of real_server, if they are to be compared."""
@@ -39,6 +73,35 @@ class ActionModule(ActionBase):
         if "unchanged" in answer:
             answer["unchanged"] = {"options": settings, "result": answer["unchanged"]}
         return old_python.explain_failure(answer)
+
+
+def _plan_requests(args: dict[str, Any], known: inventory.Inventory) -> tuple[dict[str, list[Target]], list[Target]]:
+    """Return the host's option `targets` as a director, and its targets as a probe host. Raises ValueError."""
+    as_director: dict[str, list[Target]] = {}
+    as_client: list[Target] = []
+    if args.get("requests", "none") == "none":
+        return as_director, as_client
+    ports = _read_ports(args.get("ports") or [])
+    for name, cluster in args["expected"].items():
+        first = next(iter(cluster["directors"]))
+        if args["host"] in cluster["directors"] and known.is_probed(args["host"]):
+            as_director["targets"] = plan_targets(name, inventory.plain(cluster), ports, known.marks(first))
+        elif args["host"] in known.list_probe_hosts(first):
+            own_ports = _read_ports(known.variables(first).get("lvs_verify_ports") or ports)
+            as_client += plan_targets(name, inventory.plain(cluster), own_ports, known.marks(first))
+    return as_director, as_client
+
+
+def _read_ports(value: object) -> list[int]:
+    words = [str(port).strip() for port in check_type_list(value)]  # type: ignore[no-untyped-call]
+    for word in words:
+        if not word.isdecimal() or not 0 < int(word) < 65536:
+            raise ValueError(f"lvs_verify_ports: {word!r} is not a port; write a list such as [80, 443]")
+    return [int(word) for word in words]
+
+
+def _is_managed(known: inventory.Inventory, host: str) -> bool:
+    return known.is_director(host) or host in known.groups.get(known.real_servers_group, ())
 
 
 def _is_no_director(args: dict[str, Any]) -> bool:

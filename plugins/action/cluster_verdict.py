@@ -8,17 +8,24 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover, preflight, verdict
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover, preflight, regressions, verdict
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem, Survey
 
 _SPEC = {
-    "step": {"type": "str", "choices": ["verdict", "preflight", "handover"], "default": "verdict"},
+    "step": {
+        "type": "str",
+        "choices": ["verdict", "preflight", "handover", "baseline", "change"],
+        "default": "verdict",
+    },
     "expected": {"type": "dict", "required": True},
     "results": {"type": "dict", "required": True},
     "after_change": {"type": "bool", "default": False},
     "ignore": {"type": "list", "elements": "str", "default": []},
+    "baseline": {"type": "dict", "default": {}},
+    "directors": {"type": "list", "elements": "str", "default": []},
 }
 
 
@@ -34,11 +41,19 @@ class ActionModule(ActionBase):
         reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
         engines = {host: args["results"][host]["engine"] for host in reports}
         surveys = [Survey(name, one, reports, args["ignore"]) for name, one in args["expected"].items()]
+        for host, probed in args["results"].items():
+            if "measurements" in probed:
+                for survey in surveys:
+                    survey.add_measurements(host, probed["measurements"], probed.get("probe_error", ""))
         unprivileged = preflight.check_privileges(reports)
         if unprivileged:
             result.update(_refuse(unprivileged))
         elif args["step"] == "preflight":
             result.update(_run_preflight(surveys, engines))
+        elif args["step"] == "baseline":
+            result.update(_record_baseline(surveys))
+        elif args["step"] == "change":
+            result.update(_judge_change(surveys, args["baseline"], args["directors"], (task_vars or {})["hostvars"]))
         elif args["step"] == "handover":
             result.update(_plan_handover(surveys, str((task_vars or {})["inventory_hostname"]), engines))
         else:
@@ -56,7 +71,36 @@ def _run_preflight(surveys: list[Survey], engines: dict[str, str]) -> dict[str, 
         return _refuse(problems)
     backups, holders = handover.order_directors(surveys)
     pending = [host for survey in surveys for host in preflight.list_pending(survey)]
-    return {"backups": backups, "holders": holders, "pending": pending, "warnings": [one.render() for one in problems]}
+    warnings = [problem.render() for problem in problems]
+    return {
+        "backups": backups,
+        "holders": holders,
+        "pending": pending,
+        "warnings": warnings,
+        **_record_baseline(surveys),
+    }
+
+
+def _record_baseline(surveys: list[Survey]) -> dict[str, object]:
+    baseline = {survey.name: regressions.record_baseline(survey, verdict.judge_cluster(survey)) for survey in surveys}
+    failing = [host for services in baseline.values() for host in regressions.list_failing_masters(services)]
+    return {"baseline": baseline, "failing": failing}
+
+
+def _judge_change(
+    surveys: list[Survey], baseline: dict[str, dict[str, regressions.Before]], changed: list[str], hostvars: Any
+) -> dict[str, object]:
+    rejections: dict[str, str] = {}
+    to_revert: list[str] = []
+    for survey in surveys:
+        after = verdict.judge_cluster(survey, after_change=True)
+        found = regressions.find_regressions(baseline.get(survey.name, {}), after, changed)
+        if found:
+            accepted = plain(hostvars[found[0].directors[0]].get(acceptance.VARIABLE) or [])
+            rejections.update(regressions.format_rejections(found, accepted))
+        if rejections.keys() & survey.directors.keys():
+            to_revert += survey.directors
+    return {"rejections": rejections, "to_revert": to_revert}
 
 
 def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) -> dict[str, object]:

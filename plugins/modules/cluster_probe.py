@@ -61,6 +61,19 @@ options:
     description: Wait up to four advert intervals and three seconds for one master and for a server in each service.
     type: bool
     default: false
+  requests:
+    description:
+      - Where a director or a probe host sends a client's requests, unless the cluster has C(lvs_probe=false).
+      - V(expected) is for the services of O(expected), V(running) for those that exist before a change to it.
+    type: str
+    choices: [none, expected, running]
+    default: none
+    version_added: 1.1.0
+  targets:
+    description: Internal. The action plugin derives it from O(requests).
+    type: list
+    elements: dict
+    version_added: 1.1.0
   path:
     description: The path of the present C(keepalived.conf) on a director.
     type: path
@@ -84,6 +97,15 @@ engine:
   description: The value of O(engine).
   type: str
   returned: success
+measurements:
+  description: The results of the requests, for M(lvs.cluster.cluster_verdict). Their keys are internal.
+  type: list
+  elements: dict
+  returned: if this host takes part in O(requests)
+probe_error:
+  description: Why a probe host could not send its requests. That does not fail the task.
+  type: str
+  returned: in that case
 report:
   description: The state of the host, for M(lvs.cluster.cluster_verdict). Its keys are internal.
   type: dict

@@ -27,8 +27,10 @@ options:
       - V(preflight) decides whether a play may begin. It fails with all reasons against it.
       - V(handover) decides where the addresses of this director go before its engine changes. It fails if no other can
         serve.
+      - V(baseline) records which services work before a change, as V(preflight) does too.
+      - V(change) finds the services that worked before a change and fail now.
     type: str
-    choices: [verdict, preflight, handover]
+    choices: [verdict, preflight, handover, baseline, change]
     default: verdict
   expected:
     description: The return value RV(lvs.cluster.cluster_check#module:expected).
@@ -47,6 +49,17 @@ options:
     type: list
     elements: str
     default: []
+  baseline:
+    description: For V(change), the earlier RV(baseline).
+    type: dict
+    default: {}
+    version_added: 1.1.0
+  directors:
+    description: For V(change), the directors that were changed.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
 """
 
 EXAMPLES = r"""
@@ -99,6 +112,24 @@ pending:
   type: list
   elements: str
   returned: for the preflight
+baseline:
+  description: The state of each cluster's services. Its keys are internal.
+  type: dict
+  returned: for the preflight and the baseline
+failing:
+  description: The directors whose clients are not served.
+  type: list
+  elements: str
+  returned: for the preflight and the baseline
+rejections:
+  description: For each director whose clients the change has cut off, the services and the likely cause.
+  type: dict
+  returned: for a change
+to_revert:
+  description: The examined directors of the clusters with a rejection.
+  type: list
+  elements: str
+  returned: for a change
 moves:
   description: The commands that move the addresses, with the keys C(host), C(command), C(instances) and C(successor).
   type: list

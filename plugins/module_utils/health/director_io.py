@@ -17,7 +17,17 @@ from ..host.service_rules import SNAT_TABLE
 from ..paths import DRAINED_WEIGHTS_FILE, MAINTENANCE_FILE, REVISION_FILE, UNDO_SCRIPT
 from ..segment.observe import ROUTE_PROTOCOL
 from ..service_key import format_destination
-from . import director_checks, engine_state, facts_io, host_io, neighbours_io, rule_checks, ruleset, server_checks
+from . import (
+    admission,
+    director_checks,
+    engine_state,
+    facts_io,
+    host_io,
+    neighbours_io,
+    rule_checks,
+    ruleset,
+    server_checks,
+)
 from .records import WARNING, Finding, format_endpoint, identify_service, list_addresses
 
 if TYPE_CHECKING:
@@ -81,6 +91,8 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "masquerades": _may_masquerade(facts),
         "drained": _list_drained(expected, status),
         "sysctls": facts.sysctls,
+        "admissions": admission.describe_director(facts.firewall or (), expected, options.ports),
+        "running": facts_io.read_running(expected, options.path, links) if engine else {},
         "findings": findings,
     }
 

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from ..conf import model
 from ..conf.model import effective, track_check
 from ..service_key import ServiceKey
+from . import client_checks
 from .records import MASQUERADE, Address, Requirements, Router, Server, Service, name_service
 
 _TCP_CHECKS = (
@@ -113,7 +114,17 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
             "suspended": bool(server.ha_suspend),
             "ports": server.list_port_ranges(),
             "snat": (server.snat_address or MASQUERADE) if server.snat else "",
+            "client_check": client_checks.choose_check(document, server, port or 0),
+            "weights": _list_weights(server),
+            "limits_connections": any(real.uthreshold for real in server.all_servers),
         }
+
+
+def _list_weights(server: model.VirtualServer) -> list[int]:
+    if effective.persistence_timeout(server):
+        return []
+    pool = max(server.real_servers, server.backup_real_servers, key=len)
+    return [weight for real in pool if (weight := effective.weight(server, real))]
 
 
 def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[Server]:

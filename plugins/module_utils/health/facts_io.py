@@ -5,18 +5,20 @@
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
+import ipaddress
 import os
 import re
 from typing import TYPE_CHECKING
 
 from ..host import connection_table_io, ipvs_table
 from . import director_checks as checks
-from . import host_io
-from .records import identify_service, name_service
+from . import host_io, server_checks
+from .records import identify_service, list_addresses, name_service
 
 if TYPE_CHECKING:
-    from .records import Link, Requirements
+    from .records import Link, Requirements, RunningService
 
 ENGINES = ("lvs-agent", "keepalived", "ldirectord", "heartbeat", "pulse", "ucarp")
 """Programs that manage virtual addresses or the IPVS table."""
@@ -63,6 +65,37 @@ def read_table(expected: Requirements) -> dict[str, list[ipvs_table.RealServer]]
     configured = {identify_service(service) for service in expected["services"]}
     table = ipvs_table.servers_by_service(host_io.read_text("/proc/net/ip_vs"), configured)
     return {name_service(key): servers for key, servers in table.items() if servers or not key.fwmark}
+
+
+def read_running(expected: Requirements, path: str, links: dict[str, Link]) -> dict[str, RunningService]:
+    """Return the services in the kernel's table that are expected, or whose VIP or mark is in the file at `path`."""
+    configured = {identify_service(service) for service in expected["services"]}
+    table = ipvs_table.servers_by_service(host_io.read_text("/proc/net/ip_vs"), configured)
+    named = set() if configured.issuperset(table) else _list_service_words(host_io.read_text(path))
+    own = {address for address, name in list_addresses(links).items() if not server_checks.is_hidden(links[name])}
+    vips = {item["address"] for router in expected["routers"] for item in router["addresses"]}
+    running: dict[str, RunningService] = {}
+    for key, servers in table.items():
+        if key in configured or (key.address or str(key.fwmark)) in named:
+            running[name_service(key)] = {
+                "protocol": key.kind,
+                "address": key.address,
+                "port": key.port,
+                "methods": {server["address"]: server["lvs_method"] for server in servers},
+                "active": [server["address"] for server in servers if server["weight"]],
+                "is_local": not vips or key.address in own or bool(key.fwmark and vips & own),
+                "is_removed": key not in configured,
+            }
+    return running
+
+
+def _list_service_words(text: str) -> set[str]:
+    """Return the marks and the canonical addresses with which lines of services and of their groups begin."""
+    words = set(re.findall(r"^\s*(?:virtual_server\s+)?(?:fwmark\s+)?([0-9a-fA-F.:]+)\s", text, re.MULTILINE))
+    for word in list(words):
+        with contextlib.suppress(ValueError):
+            words.add(str(ipaddress.ip_address(word)))
+    return words
 
 
 def list_engines() -> list[str]:

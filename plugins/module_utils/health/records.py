@@ -57,10 +57,29 @@ class Server(TypedDict):
     tunnel_port: int
 
 
+class ClientCheck(TypedDict, total=False):
+    """A health check that a client can make through the VIP.
+
+    protocol: http, greeting, mysql, dns, sip or udp.
+    verb: the HTTP method, or the DNS record type.
+    name: the URL's path, the DNS name, the SIP user, or the UDP payload in hexadecimal.
+    tls_name: missing without TLS, '' for TLS without a server name.
+    """
+
+    protocol: str
+    verb: str
+    name: str
+    host: str
+    statuses: list[tuple[int, int]]
+    tls_name: str
+    timeout: float
+
+
 class Service(TypedDict):
     """A virtual service, named as in the kernel's table. A firewall mark has no port, and an address and a protocol
     only with ports: the first and last of each range. suspended: with ha_suspend, only the holder runs its checks.
-    snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's."""
+    snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's.
+    weights: those of the servers that one client can reach in turn; empty with persistence."""
 
     name: str
     address: str
@@ -72,6 +91,9 @@ class Service(TypedDict):
     suspended: bool
     ports: list[tuple[int, int]]
     snat: str
+    client_check: ClientCheck | None
+    weights: list[int]
+    limits_connections: bool
 
 
 class Requirements(TypedDict):
@@ -130,6 +152,24 @@ class Neighbours(TypedDict):
     adverts: list[tuple[str, str, int]]
 
 
+class RunningService(TypedDict):
+    """A service of a director's present file, as the kernel's table has it.
+
+    methods: the forwarding method by server address.
+    active: the addresses of the servers that get new clients.
+    is_local: this director gets its clients.
+    is_removed: the expected configuration lacks it.
+    """
+
+    protocol: str
+    address: str
+    port: int
+    methods: dict[str, str]
+    active: list[str]
+    is_local: bool
+    is_removed: bool
+
+
 class DirectorReport(TypedDict):
     """The state of a director.
 
@@ -137,6 +177,7 @@ class DirectorReport(TypedDict):
     accepts by a route. table: the weights in the kernel, by service and server address. reasons: why a server fails, by
     `service address`. overrides: the drains and run-time weights in words, None if no agent reports them.
     drained: the drained servers, as `service address`. sysctls: those that were examined, by their path.
+    admissions: see admission.py, by service.
     """
 
     engine: str
@@ -154,6 +195,8 @@ class DirectorReport(TypedDict):
     masquerades: bool
     drained: list[str]
     sysctls: dict[str, str]
+    admissions: dict[str, dict[str, bool]]
+    running: dict[str, RunningService]
     findings: list[Finding]
 
 
@@ -165,6 +208,7 @@ class Path(TypedDict):
     address: str
     gateway: str
     routes: list[str]
+    admission: dict[str, bool]
     findings: list[Finding]
 
 

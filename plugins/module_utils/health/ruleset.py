@@ -61,7 +61,8 @@ class Table(NamedTuple):
 class Packet(NamedTuple):
     """A packet from the network. An empty field is not known. states: the possible states of connection tracking.
     vaddr, vport: its destination before NAT. mark: -1 for none. way_back: MISSING if the route to its source does
-    not use the interface on which it arrives."""
+    not use the interface on which it arrives.
+    saddr: an address, or a network that stands for its addresses and counts as outside of all named sets."""
 
     family: int
     protocol: str
@@ -166,9 +167,19 @@ def _has_value(field: str, value: str, own: str) -> bool:
     if field in ("dport", "sport", "vport"):
         low, _dash, high = value.partition("-")
         return int(low) <= int(own) <= int(high or low)
+    if field == "saddr" and "/" in own:
+        return _contains_network(value, own)
     if field in ("saddr", "daddr", "vaddr"):
         network = ipaddress.ip_network(value, strict=False)
         return ipaddress.ip_address(own) in network
     if field in ("iif", "oif") and value.endswith(("*", "+")):
         return own.startswith(value[:-1])
     return own == (_PROTOCOLS.get(value, value) if field == "protocol" else value)
+
+
+def _contains_network(value: str, own: str) -> bool:
+    try:
+        outer, inner = ipaddress.ip_network(value, strict=False), ipaddress.ip_network(own)
+    except ValueError:  # a named set or a range
+        return False
+    return inner[0] in outer and inner[-1] in outer

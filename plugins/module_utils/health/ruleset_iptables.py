@@ -27,6 +27,8 @@ _TARGETS = {
 }
 _FIELDS = {
     "-p": "protocol",
+    "--src-range": "saddr",
+    "--match-set": "saddr",
     "-d": "daddr",
     "-s": "saddr",
     "-o": "oif",

@@ -111,6 +111,8 @@ def _parse_match(left: object, right: object, operator: str) -> tuple[Match, ...
     if (kind, key, right) == ("ct", "status", "dnat") and operator != "!=":
         return (_NEVER,)  # packets that a rule can translate are not examined
     values = _parse_values(right)
+    if values is None and key == "saddr":
+        values = (str(right),)  # a named set
     field = _NAT_FIELDS.get((kind, body.get("dir"), key))
     if field and values is not None and operator in ("==", "!="):
         return (Match(field, values, operator == "!="),)

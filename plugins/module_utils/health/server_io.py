@@ -10,7 +10,7 @@ import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from . import host_io, server_checks
+from . import admission, host_io, server_checks
 from .director_checks import RP_FILTER
 from .records import format_endpoint, list_addresses
 
@@ -65,6 +65,7 @@ def examine_paths(clusters: Mapping[str, Description], links: dict[str, Link]) -
                 "address": format_endpoint(server["address"], server["port"]),
                 "gateway": gateway,
                 "routes": routes,
+                "admission": admission.describe_server(host.firewall or (), service, server, own[server["address"]]),
                 "findings": server_checks.check_server(host, service, server, has_other_route=has_other_route),
             }
         )

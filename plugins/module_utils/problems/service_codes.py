@@ -9,6 +9,28 @@ from .declaration import ERROR, FOREVER, OBSERVED, WARNING, Code, Source
 
 CODES = (
     Code(
+        "probe-failed",
+        ERROR,
+        Source.PLAY,
+        "Requests to a service's VIP and port failed in two rounds.",
+        "follow a request with tcpdump on the master and the real servers; if only the probe's source is kept out,"
+        " name a host among the clients in lvs_probe_hosts",
+    ),
+    Code(
+        "probe-differs",
+        WARNING,
+        Source.PLAY,
+        "Through the VIP, the request of a service's check gets a response that the check would not accept.",
+        "let the real servers respond on the VIP as they do on their own addresses",
+    ),
+    Code(
+        "probe-host-failed",
+        WARNING,
+        Source.PLAY,
+        "A probe host could not be reached, or could not run the client probe.",
+        "repair that host, or name another in lvs_probe_hosts",
+    ),
+    Code(
         "no-server",
         ERROR,
         Source.PLAY | Source.GUARD,

@@ -92,6 +92,14 @@ def build_request(mac: str, answer_to: str, address: str) -> bytes:
     return solicitation(mac, answer_to, link_local(answer_to), ip)
 
 
+def build_client_request(mac: str, source: str, address: str) -> bytes:
+    """Build the frame with which any host that has the address `source` asks for `address`."""
+    if ":" in address:
+        return solicitation(mac, mac, ipaddress.IPv6Address(source), ipaddress.IPv6Address(address))
+    probe = arp_probe(mac, mac, ipaddress.IPv4Address(address))
+    return probe[:28] + ipaddress.IPv4Address(source).packed + probe[32:]
+
+
 def arp_probe(mac: str, answer_to: str, address: ipaddress.IPv4Address) -> bytes:
     """A broadcast ARP request for `address` with sender address 0.0.0.0 (RFC 5227, 2.1.1)."""
     head = BROADCAST + mac_bytes(mac) + struct.pack("!HHHBBH", ETH_ARP, 1, ETH_IPV4, 6, 4, 1)

@@ -8,10 +8,13 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
+from ..client_probe import director_io as client_probe
+from ..client_probe.rounds_io import Patience
 from ..health import director_io, host_io, server_io
 from ..paths import CONFIG_FILE
 
 if TYPE_CHECKING:
+    from ..client_probe.records import Measurement
     from ..health.records import Report
     from .task import Task, Values
 
@@ -26,7 +29,11 @@ OPTIONS: Values = {
     "version": {"type": "str", "default": ""},
     "wait": {"type": "bool", "default": False},
     "path": {"type": "path", "default": CONFIG_FILE},
+    "requests": {"type": "str", "choices": ["none", "expected", "running"], "default": "none"},
+    "targets": {"type": "list", "elements": "dict"},  # from the action plugin
 }
+SETTLE_TIME = 2.0
+"""Seconds after a change for which failed requests are tried again."""
 
 
 def examine_host(params: dict[str, Any]) -> Report:
@@ -43,10 +50,27 @@ def examine_host(params: dict[str, Any]) -> Report:
     return {"user": "root", "root": True, "links": links, "director": director, "paths": paths}
 
 
+def send_requests(params: dict[str, Any], report: Report) -> list[Measurement]:
+    """Run the client probe on a director. Raises host_io.ProbeError."""
+    host, director, targets = params["host"], report["director"], params["targets"]
+    if director is None:
+        return []
+    name, cluster = next(row for row in params["expected"].items() if host in row[1]["directors"])
+    if params["requests"] == "running" and director["digest"] != cluster.get("digests", {}).get(host):
+        targets = client_probe.select_running(name, targets, director["running"], director["configured"])
+    expected = cluster["directors"][host]
+    vips = {item["address"] for router in expected["routers"] for item in router["addresses"]}
+    unsettled = {key.rpartition(" ")[0] for key in director["reasons"]}
+    return client_probe.measure(targets, report["links"], vips, Patience(SETTLE_TIME * params["wait"], unsettled))
+
+
 def run(task: Task) -> Values:
     """The result of the module."""
+    result = {"changed": False, "engine": task.options["engine"]}
     try:
-        report = examine_host(task.options)
+        result["report"] = examine_host(task.options)
+        if task.options.get("targets") is not None:
+            result["measurements"] = send_requests(task.options, result["report"])
     except host_io.ProbeError as error:
         return {"failed": True, "msg": str(error)}
-    return {"changed": False, "report": report, "engine": task.options["engine"]}
+    return result

@@ -34,7 +34,18 @@ SHARED_FILES = (
     "text.py",
     "drain/records_io.py",
 )
-SHARED_FOLDERS = ("conf", "segment", "health", "host", "change", "director_files", "engine", "steps", "problems")
+SHARED_FOLDERS = (
+    "conf",
+    "segment",
+    "health",
+    "client_probe",
+    "host",
+    "change",
+    "director_files",
+    "engine",
+    "steps",
+    "problems",
+)
 """The parts of module_utils that the agent uses, or the steps that a play runs on a director."""
 _UNUSED = ("fixtures/", "tests/", "io/")
 """Parts of the libraries that are left out: files for pytest, and jeepney's own event loops."""

@@ -34,6 +34,8 @@ def _register_package() -> None:
 
 _register_package()
 
+from lvs_agent.checks.endpoint import Endpoint
+from lvs_agent.checks.protocols import dns, sip, udp
 from lvs_agent.checks.protocols.misc import MiscCheck
 from lvs_agent.config.load import unsupported
 from lvs_agent.convert import conversion, names
@@ -42,14 +44,18 @@ from lvs_agent.ipvs.diff import Verb
 from lvs_agent.plan import checks, devices, table_diff, vrrp
 
 __all__ = [
+    "Endpoint",
     "MiscCheck",
     "Verb",
     "checks",
     "conversion",
     "devices",
+    "dns",
     "names",
     "restore",
+    "sip",
     "table_diff",
+    "udp",
     "unsupported",
     "vrrp",
 ]

@@ -4,8 +4,8 @@
 """Says for each play of a change on which hosts it runs and what it does there, from the results so far; pure.
 
 The playbooks `site` and `rollback` hold no decisions. They register their results, and ask this file through the filter
-`change_plan`. The order of the plays is: inspect, settle, real servers (add), turns, settle, reverts, settle,
-real servers (remove), report.
+`change_plan`. The order of the plays is: inspect, settle, real servers (add), turns, settle, judge, reverts,
+settle, real servers (remove), report.
 """
 
 from __future__ import annotations
@@ -34,6 +34,7 @@ class Director:
     turn: where it stood after its turn, which `has_finished` unless there is a `rejection`. settled: where it stood
     when the turns had ended. reverted: after its revert. final: at the end. is_lost: it no longer answers.
     is_idle: the preflight found no engine, no virtual address and no IPVS service on it, not even another tool's.
+    was_failing: its clients were not served before the play. has_regressed: the change has cut them off.
     """
 
     cluster: str = "default"
@@ -52,6 +53,8 @@ class Director:
     reverted: Standing | None = None
     final: Standing | None = None
     is_lost: bool = False
+    was_failing: bool = False
+    has_regressed: bool = False
 
     @property
     def latest(self) -> Standing | None:
@@ -146,7 +149,20 @@ class Progress:
             for entry in standing.history
             if entry.id == revision
         }
-        return _restore(standings, entries, force=self.force, discard=False)
+        failing = [host for host, director in directors.items() if director.was_failing]
+        return _restore(standings, entries, failing, force=self.force, discard=False)
+
+    def list_changed(self) -> list[str]:
+        """Return the directors whose change is to be judged: they have a revision to return to, and none rejected."""
+        rejections = self.list_rejections()
+        changed = []
+        for directors in self.clusters().values():
+            has_served = any(director.initial and director.initial.engine for director in directors.values())
+            if has_served and rejections.keys().isdisjoint(directors):
+                changed += [
+                    host for host, director in directors.items() if director.has_finished and not director.leaves
+                ]
+        return changed
 
     def list_rejections(self) -> dict[str, str]:
         """The directors that rejected the change, each with its reasons."""
@@ -180,7 +196,8 @@ class Progress:
                 now = {host: one.settled for host, one in directors.items()}
                 changed = [host for host, one in directors.items() if one.turn]
                 entries = transaction.find_reverts(before, now, changed, rejecter)
-                plans.append(_restore(now, entries, force=True, discard=not self.is_rollback))
+                failing = [host for host, director in directors.items() if director.has_regressed]
+                plans.append(_restore(now, entries, failing, force=True, discard=not self.is_rollback))
         return _join(plans)
 
     def is_complete(self) -> bool:
@@ -242,10 +259,15 @@ class Progress:
 
 
 def _restore(
-    standings: transaction.Standings, entries: Mapping[str, Entry], *, force: bool, discard: bool
+    standings: transaction.Standings,
+    entries: Mapping[str, Entry],
+    failing: Sequence[str],
+    *,
+    force: bool,
+    discard: bool,
 ) -> dict[str, Step]:
     targets = {host: entry.routers for host, entry in entries.items()}
-    turns = transaction.plan_turns(standings, targets, (), force=force)
+    turns = transaction.plan_turns(standings, targets, (), force=force, failing=failing)
     return {turn.host: Step(turn.hold, entries[turn.host], discard) for turn in turns}
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
@@ -32,6 +33,8 @@ def read_director(variables: Variables, host: str, cluster: str) -> Director:
     turn, settled, reverted, final = (
         Standing.load(one["standing"]) if one.get("standing") else None for one in results.values()
     )
+    judged = variables.get("lvs_judged") or {}
+    regression = judged.get("rejection", "") if judged.get("token") == state["token"] else ""
     check = variables.get("site_check") or {}
     known = check.get("directors", {}).get(host, {})
     standing = Standing.load(state["standing"])
@@ -47,12 +50,14 @@ def read_director(variables: Variables, host: str, cluster: str) -> Director:
         has_new_file="file" in state.get("differs", ()),
         is_idle=bool(probed) and not any(probed[name] for name in ("engine", "holds", "table")) and not standing.engine,
         has_finished=bool(results["turn"]) and not results["turn"].get("rejection"),
-        rejection=str(results["turn"].get("rejection") or results["settled"].get("rejection") or ""),
+        rejection=str(results["turn"].get("rejection") or results["settled"].get("rejection") or regression),
         turn=turn,
         settled=settled,
         reverted=reverted,
         final=final,
         is_lost=bool((results["final"] or results["settled"]).get("lost")),
+        was_failing=host in (variables.get("health_preflight") or {}).get("failing", ()),
+        has_regressed=bool(regression),
     )
 
 
@@ -127,6 +132,37 @@ class Plan:
     def unsettled(self) -> list[str]:
         """The hosts of the plays that follow the turns and the reverts."""
         return self._progress.list_unsettled() or NOBODY
+
+    def probe_hosts(self) -> list[str]:
+        """The hosts that act as clients. cluster_check and cluster_probe report an invalid variable."""
+        hosts: list[str] = []
+        for directors in self._known.clusters().values():
+            with contextlib.suppress(ValueError):
+                hosts += self._known.list_probe_hosts(directors[0])
+        return hosts
+
+    def changed(self) -> list[str]:
+        """The directors whose change is judged by its effect on clients."""
+        return self._progress.list_changed()
+
+    def judged(self) -> list[str]:
+        """The hosts of the play that judges the change."""
+        known = self._known
+        if not self.changed():
+            return NOBODY
+        return [*known.every_director(), *known.groups.get(known.real_servers_group, ()), *self.probe_hosts()]
+
+    def is_final(self) -> bool:
+        """Whether no later play changes a host, unless the change is rejected."""
+        return self.surplus() == NOBODY
+
+    def has_final_reports(self) -> bool:
+        """Whether the reports by which the change was judged still hold."""
+        for host in self.changed():
+            judged = self._known.variables(host).get("lvs_judged") or {}
+            if judged.get("token") == self._read_state(host)["token"]:
+                return bool(judged.get("is_final"))
+        return False
 
     def reverts(self) -> list[str]:
         """The hosts of the play that returns directors to their previous revision."""

@@ -44,11 +44,17 @@ class Turn:
 
 
 def plan_turns(
-    standings: Standings, targets: Mapping[str, Sequence[Router]], masters: Collection[str], *, force: bool
+    standings: Standings,
+    targets: Mapping[str, Sequence[Router]],
+    masters: Collection[str],
+    *,
+    force: bool,
+    failing: Collection[str] = (),
 ) -> tuple[Turn, ...]:
     """The turns of the directors that need a change. Raises RefusalError.
 
     targets: the routers that each of those will have. masters: the directors that are master when all run.
+    failing: those whose clients are not served. They come first, unless the change is joint.
     """
     known = {host: standing for host, standing in standings.items() if standing}
     holders = [host for host, standing in known.items() if standing.holds] or masters
@@ -64,6 +70,8 @@ def plan_turns(
     if not force and (changes.get(holder) or not is_held):  # otherwise they catch up with the holder
         _check_reached(standings, sorted({word for one in changes.values() for each in one.values() for word in each}))
     if not changes.get(holder) or not is_held:
+        if not any(changes.values()):
+            order.sort(key=lambda host: host not in failing)
         return tuple(Turn(host) for host in order)
     held = {
         host: tuple(one.name for one in targets[host] if any(one.matches(router) for router in routers))

@@ -124,6 +124,7 @@ def check_all(inventory: Inventory) -> Outcome:
                 for host in directors:
                     inventory.marks(host)
                     inventory.opens_ports(host)
+                    inventory.list_probe_hosts(host)
                 total.errors.extend(real_server_findings.mark_errors(served, inventory.marks(directors[0])))
                 total.cluster_warnings.extend(real_server_findings.warnings(served, inventory, directors[0]))
             except ValueError as error:

@@ -104,9 +104,34 @@ class Inventory(NamedTuple):
 
     def opens_ports(self, director: str) -> bool:
         """Whether lvs_open_ports is true for a director's cluster. Raises ValueError."""
-        value = str(self.variables(director).get("lvs_open_ports") or False).lower()
+        return self._read_switch(director, "lvs_open_ports", default=False)
+
+    def is_probed(self, director: str) -> bool:
+        """Return whether lvs_probe is true for a director's cluster. Raises ValueError."""
+        return self._read_switch(director, "lvs_probe", default=True)
+
+    def list_probe_hosts(self, director: str) -> list[str]:
+        """Return the hosts that act as clients of a director's cluster, besides its directors. Raises ValueError."""
+        variables = self.variables(director)
+        if not self.is_probed(director):
+            return []
+        named = plain(variables.get("lvs_probe_hosts"))
+        if named is None:
+            hosts = self.hosts(str(variables.get("drill_probe_host") or "drill_probes")) or []
+        else:
+            hosts = []
+            for name in named if isinstance(named, list) else filter(None, str(named).split(",")):
+                members = self.hosts(str(name).strip())
+                if members is None:
+                    raise ValueError(f"lvs_probe_hosts: the inventory has no host or group {name!r}; add it there")
+                hosts += members
+        return [host for host in dict.fromkeys(hosts) if host not in self.directors(director)]
+
+    def _read_switch(self, host: str, name: str, *, default: bool) -> bool:
+        given = self.variables(host).get(name)
+        value = str(default if given in (None, "") else given).lower()
         if value not in ("true", "yes", "on", "1", "false", "no", "off", "0"):
-            raise ValueError(f"lvs_open_ports: {value!r} is neither true nor false")
+            raise ValueError(f"{name}: {value!r} is neither true nor false")
         return value in ("true", "yes", "on", "1")
 
     def description(self, host: str) -> Any:

@@ -71,10 +71,13 @@ def join_names(names: Sequence[str]) -> str:
     return ", ".join(names[:MAX_NAMES]) + more
 
 
-def judge_service(survey: Survey, service: Service, serving: list[str], paths: Paths) -> Result:
+def judge_service(
+    survey: Survey, service: Service, serving: list[str], paths: Paths, *, requests_fail: bool = False
+) -> Result:
     """The verdict on one service.
 
     serving: the directors that get its clients. Without any, the best table of a backup is shown.
+    requests_fail: the probe has found an outage, so correct settings do not show that a path works.
     """
     pools = [_read_pool(survey, host, service, paths) for host in serving or survey.directors]
     choose = min if serving else max
@@ -87,6 +90,8 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
         return Result(text, [_explain_outage(survey, service, pool, paths), *latent], [])
     used = _list_used_servers(survey, service, pools) if serving else up
     problems, results = _judge_paths(survey, service, used, serving, paths)
+    if requests_fail:
+        results[1] = ("no wrong setting found on", results[1][1])
     if serving:
         for seen in pools:
             problems += _list_dead_servers(survey, seen.director, service, seen.failures)

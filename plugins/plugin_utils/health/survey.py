@@ -14,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks i
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
         Description,
@@ -61,7 +62,11 @@ def describe_clusters(
 
 
 class Survey:
-    """One cluster. directors: the reports of those that were examined. missing: the others."""
+    """One cluster. directors: the reports of those that were examined. missing: the others.
+
+    measurements: those of the client probe by service, each with the host that made it.
+    probe_errors: why a probe host has none.
+    """
 
     def __init__(
         self, name: str, description: Description, reports: Mapping[str, Report], ignored: Collection[str] = ()
@@ -72,6 +77,18 @@ class Survey:
         examined = {host: reports[host]["director"] for host in self.expected if host in reports}
         self.directors: dict[str, DirectorReport] = {host: report for host, report in examined.items() if report}
         self.missing = [host for host in self.expected if host not in self.directors]
+        self.measurements: dict[str, list[tuple[str, Measurement]]] = {}
+        self.probe_errors: dict[str, str] = {}
+        self.is_probed = False
+
+    def add_measurements(self, host: str, measurements: Iterable[Measurement], error: str = "") -> None:
+        """Take the results of a host's client probe, as far as they are about this cluster."""
+        self.is_probed |= host in self.expected
+        if error:
+            self.probe_errors[host] = error
+        for measurement in measurements:
+            if measurement["cluster"] == self.name:
+                self.measurements.setdefault(measurement["service"], []).append((host, measurement))
 
     def list_findings(self, findings: Iterable[Sequence[str]]) -> list[Finding]:
         """The findings of a report, without those that the operator ignores."""

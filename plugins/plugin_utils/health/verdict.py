@@ -3,25 +3,40 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The verdict on a cluster: a line for each address and service, and whether it serves; pure.
 
-An error means that clients fail now. A fault that would matter only after a failover is a warning.
+An error means that clients fail now. A fault that would matter only after a failover is a warning. A failed
+request is an error by itself. The rules give its likely cause, and find what requests from one source cannot.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import PREREQUISITES
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, services
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, measured, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
 _HARMLESS_NOW = ("vrrp-blocked", "engine-stuck", "link-down", *PREREQUISITES)
 """Faults of a director whose effect on clients shows in the holders or in the table, if they have any."""
+
+
+class ServiceHealth(NamedTuple):
+    """A virtual service, or a port of a floating IP (service None).
+
+    masters: the examined directors that get its clients.
+    problems: all that concern it.
+    """
+
+    service: Service | None
+    masters: list[str]
+    evidence: measured.Evidence
+    problems: list[Problem]
 
 
 class Verdict(NamedTuple):
@@ -31,6 +46,7 @@ class Verdict(NamedTuple):
     lines: list[str]
     problems: list[Problem]
     unchecked: list[str]
+    services: dict[str, ServiceHealth]
 
 
 def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
@@ -39,7 +55,7 @@ def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
     namespace = next((one["namespace"] for one in survey.expected.values() if one["namespace"]), "")
     if not survey.directors:
         reason = f"it runs in the network namespace {namespace}" if namespace else "no director was examined"
-        return Verdict(None, [f"{title} was not checked: {reason}"], [], [])
+        return Verdict(None, [f"{title} was not checked: {reason}"], [], [], {})
     holdings = {
         address: holders.judge_address(survey, address, routers, after_change=after_change)
         for address, routers in survey.list_routers().items()
@@ -53,40 +69,106 @@ def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
     for address, routers in survey.list_routers().items():
         for host in holdings[address].holders:
             serving.setdefault(routers[host]["name"], []).append(host)
-    results = _judge_services(survey, {address: holding.holders for address, holding in holdings.items()})
-    serving.update({name: receivers for name, (receivers, _result) in results.items()})
-    lines += [result.text for _receivers, result in results.values()]
-    problems += [problem for _receivers, result in results.values() for problem in result.problems]
-    unchecked = list(dict.fromkeys(name for _receivers, result in results.values() for name in result.unchecked))
-    problems += [*_list_director_problems(survey, serving), *_compare_revisions(survey), *_compare_files(survey)]
+    held = {address: holding.holders for address, holding in holdings.items()}
+    health, results = _judge_services(survey, held)
+    serving.update({name: service.masters for name, service in health.items()})
+    health.update(_judge_floating_ports(survey, held, health))
+    director_problems = list(_list_director_problems(survey, serving))
+    health = {
+        name: _add_problems(survey, name, service, director_problems, holdings) for name, service in health.items()
+    }
+    lines += [result.text for result in results]
+    lines += measured.summarize({name: service.evidence for name, service in health.items()})
+    unchecked = list(dict.fromkeys(name for result in results for name in result.unchecked))
+    problems += [problem for service in health.values() for problem in service.problems]
+    problems += [*director_problems, *_compare_revisions(survey), *_compare_files(survey)]
+    problems += measured.list_failed_probe_hosts(survey)
     problems += _compare_overrides(survey)
     problems = [problem for problem in dict.fromkeys(problems) if problem.finding.code not in survey.ignored]
     serves = not any(problem.finding.level == ERROR for problem in problems)
     lines += [f"not examined: {', '.join(survey.missing)}"] if survey.missing else []
     problems.sort(key=lambda problem: problem.finding.level != ERROR)
-    return Verdict(serves, [f"{title} {'serves' if serves else 'DOES NOT SERVE'}", *lines], problems, unchecked)
+    return Verdict(serves, [f"{title} {'serves' if serves else 'DOES NOT SERVE'}", *lines], problems, unchecked, health)
 
 
-def _judge_services(survey: Survey, held: Mapping[str, list[str]]) -> dict[str, tuple[list[str], services.Result]]:
-    """The directors that get the clients of each service, and its result with the whole line."""
-    paths, results = services.index_paths(survey), {}
-    every = {one["name"]: one for host in survey.directors for one in survey.expected[host]["services"]}
-    for name, service in every.items():
-        receivers, unheld = services.find_receivers(survey, service, held)
-        own = next(
-            (one for host in receivers for one in survey.expected[host]["services"] if one["name"] == name), service
-        )
-        text, problems, unchecked = services.judge_service(survey, own, receivers, paths)
-        methods = "+".join(sorted({server["method"] for server in own["servers"]})) or "no method"
-        methods += ", snat" if own["snat"] else ""
-        ports = format_ports(own["ports"])
-        methods += f", {own['protocol']} {own['address']} ports {ports}" if ports else ""
-        place = f" at {services.join_names(receivers)}" if receivers and service["address"] not in held else ""
-        faults = [one for host in receivers for one in survey.list_findings(survey.directors[host]["findings"])]
-        blocked = any(one.subject == name and one.level == ERROR for one in faults)
-        line = f"{name} ({methods}){place}: {'BLOCKED on the director; ' if blocked else ''}{text}"
-        results[name] = receivers, services.Result(line, [*unheld, *problems], unchecked)
-    return results
+def _judge_services(
+    survey: Survey, held: Mapping[str, list[str]]
+) -> tuple[dict[str, ServiceHealth], list[services.Result]]:
+    """Return the health of each virtual service, and its result with the whole line."""
+    paths = services.index_paths(survey)
+    health = {}
+    results = []
+    by_host = {
+        host: {service["name"]: service for service in survey.expected[host]["services"]} for host in survey.directors
+    }
+    for name, sample in {name: service for named in by_host.values() for name, service in named.items()}.items():
+        masters, unheld = services.find_receivers(survey, sample, held)
+        service = next((by_host[host][name] for host in masters if name in by_host[host]), sample)
+        evidence = measured.weigh_evidence(survey, name, service, masters, paths)
+        fails = bool(evidence.describe_failures())
+        result = services.judge_service(survey, service, masters, paths, requests_fail=fails)
+        line = f"{name} ({_describe_methods(service)})"
+        if masters and service["address"] not in held:
+            line += f" at {services.join_names(masters)}"
+        line += ": REQUESTS FAIL; " if fails else ": "
+        if any(problem.finding.level == ERROR for problem in _list_own_findings(survey, masters, name)):
+            line += "BLOCKED on the director; "
+        health[name] = ServiceHealth(service, masters, evidence, [*unheld, *result.problems])
+        results.append(result._replace(text=line + result.text))
+    return health, results
+
+
+def _describe_methods(service: Service) -> str:
+    text = "+".join(sorted({server["method"] for server in service["servers"]})) or "no method"
+    if service["snat"]:
+        text += ", snat"
+    if service["ports"]:
+        text += f", {service['protocol']} {service['address']} ports {format_ports(service['ports'])}"
+    return text
+
+
+def _judge_floating_ports(
+    survey: Survey, held: Mapping[str, list[str]], balanced: Collection[str]
+) -> dict[str, ServiceHealth]:
+    """Return the health of the ports in lvs_verify_ports. balanced: the names of the virtual services."""
+    in_tables = {name for report in survey.directors.values() for name in report["table"]}
+    health = {}
+    for name, measurements in survey.measurements.items():
+        masters = held.get(measurements[0][1]["address"])
+        if masters is not None and name not in balanced and name not in in_tables:
+            health[name] = ServiceHealth(None, masters, measured.weigh_evidence(survey, name, None, masters, {}), [])
+    return health
+
+
+def _list_own_findings(survey: Survey, masters: list[str], subject: str) -> list[Problem]:
+    """Return what these directors report about a service or a VIP."""
+    problems = []
+    for host in masters:
+        findings = survey.list_findings(survey.directors[host]["findings"])
+        problems += [Problem(host, finding.name_subject()) for finding in findings if finding.subject == subject]
+    return problems
+
+
+def _add_problems(
+    survey: Survey,
+    name: str,
+    health: ServiceHealth,
+    director_problems: list[Problem],
+    holdings: Mapping[str, holders.Holding],
+) -> ServiceHealth:
+    """Add to the problems of a service's servers those of its VIP, of its masters and of the probe."""
+    address = health.service["address"] if health.service else survey.measurements[name][0][1]["address"]
+    own = _list_own_findings(survey, health.masters, name if health.service else address)
+    causes = {(host, finding.cause) for host, finding in own}
+    problems = list(health.problems)
+    problems += [problem for problem in director_problems if (problem.host, problem.finding.cause) in causes]
+    of_address = holdings[address].problems if address in holdings else []
+    if not health.masters:
+        problems += of_address
+    errors = [problem.finding for problem in (*problems, *of_address) if problem.finding.level == ERROR]
+    is_explained = any(finding.code not in survey.ignored for finding in errors)
+    problems += measured.list_problems(name, health.evidence, is_explained=is_explained)
+    return health._replace(problems=[problem for problem in problems if problem.finding.code not in survey.ignored])
 
 
 def _compare_revisions(survey: Survey) -> Iterator[Problem]:

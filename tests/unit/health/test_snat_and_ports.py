@@ -35,8 +35,8 @@ def test_servers_of_snat_need_no_route_through_the_director(text, without, endin
     cluster.path("r1")["gateway"] = "192.0.2.254"
     result = verdict.judge_cluster(cluster.survey(without))
     assert (result.serves, result.problems) == (True, [])
-    assert result.lines[-1].startswith(f"TCP {VIP}:80 (NAT, snat): ")
-    assert result.lines[-1].endswith(ending)
+    assert result.lines[2].startswith(f"TCP {VIP}:80 (NAT, snat): ")
+    assert result.lines[2].endswith(ending)
 
 
 @pytest.mark.parametrize(("text", "code"), [(SNAT, "snat-missing"), (PORTS, "mark-not-set")])

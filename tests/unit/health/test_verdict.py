@@ -19,11 +19,12 @@ def judge(cluster, without=(), ignored=(), **options):
     return verdict.serves, [f"{host} {one.level} {one.code}".strip() for host, one in verdict.problems]
 
 
-def test_a_cluster_that_serves_has_three_lines():
+def test_a_cluster_that_serves_has_four_lines():
     assert judge_cluster(Cluster().survey()).lines == [
         "the cluster serves",
         f"{VIP}: held by d1; backup: d2",
         f"{WEB} (DR): 2 of 2 servers up; clients' path OK on r1, r2",
+        f"not measured, only inferred: {WEB} (the probe is off)",
     ]
 
 
@@ -152,7 +153,7 @@ def test_a_service_on_an_address_of_the_director_itself():
 def test_a_floating_address_follows_its_trackers():
     cluster = Cluster(SCRIPT + router(TRACKING))
     cluster.instance("d2")["failed"] = ["script primary"]
-    assert judge_cluster(cluster.survey()).lines[1:] == [f"{VIP}: held by d1; backup: d2 (its script primary fails)"]
+    assert judge_cluster(cluster.survey()).lines[1] == f"{VIP}: held by d1; backup: d2 (its script primary fails)"
     cluster.instance("d2").update(state="FAULT", faults=["script primary"])
     assert judge(cluster) == (True, ["d2 warning no-backup"])
     cluster.instance("d1")["failed"] = ["script primary"]

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What one request of the client probe says, and how it judges the response. No clock, no socket.
+
+The response is judged less strictly than by a health check. A server may refuse the check's URL to other hosts, or have
+another virtual host on the VIP, and still serve its clients.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from typing import TYPE_CHECKING
+
+from .records import BAD_RESPONSE, CALL_ID, HALF_OPEN, HANDSHAKE, HTTP, REFUSED, SERVED, TIMEOUT, Outcome
+
+if TYPE_CHECKING:
+    from .records import Request
+
+MAX_HEAD_SIZE = 65536
+_FINAL_STATUS = re.compile(rb"(?:\A|\n\r?\n)HTTP/\d\.\d +([2-9]\d\d)")
+_ACCESS_DENIED = (401, 403)
+
+
+class Dialogue:
+    """A transport reports the events of one request, and sends the bytes that it gets back.
+
+    outcome: None until the request has ended.
+    """
+
+    def __init__(self, request: Request) -> None:
+        self.request = request
+        self.outcome: Outcome | None = None
+        self.is_connected = False
+        self._response = b""
+
+    @property
+    def closes_at_once(self) -> bool:
+        """Whether the transport sends a FIN after the handshake, and reports its ACK with `on_closed`."""
+        return self.request["kind"] == HANDSHAKE
+
+    def finish(self, result: str, detail: str = "") -> None:
+        """End the request, unless it has ended already."""
+        if self.outcome is None:
+            self.outcome = Outcome(result, detail)
+
+    def on_connected(self) -> bytes:
+        """Return the first bytes to send."""
+        self.is_connected = True
+        if self.request["kind"] == HALF_OPEN:
+            self.finish(SERVED)
+        return bytes.fromhex(self.request["payload"]).replace(CALL_ID, os.urandom(8).hex().encode())
+
+    def on_data(self, data: bytes) -> bytes:
+        """Take bytes of the response, and return bytes to send."""
+        if self.request["kind"] != HTTP:
+            self.finish(SERVED)
+            return b""
+        self._response += data
+        status = _FINAL_STATUS.search(self._response)
+        if status:
+            self._judge_status(int(status[1]))
+        elif not b"HTTP/".startswith(self._response[:5]) or len(self._response) > MAX_HEAD_SIZE:
+            self.finish(BAD_RESPONSE, "the response is not HTTP")
+        return b""
+
+    def on_closed(self) -> None:
+        """The server has closed or reset the connection, or acknowledged our FIN."""
+        if not self.is_connected:
+            self.finish(REFUSED, "connection refused")
+        elif self.closes_at_once:
+            self.finish(SERVED)
+        else:
+            self.finish(BAD_RESPONSE, "closed without a response")
+
+    def on_timeout(self, protocol: str) -> None:
+        """The time limit is over."""
+        is_stalled = protocol == "TCP" and self.is_connected
+        self.finish(TIMEOUT, "no response after the handshake" if is_stalled else "no response")
+
+    def _judge_status(self, status: int) -> None:
+        if status in _ACCESS_DENIED or any(low <= status <= high for low, high in self.request["statuses"]):
+            self.finish(SERVED)
+        else:
+            self.finish(BAD_RESPONSE if status >= 500 else SERVED, f"HTTP status {status}")

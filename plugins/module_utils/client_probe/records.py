@@ -1,0 +1,113 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the client probe sends to a VIP, and what it reports; pure. Both travel as JSON."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple, TypedDict
+
+HALF_OPEN, HANDSHAKE, EXCHANGE, HTTP = "half-open", "handshake", "exchange", "http"
+"""The kinds of request, by what ends them: the SYN-ACK, the ACK of our FIN, any data, or an HTTP status.
+
+A handshake alone would not do: a firewall that drops invalid packets lets the SYN of DR through, and nothing after it.
+"""
+SERVED, REFUSED, TIMEOUT, BAD_RESPONSE, NO_MASTER = "served", "refused", "timeout", "bad-response", "no-master"
+NOT_MEASURED = "not-measured"
+"""The result of a request that failed for a reason on the sending host."""
+CALL_ID = b"lvs-probe-call-id"
+"""Stands in a payload for a value that is new in each request. A SIP server takes equal ones for retransmissions."""
+
+
+class Request(TypedDict):
+    """One request.
+
+    payload: the bytes to send, in hexadecimal.
+    tls_name: None without TLS, '' for TLS without a server name.
+    statuses: the ranges of HTTP statuses that the service's check accepts.
+    timeout: the seconds that the service's check waits for a response.
+    """
+
+    kind: str
+    payload: str
+    tls_name: str | None
+    statuses: list[tuple[int, int]]
+    timeout: float
+
+
+class Target(TypedDict):
+    """A port of a VIP.
+
+    service: the name of its virtual service. For a floating IP it is made of protocol, address and port.
+    interface: where a virtual router has the VIP, or ''.
+    servers: the addresses of the real servers.
+    count: how many requests reach every server, as far as the scheduler allows.
+    parallel: how many of them may be open at a time.
+    """
+
+    cluster: str
+    service: str
+    protocol: str
+    address: str
+    port: int
+    interface: str
+    servers: list[str]
+    count: int
+    parallel: int
+    request: Request
+
+
+class Outcome(NamedTuple):
+    """The end of one request. detail: the reason of a failure, or what was unusual about a success."""
+
+    result: str
+    detail: str = ""
+
+
+class Measurement(TypedDict):
+    """The last round of requests to one target.
+
+    source: the address from which they were sent, with its prefix length.
+    result, detail: those of the first request that was not served, if there is one.
+    """
+
+    cluster: str
+    service: str
+    address: str
+    port: int
+    source: str
+    sent: int
+    served: int
+    result: str
+    detail: str
+
+
+def make_request(kind: str = HANDSHAKE) -> Request:
+    """Return a request without data."""
+    return {"kind": kind, "payload": "", "tls_name": None, "statuses": [], "timeout": 0.0}
+
+
+def summarize(target: Target, source: str, outcomes: Sequence[Outcome]) -> Measurement:
+    """Return the measurement for the outcomes of one round."""
+    worst = max(outcomes, key=_rank_outcome)
+    return {
+        "cluster": target["cluster"],
+        "service": target["service"],
+        "address": target["address"],
+        "port": target["port"],
+        "source": source,
+        "sent": len(outcomes),
+        "served": sum(outcome.result == SERVED for outcome in outcomes),
+        "result": worst.result,
+        "detail": worst.detail,
+    }
+
+
+def skip(target: Target, reason: str) -> Measurement:
+    """Return the measurement of a target to which nothing was sent."""
+    return summarize(target, "", [Outcome(NOT_MEASURED, reason)])
+
+
+def _rank_outcome(outcome: Outcome) -> tuple[bool, bool, bool]:
+    return outcome.result == NOT_MEASURED, outcome.result != SERVED, bool(outcome.detail)

@@ -1,0 +1,91 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the source networks that a firewall admits to a port, if it admits only some; pure."""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from ..service_key import ServiceKey
+from . import ruleset
+from .records import list_ports
+
+if TYPE_CHECKING:
+    from .records import Requirements, Server, Service
+
+MAX_NETWORKS = 64
+"""The widest networks in a firewall's rules that are tried. A list of banned hosts can have thousands."""
+_ANY_SOURCE = {4: "0.0.0.0/0", 6: "::/0"}
+
+
+def describe_director(
+    tables: Sequence[ruleset.Table], expected: Requirements, ports: Sequence[int]
+) -> dict[str, dict[str, bool]]:
+    """Return the admission of each restricted service of a director. ports: those of its floating IPs."""
+    interfaces = {}
+    packets = {}
+    for router in expected["routers"]:
+        for item in router["addresses"]:
+            interfaces[item["address"]] = "" if router["own_device"] or router["shared"] else item["interface"]
+            for port in ports:
+                key = ServiceKey.for_endpoint("TCP", item["address"], port)
+                packets[str(key)] = ruleset.Packet(key.ip_version, "tcp", key.address, port)
+    for service in expected["services"]:
+        packets[service["name"]] = _make_packet(service)
+    admissions = {}
+    for name, packet in packets.items():
+        if admission := describe_admission(tables, packet._replace(iif=interfaces.get(packet.daddr, ""))):
+            admissions[name] = admission
+    return admissions
+
+
+def describe_server(tables: Sequence[ruleset.Table], service: Service, server: Server, ingress: str) -> dict[str, bool]:
+    """Return the admission of a service on a real server. ingress: the interface of the server's address."""
+    packet = _make_packet(service)._replace(iif="" if server["method"] == "TUN" or ingress == "lo" else ingress)
+    if server["method"] == "NAT":
+        packet = packet._replace(daddr=server["address"], dport=server["port"] or packet.dport)
+    return describe_admission(tables, packet)
+
+
+def _make_packet(service: Service) -> ruleset.Packet:
+    port = next(iter(list_ports(service)), 0)
+    return ruleset.Packet(service["family"], service["protocol"].lower(), service["address"], port)
+
+
+def describe_admission(tables: Sequence[ruleset.Table], packet: ruleset.Packet) -> dict[str, bool]:
+    """Return for each network in the rules whether the packet may come from it. Empty if the source is irrelevant."""
+    networks = _list_sources(tables, packet.family)
+    if not networks or ruleset.find_dropping_table(tables, "input", packet):
+        return {}
+    admitted = {}
+    for network in networks:
+        admitted[network] = not ruleset.find_dropping_table(tables, "input", packet._replace(saddr=network))
+    return {} if all(admitted.values()) else admitted
+
+
+def is_admitted(source: str, admission: Mapping[str, bool]) -> bool:
+    """Return whether an address passes, by the most specific network of `describe_admission` that contains it."""
+    address = ipaddress.ip_interface(source).ip
+    containing = [network for network in map(ipaddress.ip_network, admission) if address in network]
+    return not containing or admission[str(max(containing, key=lambda network: network.prefixlen))]
+
+
+def _list_sources(tables: Sequence[ruleset.Table], family: int) -> list[str]:
+    values: set[str] = set()
+    for table in tables:
+        for rules in table.chains.values():
+            for rule in rules:
+                values.update(value for match in rule.matches if match.field == "saddr" for value in match.values)
+    if not values:
+        return []
+    networks = set()
+    for value in (_ANY_SOURCE[family], *values):
+        with contextlib.suppress(ValueError):  # a named set or a range
+            network = ipaddress.ip_network(value, strict=False)
+            if network.version == family:
+                networks.add((network.prefixlen, str(network)))
+    return [network for _prefixlen, network in sorted(networks)[:MAX_NETWORKS]]

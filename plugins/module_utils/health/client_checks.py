@@ -1,0 +1,104 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Chooses the health check of a service that a client could make through the VIP; pure.
+
+The result is shown with `-v` and sent to probe hosts, so a check with a login, a header or a body is never chosen.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ..conf import model
+from ..conf.model import effective
+
+if TYPE_CHECKING:
+    from .records import ClientCheck
+
+_GREETING_CHECKS = (model.FtpCheck, model.ImapCheck, model.PopCheck, model.NntpCheck)
+
+
+def choose_check(document: model.Document, server: model.VirtualServer, port: int) -> ClientCheck | None:
+    """Return a check that all real servers pass on the clients' port, or None. port: that of the service."""
+    common: list[ClientCheck] | None = None
+    for real in server.all_servers:
+        usable = []
+        for check in real.checks:
+            if not isinstance(check, model.Check) or not _checks_client_port(server, real, check, port):
+                continue
+            if described := _describe_check(document, server, real, check):
+                usable.append(described)
+        common = usable if common is None else [check for check in common if check in usable]
+        if not common:
+            return None
+    return common[0] if common else None
+
+
+def _checks_client_port(server: model.VirtualServer, real: model.RealServer, check: model.Check, port: int) -> bool:
+    if not isinstance(check, model.ConnectOptions):
+        return False
+    address, checked_port = effective.check_target(server, real, check)
+    if check.data_path:
+        return checked_port == port
+    if effective.forwarding(server, real).method == "NAT":
+        port = real.port or port
+    return (address, checked_port) == (real.address, port)
+
+
+def _describe_check(
+    document: model.Document, server: model.VirtualServer, real: model.RealServer, check: model.Check
+) -> ClientCheck | None:
+    if isinstance(check, model.HttpGet):
+        described = _describe_http(document, server, real, check)
+    elif (server.ports_protocol or effective.protocol(server)) == "TCP":
+        described = _describe_stream(check)
+    else:
+        described = _describe_datagram(check)
+    if described:
+        described["timeout"] = effective.connect_timeout(server, real, check)
+    return described
+
+
+def _describe_http(
+    document: model.Document, server: model.VirtualServer, real: model.RealServer, check: model.HttpGet
+) -> ClientCheck | None:
+    is_tls = isinstance(check, model.SslGet)
+    if check.http2 or check.proxy_protocol or (is_tls and document.ssl and document.ssl.certificate):
+        return None
+    if server.floor:  # servers get clients although their check fails
+        return None
+    for url in check.urls:
+        if url.header or url.username or url.body or (url.method or "GET") not in ("GET", "HEAD"):
+            continue
+        described: ClientCheck = {
+            "protocol": "http",
+            "verb": url.method or "GET",
+            "name": url.path or "/",
+            "host": effective.virtualhost(server, real, check, url) or "",
+            "statuses": list(effective.status_codes(url)),
+        }
+        if isinstance(check, model.SslGet):
+            described["tls_name"] = check.sni_name or (described["host"].partition(":")[0] if check.enable_sni else "")
+        return described
+    return None
+
+
+def _describe_stream(check: model.Check) -> ClientCheck | None:
+    if isinstance(check, model.MysqlCheck):
+        return {"protocol": "mysql"}
+    if isinstance(check, model.SmtpCheck) and not check.hosts:
+        return {"protocol": "greeting"}
+    if isinstance(check, _GREETING_CHECKS):
+        return {"protocol": "greeting", "tls_name": check.tls_name or ""} if check.tls else {"protocol": "greeting"}
+    return None
+
+
+def _describe_datagram(check: model.Check) -> ClientCheck | None:
+    if isinstance(check, model.DnsCheck):
+        return {"protocol": "dns", "verb": check.type or "SOA", "name": check.name or "."}
+    if isinstance(check, model.UdpCheck) and check.require_reply is not None:
+        return {"protocol": "udp", "name": check.payload or ""}
+    if isinstance(check, model.SipCheck) and not check.tls and (check.transport or "UDP").upper() == "UDP":
+        return {"protocol": "sip", "name": check.login or ""}
+    return None

@@ -1,0 +1,185 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares the services of a cluster before and after a change, to decide whether it is reverted; pure.
+
+Only what worked counts, so a site that is down can always be repaired. A service may be removed, unless a failing one
+takes its place.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING, NamedTuple, TypedDict
+
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import RunningService, Service
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import ServiceHealth, Verdict
+
+
+class Before(TypedDict):
+    """A service before a change. It travels between plays as JSON.
+
+    masters: the directors that got its clients.
+    servers: the addresses of the real servers in their tables.
+    has_server: one of these got clients.
+    grade: see measured.Evidence.
+    errors: `HOST CODE` for each error of the rules.
+    """
+
+    address: str
+    port: int
+    masters: list[str]
+    servers: list[str]
+    has_server: bool
+    grade: int | None
+    errors: list[str]
+
+
+class Regression(NamedTuple):
+    """names: the service, and the one that it replaces. directors: the changed ones that get or got its clients."""
+
+    names: list[str]
+    directors: list[str]
+    text: str
+
+
+def record_baseline(survey: Survey, verdict: Verdict) -> dict[str, Before]:
+    """Return the services that the directors run now. The survey may be of the configuration that is to come."""
+    baseline: dict[str, Before] = {}
+    for name, health in verdict.services.items():
+        if health.masters:
+            baseline[name] = _record_service(survey, name, health)
+    for host, report in survey.directors.items():
+        for name, running in report.get("running", {}).items():
+            if running["is_local"] and name not in verdict.services:
+                before = baseline.setdefault(name, _record_removed(survey, name, running))
+                before["masters"].append(host)
+    return baseline
+
+
+def list_failing_masters(baseline: Mapping[str, Before]) -> list[str]:
+    """Return the directors whose clients are not served."""
+    masters = []
+    for before in baseline.values():
+        if before["errors"] or not _worked(before, ()):
+            masters += before["masters"]
+    return list(dict.fromkeys(masters))
+
+
+def find_regressions(baseline: Mapping[str, Before], verdict: Verdict, changed: Collection[str]) -> list[Regression]:
+    """Return the services that the change has broken. changed: the directors that got the change."""
+    regressions = []
+    for name, health in verdict.services.items():
+        errors = [problem.render() for problem in health.problems if problem.finding.level == ERROR]
+        earlier = _find_better_predecessor(baseline, verdict, name) if errors else ""
+        if not earlier:
+            continue
+        directors = [host for host in health.masters or baseline[earlier]["masters"] if host in changed]
+        headline = f"{name} worked before the change, and fails now"
+        if earlier != name:
+            headline = f"{earlier} worked, and {name}, which replaces it, fails"
+        if directors:
+            regressions.append(Regression([name, earlier], directors, "\n".join([headline, *errors])))
+    return regressions
+
+
+def format_rejections(regressions: list[Regression], accepted: Collection[str]) -> dict[str, str]:
+    """Return why each director rejects the change. accepted: lvs_accept_regressions."""
+    rejected = [regression for regression in regressions if not acceptance.is_accepted(regression.names, accepted)]
+    remedy = acceptance.format_remedy([regression.names[0] for regression in rejected], accepted)
+    texts: dict[str, list[str]] = {}
+    for regression in rejected:
+        for host in regression.directors:
+            texts.setdefault(host, []).append(regression.text)
+    return {host: "\n".join([*lines, remedy]) for host, lines in texts.items()}
+
+
+def _record_service(survey: Survey, name: str, health: ServiceHealth) -> Before:
+    address, port = _locate(name, health.service)
+    before: Before = {
+        "address": address,
+        "port": port,
+        "masters": health.masters,
+        "servers": [],
+        "has_server": health.service is None,
+        "grade": health.evidence.grade,
+        "errors": _list_rule_errors(health),
+    }
+    for host in health.masters:
+        running = survey.directors[host].get("running", {}).get(name)
+        if running is None or health.service is None:
+            continue
+        methods = {server["address"]: server["method"] for server in health.service["servers"]}
+        sorry = {server["address"] for server in health.service["servers"] if server["sorry"]}
+        regular = {server["address"] for server in health.service["servers"] if not server["sorry"]}
+        before["servers"] += running["methods"]
+        before["has_server"] |= bool(set(running["active"]) - (sorry - regular))
+        # The rules have judged the new configuration. Where the table differs, their errors do not affect clients yet.
+        if any(methods.get(address, method) != method for address, method in running["methods"].items()):
+            before["errors"] = []
+        elif health.evidence.grade == measured.ALL_SERVED or not regular.issuperset(running["active"]):
+            before["errors"] = [error for error in before["errors"] if error != f"{host} no-server"]
+    return before
+
+
+def _record_removed(survey: Survey, name: str, running: RunningService) -> Before:
+    grade = measured.weigh_evidence(survey, name, None, [], {}).grade
+    if "NAT" in running["methods"].values() and grade != measured.ALL_SERVED:
+        grade = None  # no real server has reported whether its responses to the probe pass the master
+    return {
+        "address": running["address"],
+        "port": running["port"],
+        "masters": [],
+        "servers": list(running["methods"]),
+        "has_server": bool(running["active"]),
+        "grade": grade,
+        "errors": [],
+    }
+
+
+def _locate(name: str, service: Service | None) -> tuple[str, int]:
+    if service:
+        return service["address"], service["port"]
+    key = ServiceKey.parse(name)
+    return key.address, key.port
+
+
+def _list_rule_errors(health: ServiceHealth) -> list[str]:
+    errors = [problem for problem in health.problems if problem.finding.level == ERROR]
+    return [f"{host} {finding.code}" for host, finding in errors if finding.code != "probe-failed"]
+
+
+def _worked(before: Before, errors: Collection[str]) -> bool:
+    """Return whether a service was healthy. errors: those after the change; one that it had already shows otherwise."""
+    is_served = before["grade"] in (None, measured.ALL_SERVED)
+    return before["has_server"] and is_served and not set(before["errors"]).intersection(errors)
+
+
+def _find_better_predecessor(baseline: Mapping[str, Before], verdict: Verdict, name: str) -> str:
+    """Return the name under which a failing service was better before the change, or ''."""
+    health = verdict.services[name]
+    candidates = [name] if name in baseline else []
+    if not candidates or not baseline[name]["servers"]:
+        removed = [earlier for earlier in baseline if earlier not in verdict.services]
+        candidates += [earlier for earlier in removed if _replaces(name, health.service, baseline[earlier])]
+    grade = health.evidence.grade
+    for earlier in candidates:
+        before = baseline[earlier]
+        is_measurably_worse = grade is not None and before["grade"] is not None and grade < before["grade"]
+        if is_measurably_worse or _worked(before, _list_rule_errors(health)):
+            return earlier
+    return ""
+
+
+def _replaces(name: str, service: Service | None, removed: Before) -> bool:
+    """Return whether a new service has the VIP or a real server of one that is gone."""
+    address, _port = _locate(name, service)
+    servers = {server["address"] for server in service["servers"]} if service else set()
+    return (bool(address) and address == removed["address"]) or bool(servers.intersection(removed["servers"]))

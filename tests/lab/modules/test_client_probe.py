@@ -1,0 +1,181 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Both transports of the client probe against the TCP and UDP of a real kernel, behind real firewall rules."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+import ssl
+import subprocess
+import threading
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import director_io, rounds_io
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import make_request
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.sockets_io import SocketTransport
+from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, host_io, ruleset
+from netns import Host, becomes, bridge, plug
+
+pytestmark = pytest.mark.netns(limit=120)
+
+VIPS = ("10.8.0.80", "fd00:8::80")
+WEB, TLS, BUSY, MISSING, SILENT, CLOSED, DROPPED, REJECTED, ONLY_SYN, LOSSY, HALF, DATABASE, ECHO = range(8001, 8014)
+GET = {**make_request("http"), "payload": b"GET / HTTP/1.1\r\n\r\n".hex(), "statuses": [(200, 299)]}
+PING = {**make_request("exchange"), "payload": b"ping".hex()}
+RULES = f"""table inet t {{ chain in {{ type filter hook input priority 0;
+    th dport {DROPPED} drop; tcp dport {REJECTED} reject; tcp dport {ONLY_SYN} tcp flags != syn drop;
+    tcp dport {LOSSY} tcp flags & psh == psh numgen inc mod 1000 < 3 drop;
+    tcp dport {HALF} tcp flags syn numgen inc mod 3 0 reject with tcp reset;
+    tcp dport 443 ip saddr != 192.0.2.0/24 drop;
+}}; }}"""
+CASES = {
+    "handshake": ("TCP", WEB, make_request(), "served", ""),
+    "a server that stays silent": ("TCP", SILENT, make_request(), "served", ""),
+    "half-open": ("TCP", DATABASE, make_request("half-open"), "served", ""),
+    "http": ("TCP", WEB, GET, "served", ""),
+    "https": ("TCP", TLS, {**GET, "tls_name": "example.org"}, "served", ""),
+    "lost segments": ("TCP", LOSSY, GET, "served", ""),
+    "another virtual host": ("TCP", MISSING, GET, "served", "HTTP status 404"),
+    "udp": ("UDP", ECHO, PING, "served", ""),
+    "server error": ("TCP", BUSY, GET, "bad-response", "HTTP status 503"),
+    "no tls": ("TCP", WEB, {**GET, "tls_name": ""}, "bad-response", "the response is not TLS"),
+    "hung server": ("TCP", SILENT, GET, "timeout", "no response after the handshake"),
+    "only the SYN passes": ("TCP", ONLY_SYN, make_request(), "timeout", "no response after the handshake"),
+    "dropped": ("TCP", DROPPED, make_request(), "timeout", "no response"),
+    "udp dropped": ("UDP", DROPPED, PING, "timeout", "no response"),
+    "closed": ("TCP", CLOSED, make_request(), "refused", "connection refused"),
+    "one in three": ("TCP", HALF, make_request(), "refused", "connection refused"),
+}
+
+
+def respond(listener, status, context):
+    for _turn in range(1000):
+        with contextlib.suppress(OSError), listener.accept()[0] as accepted:
+            connection = context.wrap_socket(accepted, server_side=True) if context else accepted
+            with connection:
+                if connection.recv(4096):
+                    connection.sendall(
+                        b"HTTP/1.1 103 Early\r\nLink: %s\r\n\r\nHTTP/1.1 %d X\r\n\r\n" % (b"x" * 3000, status)
+                    )
+
+
+def echo(sock):
+    for _turn in range(1000):
+        sock.sendto(*sock.recvfrom(100))
+
+
+@pytest.fixture(scope="module")
+def lan(tmp_path_factory):
+    """(the host with the VIPs, the probing host, the listeners by port)."""
+    master, backup = Host("d1"), Host("d2")
+    bridge("lan")
+    plug(master, "eth0", "lan", f"{VIPS[0]}/24", f"{VIPS[1]}/64 nodad")
+    plug(backup, "eth0", "lan", "10.8.0.2/24", "fd00:8::2/64 nodad")
+    master.run("nft", RULES)
+    master.sysctl(**{"net/ipv4/icmp_ratelimit": 0, "net/ipv6/icmp/ratelimit": 0})
+    pem = str(tmp_path_factory.mktemp("tls") / "pem")
+    key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", pem]
+    subprocess.run(["openssl", "req", "-x509", "-subj", "/CN=x", *key, "-out", pem], check=True, capture_output=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(pem)
+    with master:
+        ports = (WEB, TLS, BUSY, MISSING, SILENT, ONLY_SYN, LOSSY, HALF, DATABASE)
+        listeners = {
+            port: socket.create_server(("", port), family=socket.AF_INET6, dualstack_ipv6=True) for port in ports
+        }
+        datagrams = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+        datagrams.bind(("", ECHO))
+    threading.Thread(target=echo, args=(datagrams,), daemon=True).start()
+    for port, status in {WEB: 200, TLS: 200, LOSSY: 200, BUSY: 503, MISSING: 404}.items():
+        threading.Thread(target=respond, args=(listeners[port], status, port == TLS and context), daemon=True).start()
+    becomes(lambda: " 1 received" in backup.run("ping", "-c1", "-W1", VIPS[1], check=False), True)
+    return master, backup, listeners
+
+
+def make_target(address, port, request=GET, protocol="TCP", name="web", **more):
+    place = {"protocol": protocol, "address": address, "port": port, "interface": "eth0", "servers": []}
+    return {"cluster": "default", "service": name, **place, "count": 3, "parallel": 8, "request": request, **more}
+
+
+def from_director(host, targets):
+    with host:
+        return director_io.measure(targets, host_io.read_links(), VIPS, rounds_io.Patience())
+
+
+def from_probe_host(host, targets):
+    with host:
+        links = host_io.read_links()
+        return rounds_io.measure(targets, lambda _targets, _timeout: SocketTransport(links, []), rounds_io.Patience())
+
+
+@pytest.mark.parametrize("send", [from_director, from_probe_host])
+def test_each_request_gets_its_result(lan, send):
+    targets = []
+    expected = {}
+    for vip in VIPS:
+        for name, (protocol, port, request, *result) in CASES.items():
+            targets.append(make_target(vip, port, request, protocol, name))
+            expected[vip, name] = result
+    measurements = send(lan[1], targets)
+    assert {(row["address"], row["service"]): [row["result"], row["detail"]] for row in measurements} == expected
+    assert {row["source"] for row in measurements} == {"10.8.0.2/24", "fd00:8::2/64"}
+    assert max(row["sent"] for row in measurements) == 6
+    assert [row["served"] for row in measurements if row["port"] == HALF] == [4, 4]
+
+
+@pytest.mark.parametrize("send", [from_director, from_probe_host])
+def test_an_icmp_error_is_a_refusal(lan, send):
+    targets = [make_target(vip, *case) for vip in VIPS for case in ((REJECTED,), (CLOSED, PING, "UDP"))]
+    assert [row["result"] for row in send(lan[1], targets)] == ["refused"] * 4
+
+
+def test_a_half_open_request_never_reaches_the_database(lan):
+    master, backup, _listeners = lan
+    with master, socket.create_server(("", 3306)) as database:
+        assert from_director(backup, [make_target(VIPS[0], 3306, make_request("half-open"))])[0]["served"] >= 3
+        database.setblocking(False)
+        with pytest.raises(BlockingIOError):
+            database.accept()
+
+
+@pytest.mark.parametrize(("verdict", "result"), [("drop", "served"), ("reject with tcp reset", "not-measured")])
+def test_the_firewall_of_the_backup_causes_no_false_alarm(lan, verdict, result):
+    backup = lan[1]
+    backup.run(
+        "nft", f"table inet t {{ chain in {{ type filter hook input priority 0; meta l4proto tcp {verdict}; }}; }}"
+    )
+    try:
+        assert [row["result"] for row in from_director(backup, [make_target(vip, WEB) for vip in VIPS])] == [result] * 2
+    finally:
+        backup.run("nft", "flush ruleset")
+
+
+def test_a_position_that_cannot_tell_reports_no_outage(lan):
+    master, backup, _listeners = lan
+    targets = [
+        make_target(VIPS[0], WEB, servers=["10.8.0.2"]),
+        make_target(VIPS[0], WEB, interface="eth9"),
+        make_target("192.0.2.80", WEB),
+        make_target("10.8.0.81", WEB),
+    ]
+    rows = [
+        *from_director(backup, targets),
+        *from_director(master, [make_target(VIPS[0], WEB)]),
+        *from_probe_host(backup, targets[2:3]),
+    ]
+    assert [(row["result"], row["detail"]) for row in rows] == [
+        ("not-measured", "is one of the real servers"),
+        ("not-measured", "has no address of its own on the VIP's network"),
+        ("not-measured", "is not in the VIP's network"),
+        ("no-master", "no host on eth0 has the VIP"),
+        ("not-measured", "has the VIP"),
+        ("not-measured", "has no route to the VIP (Network is unreachable)"),
+    ]
+
+
+def test_the_admitted_sources_are_read_from_nftables(lan):
+    with lan[0]:
+        tables = host_io.read_firewall()
+    found = [admission.describe_admission(tables, ruleset.Packet(4, "tcp", VIPS[0], port)) for port in (443, WEB)]
+    assert found == [{"0.0.0.0/0": False, "192.0.2.0/24": True}, {}]

@@ -1,0 +1,241 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The client probe on the controller: what it sends, what its results mean, and which changes they revert."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.director_io import select_running
+from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset, ruleset_iptables
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import regressions
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import plan_targets
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
+
+from .clusters import ADDRESSES, VIP, WEB, Cluster, expect, router, service
+
+SERVERS = [ADDRESSES["r1"], ADDRESSES["r2"]]
+FAR = "198.51.100.2/24"
+
+
+def plan(text, ports=(), marks=()):
+    return plan_targets("default", {"directors": {"d1": expect(text)}}, ports, marks)
+
+
+def with_check(check, protocol="TCP", **settings):
+    text = service(**settings).replace("TCP_CHECK {\n}", check.replace(";", "\n"))
+    return router() + text.replace("protocol TCP", f"protocol {protocol}")
+
+
+@pytest.mark.parametrize(
+    ("text", "kind", "payload"),
+    [
+        (router() + service(), "handshake", b""),
+        (router() + service(head=f"{VIP} 3306"), "half-open", b""),
+        (with_check("HTTP_GET {;url {;path /up;};virtualhost a.b;}"), "http", b"GET /up HTTP/1.1\r\nHost: a.b\r\n"),
+        (with_check("HTTP_GET {;url {;path /up;};connect_port 9000;}"), "handshake", b""),
+        (with_check("HTTP_GET {;url {;path /up;};connect_ip 192.0.2.99;}"), "handshake", b""),
+        (with_check("HTTP_GET {;url {;path /up;@lvs_agent method POST;};}"), "handshake", b""),
+        (with_check("HTTP_GET {;url {;path /up;};}", extra="@lvs_agent floor 1"), "handshake", b""),
+        (with_check("SMTP_CHECK {;}"), "exchange", b""),
+        (with_check("DNS_CHECK {;name example.org;}", "UDP"), "exchange", b"\x07example\x03org\0"),
+        (with_check("UDP_CHECK {;payload 6869;require_reply;}", "UDP"), "exchange", b"hi"),
+        (with_check("@lvs_agent SIP_CHECK {;@lvs_agent }", "UDP"), "exchange", f"OPTIONS sip:{VIP}:80 ".encode()),
+    ],
+)
+def test_the_request_follows_the_check_of_the_port(text, kind, payload):
+    (target,) = plan(text)
+    assert (target["address"], target["interface"], target["request"]["kind"]) == (VIP, "eth0", kind)
+    assert payload in bytes.fromhex(target["request"]["payload"])
+
+
+@pytest.mark.parametrize(
+    ("text", "ports", "marks", "expected"),
+    [
+        (router() + service(), [443], [], [(WEB, 80, 6)]),
+        (router() + service(extra="persistence_timeout 60"), [], [], [(WEB, 80, 2)]),
+        (router() + service().replace("TCP_CHECK", "weight 1000\nTCP_CHECK", 1), [], [], [(WEB, 80, 64)]),
+        (router(), [443], [], [(f"TCP {VIP}:443", 443, 2)]),
+        (router() + service(head="fwmark 5"), [], [Mark(5, (VIP, "::5"), "tcp", ("21", "50-60"))], [("FWM 5", 21, 6)]),
+        (router() + service(head="fwmark 5"), [], [], []),
+        (with_check("UDP_CHECK {;}", "UDP"), [], [], []),
+    ],
+)
+def test_requests_are_few_and_go_only_to_vips(text, ports, marks, expected):
+    assert [(target["service"], target["port"], target["count"]) for target in plan(text, ports, marks)] == expected
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [({}, ["c1"]), ({"lvs_probe": "false"}, []), ({"lvs_probe_hosts": []}, []), ({"lvs_probe_hosts": "c2,d1"}, ["c2"])],
+)
+def test_only_named_hosts_are_probe_hosts(variables, expected):
+    groups = {"all": ["d1", "c1", "c2", "localhost"], "directors": ["d1"], "drill_probes": ["c1"]}
+    assert Inventory(groups, lambda _host: variables).list_probe_hosts("d1") == expected
+
+
+def measurement(served, name=WEB, source=f"{ADDRESSES['d2']}/24", result="timeout"):
+    outcome = {"result": result, "detail": "no response"} if served < 6 else {"result": "served", "detail": ""}
+    place = {"cluster": "default", "service": name, "address": VIP, "port": int(name.rpartition(":")[2])}
+    return {**place, "source": source, "sent": 6, "served": served, **outcome}
+
+
+def survey_of(cluster, **measurements):
+    survey = cluster.survey()
+    for host, row in measurements.items():
+        survey.add_measurements(host, [row] if row else [])
+    return survey
+
+
+@pytest.mark.parametrize("served", [0, 3])
+def test_a_failed_request_is_an_error_that_no_rule_needs_to_explain(served):
+    verdict = judge_cluster(survey_of(Cluster(), d2=measurement(served)))
+    assert verdict.lines[0] == "the cluster DOES NOT SERVE"
+    assert verdict.lines[2:] == [
+        f"{WEB} (DR): REQUESTS FAIL; 2 of 2 servers up; no wrong setting found on r1, r2",
+        f"measured from d2: {served} of 6 requests served",
+    ]
+    assert [finding.cause for _host, finding in verdict.problems] == [
+        f"{WEB}: {6 - served} of 6 requests from d2 failed (no response)"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("method", "rows", "serves", "line"),
+    [
+        ("DR", {"d2": measurement(6)}, True, "measured from d2: 6 of 6"),
+        ("DR", {"d2": measurement(0), "c": measurement(6)}, True, "measured from c: 6 of 6"),
+        ("DR", {"d2": measurement(6), "c": measurement(0)}, False, "measured from c: 0 of 6"),
+        ("DR", {"d2": measurement(0), "c": measurement(0, result="not-measured")}, False, "measured from d2"),
+        ("NAT", {"d2": measurement(0)}, True, f"not measured, only inferred: {WEB} (d2 gets the responses of NAT"),
+        ("NAT", {"d2": measurement(0, result="refused")}, False, "measured from d2"),
+        ("NAT", {"d2": measurement(0, source=FAR)}, False, "measured from d2"),
+    ],
+)
+def test_the_verdict_says_from_where_it_was_measured(method, rows, serves, line):
+    verdict = judge_cluster(survey_of(Cluster(router() + service(method)), **rows))
+    assert verdict.serves == serves
+    assert verdict.lines[-1].startswith(line)
+
+
+def test_a_port_of_a_floating_ip_is_measured():
+    assert [judge_cluster(survey_of(Cluster(router()), d2=measurement(served))).serves for served in (0, 6)] == [
+        False,
+        True,
+    ]
+
+
+@pytest.mark.parametrize(
+    ("policy", "rule", "is_excused"),
+    [
+        ("DROP", "-s 203.0.113.0/24 -p tcp --dport 80 -j ACCEPT", True),
+        ("DROP", "-m set --match-set customers src -j ACCEPT", True),
+        ("ACCEPT", "! -s 203.0.113.0/24 -j DROP", True),
+        ("ACCEPT", "-s 192.0.2.0/24 -j DROP", True),
+        ("DROP", "-s 192.0.2.0/24 -j ACCEPT", False),
+        ("DROP", "-s 203.0.113.0/24 -p tcp --dport 22 -j ACCEPT", False),
+        ("ACCEPT", "-s 203.0.113.9/32 -j DROP", False),
+        ("ACCEPT", "-m set --match-set banned src -j DROP", False),
+    ],
+)
+@pytest.mark.parametrize("host", ["d1", "r1"])
+def test_a_firewall_that_keeps_only_some_sources_out_is_no_outage(host, policy, rule, is_excused):
+    tables = ruleset_iptables.parse(f"*filter\n:INPUT {policy} [0:0]\n-A INPUT {rule}\n", 4)
+    admitted = admission.describe_admission(tables, ruleset.Packet(4, "tcp", VIP, 80))
+    cluster = Cluster()
+    if host == "d1":
+        cluster.director(host)["admissions"] = {WEB: admitted}
+    else:
+        cluster.path(host)["admission"] = admitted
+    verdict = judge_cluster(survey_of(cluster, d2=measurement(0)))
+    assert (verdict.serves, f"the firewall of {host} admits" in verdict.lines[-1]) == (is_excused, is_excused)
+
+
+def describe_running(method="DR", active=SERVERS, **more):
+    place = {"protocol": "TCP", "address": VIP, "port": 80, "is_local": True, "is_removed": False}
+    return {WEB: {**place, "methods": dict.fromkeys(SERVERS, method), "active": active, **more}}
+
+
+def find(text, before, after, *, running=None, damage=None, changed=("d1", "d2")):
+    """The regressions of a change from a service on port 80 to `text`. damage: changes both sets of reports."""
+    old, new = Cluster(text), Cluster(text)
+    old.director("d1").update(running=running or describe_running(), table=Cluster().director("d1")["table"])
+    for cluster in (old, new) if damage else ():
+        damage(cluster)
+    survey = survey_of(old, d2=before)
+    baseline = json.loads(json.dumps(regressions.record_baseline(survey, judge_cluster(survey))))
+    return regressions.find_regressions(baseline, judge_cluster(survey_of(new, d2=after), after_change=True), changed)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "reverts"),
+    [
+        (6, 6, False),
+        (6, 3, True),
+        (6, 0, True),
+        (3, 0, True),
+        (3, 2, False),
+        (0, 0, False),
+        (0, 3, False),
+        (None, 0, True),
+    ],
+)
+def test_only_a_service_that_got_worse_reverts_a_change(before, after, reverts):
+    found = find(None, None if before is None else measurement(before), measurement(after))
+    assert [regression.directors for regression in found] == [["d1"]] * reverts
+
+
+def test_a_change_of_the_backup_alone_is_not_blamed():
+    assert find(None, measurement(6), measurement(0), changed=["d2"]) == []
+
+
+@pytest.mark.parametrize(("before", "after", "reverts"), [(6, 0, True), (6, 6, False), (0, 0, False)])
+def test_a_working_service_is_not_replaced_by_a_failing_one(before, after, reverts):
+    found = find(router() + service(head=f"{VIP} 81"), measurement(before), measurement(after, f"TCP {VIP}:81"))
+    assert [regression.names for regression in found] == [[f"TCP {VIP}:81", WEB]] * reverts
+
+
+def test_a_typo_in_the_address_is_reverted_without_a_measurement():
+    (regression,) = find(router() + service(head="192.0.2.88 80"), None, None)
+    assert regression.directors == ["d1"]
+    assert "no director has 192.0.2.88" in regression.text
+
+
+def test_a_removal_and_a_new_service_that_is_not_ready_go_through():
+    assert find(router(), measurement(6), None) == []
+    assert find(router() + service() + service(head=f"{VIP} 81"), measurement(6), measurement(0, f"TCP {VIP}:81")) == []
+
+
+@pytest.mark.parametrize(("earlier_method", "reverts"), [("DR", True), ("NAT", False)])
+def test_nat_without_a_gateway_is_reverted_by_the_rules_if_it_is_new(earlier_method, reverts):
+    def remove_gateway(cluster):
+        cluster.path("r1")["gateway"] = ""
+
+    text = router() + service("NAT")
+    found = find(text, None, measurement(0), running=describe_running(earlier_method), damage=remove_gateway)
+    assert ["no-way-back" in regression.text for regression in found] == [True] * reverts
+
+
+@pytest.mark.parametrize(("active", "reverts"), [([ADDRESSES["r1"]], True), ([], False)])
+def test_the_last_server_that_gets_clients_is_not_removed(active, reverts):
+    def drain_r2(cluster):
+        cluster.director("d1")["table"][WEB][f"{ADDRESSES['r2']}:80"] = 0
+
+    text = router() + service().replace(f"real_server {ADDRESSES['r1']} 80 {{\nTCP_CHECK {{\n}}\n}}\n", "")
+    assert len(find(text, None, None, running=describe_running(active=active), damage=drain_r2)) == reverts
+
+
+def test_the_rejection_names_the_value_that_accepts_it():
+    found = find(None, measurement(6), measurement(0))
+    assert f"""-e '{{"lvs_accept_regressions": ["{WEB}"]}}'""" in regressions.format_rejections(found, [])["d1"]
+    assert regressions.format_rejections(found, [WEB]) == {}
+    assert regressions.format_rejections(found, [f"TCP {VIP}:443"])
+
+
+def test_before_a_change_only_running_services_get_requests():
+    targets = plan(router() + service(head=f"{VIP} 81"))
+    selected = select_running("default", targets, describe_running(is_removed=True), [VIP])
+    assert [(target["address"], target["port"]) for target in selected] == [(VIP, 80)]
