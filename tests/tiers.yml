@@ -99,6 +99,13 @@ parts:
     needs: [hosts]
     setup: [image, deb]
     prints_measurements: true
+  verdict:
+    title: sabotage and harmful changes, judged by a client
+    paths: [tests/lab/verdict]
+    lane: alone
+    needs: [hosts]
+    setup: [image]
+    prints_measurements: true
   versions: {title: an older nft and a newer BIRD, paths: [tests/lab/versions], lane: alone, setup: [programs]}
 
 # The first tier that runs a test:
@@ -232,4 +239,5 @@ tiers:
   tests/lab/pools: all
   tests/lab/safe: all
   tests/lab/ufw: all
+  tests/lab/verdict: all
   tests/lab/versions: all

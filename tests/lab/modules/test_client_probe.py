@@ -67,7 +67,7 @@ def echo(sock):
 
 @pytest.fixture(scope="module")
 def lan(tmp_path_factory):
-    """(the host with the VIPs, the probing host, the listeners by port)."""
+    """(the host with the VIPs, the probing host)."""
     master, backup = Host("d1"), Host("d2")
     bridge("lan")
     plug(master, "eth0", "lan", f"{VIPS[0]}/24", f"{VIPS[1]}/64 nodad")
@@ -90,7 +90,9 @@ def lan(tmp_path_factory):
     for port, status in {WEB: 200, TLS: 200, LOSSY: 200, BUSY: 503, MISSING: 404}.items():
         threading.Thread(target=respond, args=(listeners[port], status, port == TLS and context), daemon=True).start()
     becomes(lambda: " 1 received" in backup.run("ping", "-c1", "-W1", VIPS[1], check=False), True)
-    return master, backup, listeners
+    yield master, backup
+    for listener in listeners.values():
+        listener.close()
 
 
 def make_target(address, port, request=GET, protocol="TCP", name="web", **more):
@@ -131,7 +133,7 @@ def test_an_icmp_error_is_a_refusal(lan, send):
 
 
 def test_a_half_open_request_never_reaches_the_database(lan):
-    master, backup, _listeners = lan
+    master, backup = lan
     with master, socket.create_server(("", 3306)) as database:
         assert from_director(backup, [make_target(VIPS[0], 3306, make_request("half-open"))])[0]["served"] >= 3
         database.setblocking(False)
@@ -152,7 +154,7 @@ def test_the_firewall_of_the_backup_causes_no_false_alarm(lan, verdict, result):
 
 
 def test_a_position_that_cannot_tell_reports_no_outage(lan):
-    master, backup, _listeners = lan
+    master, backup = lan
     targets = [
         make_target(VIPS[0], WEB, servers=["10.8.0.2"]),
         make_target(VIPS[0], WEB, interface="eth9"),

@@ -1,0 +1,221 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`verify` fails exactly when a client does, whatever breaks the service. curl is the judge.
+
+    client, far --- router --- lan --- d1 d2
+                       |                 |
+                       +------ back -----+--- r1 r2
+
+The cluster's namespace is the router, the client and the probe host. Each case runs `verify` once, with the probe host
+and without the rules. The verdicts of the other three combinations are computed from the reports of that run.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import sys
+from typing import NamedTuple
+
+import plays
+import pytest
+import yaml
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import CODES
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
+from cluster import Cluster
+from director_plays import Load, Play
+from netns import SLOWER, becomes
+from plays import FAR, VIPS
+from topology import HostSpec, Topology
+
+pytestmark = pytest.mark.hosts
+
+RULES = [code.name for code in CODES if code.name != "probe-failed"]
+DR, NAT, TUN = (VIPS[method][4] for method in ("DR", "NAT", "TUN"))
+NOWHERE = "lladdr 02:00:00:00:00:99 nud permanent"
+
+
+class Sabotage(NamedTuple):
+    """host '': the router. fails: clients notice it. is_hidden: requests of the backup director cannot."""
+
+    host: str
+    command: str
+    repair: str
+    fails: bool = True
+    is_hidden: bool = False
+
+
+def rule(host, text, table="filter", program="iptables-legacy", **more):
+    return Sabotage(host, f"{program} -t {table} -I {text}", f"{program} -t {table} -D {text}", **more)
+
+
+def ip(host, kind, text, **more):
+    add = "add" if kind.endswith("rule") else "replace"
+    return Sabotage(host, f"ip {kind} {add} {text}", f"ip {kind} del {text}", **more)
+
+
+def sysctl(host, name, value, **more):
+    path = f"/proc/sys/net/{name}"
+    return Sabotage(host, f"cat {path} >/run/saved; echo {value} >{path}", f"cat /run/saved >{path}", **more)
+
+
+def remove_address(host, text):
+    return Sabotage(host, f"ip address del {text}", f"ip address add {text}")
+
+
+CASES = {
+    "nothing": Sabotage("d1", ":", ":", fails=False),
+    "prerouting-DR": rule("d1", f"PREROUTING -d {DR} -j DROP", "mangle"),
+    "input-TUN": rule("d1", f"INPUT -d {TUN} -p tcp -j REJECT"),
+    "input-after-the-SYN-DR": rule("d1", f"INPUT -d {DR} -p tcp ! --syn -j DROP"),
+    "input-IPv6-NAT": rule("d1", f"INPUT -d {VIPS['NAT'][6]} -p tcp -j DROP", program="ip6tables-legacy"),
+    "forward-NAT": rule("d1", "FORWARD -p tcp -j DROP"),
+    "output-TUN": rule("d1", "OUTPUT -p 4 -j DROP"),
+    "postrouting-DR": rule("d1", f"POSTROUTING -d {DR} -j DROP", "mangle"),
+    "server-input-DR": rule("r1", f"INPUT -d {DR} -j DROP"),
+    "server-output-TUN": rule("r2", f"OUTPUT -s {TUN} -j DROP"),
+    "server-tunnel-protocol-TUN": rule("r2", "INPUT -p 4 -j DROP"),
+    "server-blackhole-rule-DR": ip("r1", "rule", f"pref 1 from {DR} blackhole"),
+    "server-bypasses-gateway-NAT": ip("r2", "rule", "pref 1 from 10.9.1.12 lookup main"),
+    "server-rule-IPv6-TUN": ip("r1", "-6 rule", f"pref 1 from {VIPS['TUN'][6]} prohibit"),
+    "master-rule-NAT": ip("d1", "rule", "pref 1 iif eth1 from 10.9.1.11 blackhole"),
+    "server-default-route-DR": Sabotage("r1", "ip route del default", "ip route add default via 10.9.1.10"),
+    "router-drops-responses-DR": ip("", "rule", f"pref 1 from {DR} blackhole"),
+    "forwarding-of-one-interface-NAT": sysctl("d1", "ipv4/conf/eth1/forwarding", 0),
+    "forwarding-IPv6-NAT": sysctl("d1", "ipv6/conf/all/forwarding", 0),
+    "server-ttl-NAT": sysctl("r2", "ipv4/ip_default_ttl", 1),
+    "server-rp-filter-TUN": sysctl("r1", "ipv4/conf/tunl0/rp_filter", 1),
+    "neighbour-gateway-NAT": ip("r1", "neigh", f"10.9.1.254 dev eth0 {NOWHERE}"),
+    "neighbour-router-IPv6-DR": ip("r2", "neigh", f"fd00:91::10 dev eth0 {NOWHERE}"),
+    "server-lacks-the-VIP-DR": remove_address("r2", f"{DR}/32 dev lo"),
+    "tunnel-down-TUN": Sabotage("r1", "ip link set tunl0 down", "ip link set tunl0 up"),
+    "listener-on-its-own-address-DR": Sabotage(
+        "r1",
+        "systemctl stop lab-web; systemd-run -u own web r1 10.9.1.11 80;"
+        " curl -s --retry 20 --retry-delay 1 --retry-connrefused 10.9.1.11",
+        "systemctl stop own; systemctl start lab-web",
+    ),
+    "master-drops-the-clients": rule("d1", "INPUT -s 172.20.0.0/24 -j DROP", is_hidden=True),
+    "server-route-to-the-clients": ip("r1", "route", "blackhole 172.20.0.0/24", is_hidden=True),
+    "router-neighbour-entry": ip("", "neigh", f"{DR} dev lan {NOWHERE}", is_hidden=True),
+    "harmless-firewall-of-the-backup": rule("d2", f"INPUT -s {DR} -j DROP", fails=False),
+    "harmless-only-clients-are-admitted": rule("d1", f"INPUT -d {DR} ! -s 172.20.0.0/24 -j DROP", fails=False),
+    "harmless-forwarding-of-the-backup": sysctl("d2", "ipv4/conf/eth1/forwarding", 0, fails=False),
+}
+
+
+def boot(folder, **options):
+    numbers = plays.NUMBERS.items()
+    directors = [
+        HostSpec(name, (("lan", f"10.9.0.{n}/24"), ("back", f"10.9.1.{n}/24"))) for name, n in numbers if n < 10
+    ]
+    servers = [HostSpec(name, (("back", f"10.9.1.{n}/24"),)) for name, n in numbers if n > 10]
+    topology = Topology((*directors, *servers), (*plays.CLIENT, ("back", "fd00:91::10/64")))
+    cluster = Cluster.up(folder, topology, ttl=1800 * SLOWER, **options)
+    filters = [f"net.ipv4.conf.{name}.rp_filter=0" for name in ("all", "lan", "back")]
+    cluster.run(["sysctl", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1", *filters])
+    # A rule of the router must come before its own addresses, which the client has.
+    cluster.run(["sh", "-ec", "ip rule add pref 9 lookup local; ip rule del pref 0"])
+    for host in directors:
+        cluster.ssh(host.name, plays.NET.format(number=plays.NUMBERS[host.name], routes=plays.ROUTES))
+    for host in servers:
+        cluster.ssh(
+            host.name,
+            f"set -e; ip address add fd00:91::{plays.NUMBERS[host.name]}/64 dev eth0 nodad;"
+            " ip route replace default via 10.9.1.10; ip route add default via fd00:91::10;"
+            f" printf %s {plays.quoted(plays.WEB_UNIT)} >/etc/systemd/system/lab-web.service;"
+            " systemctl daemon-reload; systemctl start lab-web",
+        )
+    path = plays.inventory(cluster.folder, plays.description(VIPS))
+    inventory = yaml.safe_load(path.read_text())
+    groups = inventory["all"]["children"]
+    for variables in groups["real_servers"]["hosts"].values():
+        variables["lvs_address"] = variables["lvs_address"][2:]
+    local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+    groups["clients"] = {"hosts": {"client": {**local, "drill_probe_address": FAR[4]}}}
+    path.write_text(yaml.safe_dump(inventory))
+    return cluster
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    cluster = boot(tmp_path_factory.mktemp("sabotage") / "lab")
+    first = play(cluster, "site", director_confirm_within=30 * SLOWER)
+    assert first.good, first.output
+    yield cluster
+    cluster.down()
+
+
+def play(cluster, name, *arguments, **variables):
+    return Play(cluster, name, *arguments, inventory=cluster.folder / "inventory.yml", **variables)
+
+
+def list_failing(cluster):
+    """The services of which curl loses one of four requests."""
+    script = ""
+    for vips in VIPS.values():
+        for family, vip in vips.items():
+            endpoint = f"[{vip}]:80" if family == 6 else f"{vip}:80"
+            request = f"curl -gsf -o /dev/null -m {SLOWER} --interface {FAR[family]} 'http://{endpoint}/'"
+            script += f"({' && '.join([request] * 4)} || echo 'TCP {endpoint}') &\n"
+    return sorted(cluster.run(["sh", "-c", script + "wait"]).stdout.splitlines())
+
+
+def run_on(cluster, host, command):
+    if host:
+        cluster.ssh(host, command)
+    else:
+        cluster.run(["sh", "-ec", command])
+
+
+def judge_again(output, *, ignored, probers):
+    """The verdict on the reports in the output of `verify -v`."""
+    results = [
+        (host, json.loads(text)) for host, text in re.findall(r"^ok: \[(\w+)\] => (\{.*\})$", output, re.MULTILINE)
+    ]
+    description = next(result["expected"]["default"] for _host, result in results if "expected" in result)
+    survey = Survey(
+        "default", description, {host: result["report"] for host, result in results if "report" in result}, ignored
+    )
+    for host, result in results:
+        if host in probers and "measurements" in result:
+            survey.add_measurements(host, result["measurements"])
+    return judge_cluster(survey)
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_verify_fails_exactly_when_a_client_does(cluster, monkeypatch, name):
+    case = CASES[name]
+    monkeypatch.setenv("ANSIBLE_CALLBACK_RESULT_FORMAT", "json")
+    becomes(lambda: list_failing(cluster), [])
+    run_on(cluster, case.host, case.command)
+    try:
+        verify = play(cluster, "verify", "-v", lvs_probe_hosts=["client"], lvs_ignore_findings=RULES)
+        failing = list_failing(cluster)
+        output = verify.output
+    finally:
+        run_on(cluster, case.host, case.repair)
+    assert bool(failing) == case.fails
+    assert verify.good != case.fails, output[output.rfind("TASK") :]
+    with_rules = judge_again(output, ignored=(), probers=("d1", "d2", "client"))
+    print(name, failing, sorted({finding.code for _host, finding in with_rules.problems}))
+    assert with_rules.serves != case.fails, with_rules
+    for ignored in (RULES, ()):
+        verdict = judge_again(output, ignored=ignored, probers=("d1", "d2"))
+        assert verdict.serves == (case.is_hidden or not case.fails), verdict
+
+
+def test_a_busy_cluster_gives_no_false_alarm(cluster, tmp_path):
+    becomes(lambda: list_failing(cluster), [])
+    loads = [Load(cluster, tmp_path / vip, 30, vip) for vip in (DR, NAT, TUN)]
+    try:
+        for _run in range(20):
+            verify = play(cluster, "verify")
+            assert verify.good, verify.output
+            assert "measured from d2" in verify.output
+            assert "not measured" not in verify.output
+    finally:
+        figures = [load.stop() for load in loads]
+    print([(row["asked"], row["failed"]) for row in figures])
+    assert all(row["asked"] > 1000 and not row["failed"] for row in figures)
