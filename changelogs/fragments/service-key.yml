@@ -6,3 +6,5 @@ bugfixes:
   - The verdict and ``doctor`` find NAT responses that Docker's ``FORWARD`` policy drops, and print the rule that accepts them.
   - The verdict calls a drained server drained. An unknown master of a VIP is an error, and so is an unprepared server that gets
     clients from any director.
+  - A real server that changes from NAT or TUN to DR under traffic no longer loses its new clients. The director gets a host
+    route to it, with protocol number 77.

@@ -14,6 +14,7 @@ import contextlib
 import gc
 import json
 import logging
+import os
 import random
 import select
 import time
@@ -58,6 +59,7 @@ from .host_settings_io import list_lost_settings
 from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
+from .method_changes_io import MethodChanges
 from .notices import CheckChange, Notices, default_user
 from .problems import list_problems
 from .runtime_weights import RuntimeWeights
@@ -167,6 +169,7 @@ def run(
         checker.status,
         problems=lambda: [
             *list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
+            *checker.methods.list_problems(),
             *list_missing_rules(checker.document),
             *list_lost_settings(checker.document),
             *checker.notices.notifier.list_problems(),
@@ -218,6 +221,7 @@ class Checker:
         self.loads = Loads()
         self._load_changed: set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
+        self.methods = MethodChanges(lambda: self.document.net_namespace_ipvs)
         self.table = KernelTable(lambda: self.document.net_namespace_ipvs)
         self._verdicts: dict[str, list[pool_state.Verdict]] = {}
         self._changes: dict[str, list[CheckChange]] = {}
@@ -241,6 +245,7 @@ class Checker:
     def open_journals(self, drains: str) -> None:
         """Load the drains from this file, and the weights that are kept beside it."""
         self.drains.open(drains)
+        self.methods.open(os.path.dirname(drains))
         self.weights.open(find_weights_journal(drains))
 
     def _apply_requests(self) -> None:
@@ -293,6 +298,7 @@ class Checker:
                 shares = plan_checks.known_shares(service, before or {})
                 self.states[name] = self.loads.resume(service, self.states[name], shares, self.loop.now())
             reports.append((service, effects))
+        self.methods.update(self.plan, current)
         self._sync_table(current)
         for service, effects in reports:  # after the table is set: logging may take long
             self._report(service, effects)
@@ -314,6 +320,7 @@ class Checker:
         self._set_process()
         self.plan = plan_checks.plan(document, default_user(document), before)
         self.notices.configure_services(self.plan.services.values())
+        self.methods.update(self.plan)
         self._apply_requests()
         for line in checker_status.describe_removals(before.services, self.plan.services):
             log.info(*line)
@@ -447,6 +454,7 @@ class Checker:
             self.table.ipvs.close()
         if self.announcements is not None:
             self.announcements.close()
+        self.methods.stop()
         self.notices.close()
 
     def _set_process(self) -> None:
@@ -694,6 +702,7 @@ class Checker:
             self.scripts.flush()
         self._apply_verdicts()
         change_count = self._sync_table() + self._sync_settings(self.sync, self.timeouts)
+        self.methods.repair()
         self._announce(repair=True)
         if change_count:
             self.table.counters["repaired"] += change_count

@@ -24,7 +24,7 @@ from ..engine import layout
 from ..host.detach import DetachError, detach
 from ..paths import UNIT_FOLDER
 from ..text import from_octets, octets
-from . import addresses_io, adverts, history_io, install_io, present_io, state_io, undo, watch
+from . import addresses_io, adverts, history_io, install_io, methods_io, present_io, state_io, undo, watch
 from .history_io import STORE
 from .judge import SELF, describe_instance, holders
 from .observer import Observer
@@ -159,6 +159,7 @@ class Director:
                 os.rmdir(os.path.dirname(wanted.path))
         if refused:
             raise watch.ApplyError("\n".join(refused))
+        self.warnings += methods_io.prepare_routes(self.change.before, wanted)
 
     def _install(self, revision: Revision, *, restart: bool = False, check: Callable[[], None] | None = None) -> None:
         """Install a revision, and keep the addresses of changed routers until an engine has them again."""
@@ -188,6 +189,7 @@ class Director:
         undo.log_revert(self._mask("; ".join(reasons)))
         try:
             self._install(self.change.before)
+            methods_io.prune_routes(self.change.before)
             # After an error this is not called, so that undo.py tries again when the guard has ended.
             self._disarm()
         except (*install_io.ERRORS, watch.ApplyError) as error:
@@ -251,6 +253,7 @@ class Director:
         alarm(0)
         self.change.save()
         self._disarm()
+        methods_io.prune_routes(self.change.wanted)
 
     def arm(self) -> None:
         """Prepare the recovery for the case that the guard is killed, see undo.arm. Raises ChangeError."""

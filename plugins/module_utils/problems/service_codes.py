@@ -203,6 +203,13 @@ CODES = (
         "bind the service to the VIP and to the host's own address",
     ),
     Code(
+        "dr-route-missing",
+        WARNING,
+        Source.AGENT,
+        "A server has changed to DR, and the host route that it needs beside its older connections cannot be added.",
+        "install iproute2, and check `ip route get SERVER`; the agent tries again every 10 seconds",
+    ),
+    Code(
         "no-way-back",
         ERROR,
         Source.PLAY | Source.SEGMENT,

@@ -28,7 +28,7 @@ from ..director_files import file_io, output, scripts, validate
 from ..drain import records_io
 from ..engine import commands, layout, service_options
 from ..engine import install_io as package
-from ..host import firewall
+from ..host import dr_routes_io, firewall
 from ..paths import CONFIG_FILE
 from ..text import from_octets, octets
 
@@ -228,6 +228,7 @@ def forget(task: Task) -> Values:
     there = [*history_io.list_paths(), *undo.list_pending_files(), *records_io.list_record_paths()]
     if there and not task.check_mode:
         records_io.forget()
+        dr_routes_io.remove_routes(dr_routes_io.list_servers())
         undo.disarm()
         history_io.remove()
     diff = {"before": "".join(f"{path}\n" for path in there), "after": ""}
