@@ -174,6 +174,7 @@ class Server(_Server, total=False):
     load: Load
     runtime_weight: int
     backup: bool
+    drained: bool
     traffic: dict[str, int]
 
 
@@ -198,6 +199,10 @@ class Pool(_Pool, total=False):
     """
 
     backup_pool: BackupPool
+    key: str
+    """The ServiceKey as text; that of the first member for a group."""
+    suspended: bool
+    """Its checks rest because of ha_suspend."""
     ports: str
     traffic: dict[str, int]
 
@@ -267,6 +272,8 @@ class Announced(TypedDict):
     table: int
     withdrawn: bool
     refused: str
+    daemon: str
+    """Either "ok", or why no routing daemon passes the routes on."""
     routers: Mapping[str, str]
     addresses: dict[str, str]
 

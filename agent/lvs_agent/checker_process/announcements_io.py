@@ -8,6 +8,7 @@ stops, it withdraws the announcements and keeps serving until the routers send n
 
 from __future__ import annotations
 
+import contextlib
 import logging
 import os
 import time
@@ -188,11 +189,15 @@ class Announcements:
         if self.table is None:
             return None
         metrics = {entry.address: entry.metric for entry in self._read() if entry.table == self.table}
+        routing = bird_io.Routing("its network namespace cannot be entered", {})
+        with contextlib.suppress(OSError), inside(self._namespace):
+            routing = bird_io.read_routing()
         return {
             "table": self.table,
             "withdrawn": self.withdrawn,
             "refused": self.refused,
-            "routers": bird_io.sessions(),
+            "daemon": routing.daemon,
+            "routers": routing.sessions,
             "addresses": {
                 address: STATE_NAMES.get(metrics.get(address, 0), "announced") for address in sorted(self._metrics)
             },

@@ -171,7 +171,7 @@ def run(
             *list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
             *checker.methods.list_problems(),
             *list_missing_rules(checker.document),
-            *list_lost_settings(checker.document),
+            *list_lost_settings(checker.document, services=checker.plan.services.values()),
             *checker.notices.notifier.list_problems(),
         ],
         handlers={
@@ -577,7 +577,14 @@ class Checker:
         pools = ((service, self.states[name]) for name, service in self.plan.services.items())
         results = self.runner.results()
         return checker_status.report(
-            pools, results, self.loads, rest, now=self.loop.now(), weights_time=self.weights_time
+            pools,
+            results,
+            self.loads,
+            rest,
+            now=self.loop.now(),
+            weights_time=self.weights_time,
+            find_drained=self.drains.find_drained,
+            suspended=self.presence.suspended if self.presence else (),
         )
 
     # -- verdicts --------------------------------------------------------------

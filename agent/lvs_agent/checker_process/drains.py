@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Callable
 from ..control import events
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.table import F_SCHED1
+from ..plan.checks import destination_in
 from ..pool import drain, state
 from . import drain_file
 
@@ -154,6 +155,18 @@ class Drains:
         if expired is None and drain.is_in_maintenance(self.files, self._hosts, address, port):
             return False
         return expired
+
+    def find_drained(self, service: Service) -> dict[str, bool]:
+        """Return the servers that are drained on every port of a virtual server, and whether each is cut off."""
+        if not self.drains and not self.files:
+            return {}
+        now = self.clock()
+        drained = {}
+        for name in service.real_servers:
+            states = {self.is_expired(*destination_in(service, key, name).key, now) for key in service.keys}
+            if states and None not in states:
+                drained[name] = all(states)
+        return drained
 
     # requests
 

@@ -6,17 +6,21 @@ they go on succeeding. The role's files say what this host needs; `lvs-agent doc
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils import paths
+from ansible_collections.lvs.cluster.plugins.module_utils.health import forwarding_io
 
+from ..ipvs.table import Forward
 from ..problem import Finding, make_finding
 from ..shares.lease_io import lacks_rules
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..plan.checks import Service
 
 _INET = 1  # NFPROTO_INET
 _UNTRACKED = "lvs_untracked"
@@ -31,18 +35,36 @@ _SYSCTLS = {
 """The code of the problem, its effect, and the file that switches the sysctl on."""
 
 
-def list_lost_settings(document: model.Document, root: Path = Path("/")) -> Iterator[Finding]:
+def list_lost_settings(
+    document: model.Document, root: Path = Path("/"), services: Iterable[Service] = ()
+) -> Iterator[Finding]:
     """The problems of this host. The role sets nothing in another network namespace."""
     if document.net_namespace or document.net_namespace_ipvs:
         return
+    lost = set()
     for name, (code, effect, file) in _SYSCTLS.items():
         if _read(root, f"/proc/sys/{name.replace('.', '/')}") == ["0"] and f"{name} = 1" in _read(root, file):
+            lost.add(code)
             yield make_finding(code, name, f"{name} is 0, so {effect}; run sysctl -w {name}=1")
+    if "forwarding-off" not in lost and (root / "proc/net/ip_vs").exists():
+        yield from _check_forwarding(services, root)
     is_needed = any(f"inet {_UNTRACKED} " in line for file in _LOADING_FILES for line in _read(root, file))
     if is_needed and lacks_rules(_INET, _UNTRACKED, 1):
         text = f"nftables has no rule in {_UNTRACKED}, so the firewall drops packets of DR and TUN as invalid"
         remedy = "run systemctl restart lvs-firewall@director; if that does not help, lvs.cluster.site"
         yield make_finding("conntrack", _UNTRACKED, f"{text}; {remedy}")
+
+
+def _check_forwarding(services: Iterable[Service], root: Path) -> Iterator[Finding]:
+    """Check the interface of each NAT server, also on a host that the role has not set up."""
+    destinations = (destination for service in services for destination in service.destinations.values())
+    servers = (destination.address for destination in destinations if destination.forward is Forward.MASQ)
+    reported = set()
+    for address, name in forwarding_io.list_blocked(servers, root):
+        if name not in reported and forwarding_io.is_remote(address):
+            reported.add(name)
+            text = f"{name} is 0, so no response of the NAT server {address} reaches its client"
+            yield make_finding("forwarding-off", name, f"{text}; run sysctl -w {name}=1")
 
 
 def _read(root: Path, path: str) -> list[str]:

@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Hashable, Iterable, Mapping
+from collections.abc import Collection, Hashable, Iterable, Mapping
 from json.encoder import encode_basestring_ascii as _quoted
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
 
@@ -40,17 +40,31 @@ def report(
     *,
     now: float,
     weights_time: float,
+    find_drained: Callable[[Service], Mapping[str, bool]] = lambda _service: {},
+    suspended: Collection[str] = (),
 ) -> str:
     """The JSON of status_types.Checker.
 
     rest: the keys besides `services`. weights_time: the time for which slow-start weights were last computed.
+    find_drained: see Drains.find_drained. suspended: the services whose checks rest because of ha_suspend.
 
     The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
     """
     checks: dict[tuple[str, Hashable], list[str]] = {}
     for key, state, last in results:
         checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now))
-    services = ",".join(_service(service, state, checks, weights_time, loads) for service, state in pools)
+    services = ",".join(
+        _service(
+            service,
+            state,
+            checks,
+            weights_time,
+            loads,
+            drained=find_drained(service),
+            is_suspended=service.name in suspended,
+        )
+        for service, state in pools
+    )
     return f'{{"services":[{services}],{_json(rest)[1:]}'
 
 
@@ -64,6 +78,9 @@ def _service(
     checks: Mapping[tuple[str, Hashable], list[str]],
     now: float,
     loads: Loads,
+    *,
+    drained: Mapping[str, bool],
+    is_suspended: bool,
 ) -> str:
     pool = service.pool
     weights = {entry.server: entry.weight for entry in pool_state.table_entries(pool, state, now) if not entry.sorry}
@@ -73,11 +90,18 @@ def _service(
         slow = key in state.slow_starts and now < state.slow_starts[key] + pool.slow_start
         override = "" if server.override is None else f'"runtime_weight":{server.override},'
         backup = '"backup":true,' if server.backup else ""
+        drain = ""
+        if key in drained:
+            drain = '"drained":true,'
+            if drained[str(key)]:
+                weights.pop(key, None)
+            elif key in weights:
+                weights[key] = 0
         servers.append(
             f'{{"name":{_quoted(str(key))},"alive":{_JSON_BOOLEANS[state.server_states[key].up]},'
             f'"held":{_JSON_BOOLEANS[key in state.held]},"slow_start":{_JSON_BOOLEANS[slow]},'
             f'"configured_weight":{server.weight},"weight":{weights.get(key, "null")},'
-            f"{backup}{override}{_load(service, str(key), loads)}"
+            f"{backup}{drain}{override}{_load(service, str(key), loads)}"
             f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
         )
     head: Pool = {
@@ -90,6 +114,10 @@ def _service(
     }
     if pool.failover_threshold is not None:
         head["backup_pool"] = {"in": state.backup_in, "threshold": pool.failover_threshold}
+    if service.services:
+        head["key"] = str(service.services[0].key)
+    if is_suspended:
+        head["suspended"] = True
     block = service.block
     if block.ports:
         head["ports"] = f"{block.ports_protocol} {block.ports_address} ports {format_ports(block.list_port_ranges())}"

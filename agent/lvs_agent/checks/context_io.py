@@ -62,6 +62,8 @@ class Context:
         """The known states of BFD sessions, 1 or 0."""
         self.suspended: Callable[[Key], bool] | None = None
         """Returns whether a check is suspended (ha_suspend); its verdict stays unchanged. None: no check is."""
+        self.on_postponed: Callable[[Key, OSError], None] | None = None
+        """Called after every attempt that could not be made."""
         self.on_attempt: Callable[[Key, State, Outcome], None] | None = None
         """Called after every attempt, for an owner that counts the results itself."""
         self._contexts: dict[Tls, ssl.SSLContext] = {}

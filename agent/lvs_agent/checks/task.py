@@ -166,6 +166,9 @@ class Task(Generic[CheckT_co]):
         self.context.repeating.discard(self)
         self.context.count_local_error(self.check.name, error)
         self.context.failing.update(dict.fromkeys(self.keys, f"{self.check.name}: {error}"))
+        if self.context.on_postponed is not None:
+            for key in self.keys:
+                self.context.on_postponed(key, error)
         self.state = postpone(self.schedule, self.state, self.loop.now())
         self.wait()
 

@@ -35,7 +35,7 @@ COMMANDS: dict[str, Command] = {
         "FILE...",
         "check configuration files; exit status 0 valid, 1 warnings (--strict), 2 errors, 3 unreadable.",
     ),
-    "explain": Command("cli.language", "explain", "CODE", "explain a finding, with a wrong and a right example."),
+    "explain": Command("cli.language", "explain", "CODE", "explain a finding in a file or a run-time problem."),
     "fmt": Command(
         "cli.language",
         "fmt",

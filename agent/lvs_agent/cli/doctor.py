@@ -11,14 +11,16 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health import (
     director_checks,
+    director_io,
     engine_state,
     expectations,
     facts_io,
     host_io,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 
 from ..control import unix
+from ..problem import make_finding
 from .check import ERRORS, OK, UNREADABLE, WARNED, print_findings, print_skipped, read
 from .operate import request_parser, served_file
 
@@ -27,12 +29,7 @@ if TYPE_CHECKING:
 
     from ..config.load import Config
 
-_SCRIPT_REMEDY = "make the script exist, begin with #!, and belong to root: chown root: FILE; chmod 755 FILE"
-_FILE_REMEDIES = {
-    "missing-script": _SCRIPT_REMEDY,
-    "unusable-script": _SCRIPT_REMEDY,
-    "no-packet-filter": "install nftables",
-}
+_HOST_FAULTS = ("missing-script", "unusable-script", "no-packet-filter")
 """The findings of `lvs-agent check` that are faults of the host and not of the file."""
 
 
@@ -78,18 +75,19 @@ def examine_host(config: Config, socket_path: str) -> list[Finding]:
     findings = director_checks.check_director(expected, facts)
     findings += director_checks.check_service_addresses(expected, facts.links, host_io.read_local_networks())
     findings += [
-        Finding(ERROR, one.code, f"{one.file}:{one.line}: {one.message}", _FILE_REMEDIES[one.code])
-        for one in config.findings
-        if one.code in _FILE_REMEDIES
+        make_finding(finding.code, "", f"{finding.file}:{finding.line}: {finding.message}")
+        for finding in config.findings
+        if finding.code in _HOST_FAULTS
     ]
     status = _ask_status(socket_path) if "lvs-agent" in facts.engines or not facts.engines else None
     # Outside its unit an agent is recognised by these children, which a file need not start.
     is_idle = status is not None and not {"vrrp", "checker"} & set(status["processes"])
     if "lvs-agent" in facts.engines or is_idle:
-        findings += engine_state.check_status(status)
+        findings += engine_state.drop_confirmed(engine_state.check_status(status), findings)
+    elif "keepalived" in facts.engines:
+        findings += director_io.check_keepalived(expected)
     elif not facts.engines:
-        cause = "neither lvs-agent nor keepalived runs"
-        findings.append(Finding(WARNING, "no-engine", cause, "systemctl enable --now lvs-agent"))
+        findings.append(make_finding("no-engine", "", "neither lvs-agent nor keepalived runs"))
     return sorted(findings, key=lambda finding: finding.level != ERROR)
 
 

@@ -11,6 +11,8 @@ import sys
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain as catalogue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, formatter, mapping, suggest, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import masked
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import BY_NAME
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.explanation import explain_code
 
 from ..atomic_io import replace_file
 from ..text import octets
@@ -21,19 +23,23 @@ from .parser import parser
 
 def explain(arguments: list[str]) -> int:
     """Print the explanation of one code, or the list of all; status 2 for an unknown code."""
-    p = parser("explain", "Explain a finding, with a wrong and a right example.")
+    p = parser("explain", "Explain a finding in a file or a run-time problem.")
     p.add_argument("code", nargs="?", help="the word in the brackets of a finding (default: list all)")
     code = p.parse_args(arguments).code
+    codes = sorted({*catalogue.codes(), *BY_NAME})
     if code is None:
-        print("\n".join(catalogue.codes()))
+        print("\n".join(codes))
         return 0
     explanation = catalogue.explain(code)
-    if explanation is None:
-        near = suggest.nearest(code, catalogue.codes())
+    texts = [explanation.render()] if explanation else []
+    if code in BY_NAME:
+        texts.append(explain_code(BY_NAME[code]))
+    if not texts:
+        near = suggest.nearest(code, codes)
         hint = f"did you mean {near!r}?" if near else "lvs-agent explain lists them all"
         print(f"lvs-agent: no finding has the code {code!r}; {hint}", file=sys.stderr)
         return 2
-    print(explanation.render())
+    print("\n\nAt run time: ".join(texts))
     return 0
 
 

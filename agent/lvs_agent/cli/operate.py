@@ -81,7 +81,11 @@ def _try_request(
 def status(arguments: list[str]) -> int:
     """Print the status once, or repeatedly: on a terminal as a refreshed screen, else one after the other."""
     p = request_parser("status", "Show the running agent's problems, virtual routers and servers.")
-    p.epilog = "exit status: 0 the agent answered, also if it has problems; 3 it did not"
+    p.epilog = (
+        "exit status: 0 the agent answered, also if it has problems; 3 it did not."
+        " With --check: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (no response)"
+    )
+    p.add_argument("--check", action="store_true", help="act as a Nagios plugin: print only the problems")
     p.add_argument("--json", action="store_true", help="print JSON; with --watch, one document on each line")
     p.add_argument(
         "--watch",
@@ -92,20 +96,44 @@ def status(arguments: list[str]) -> int:
         help="repeat until interrupted (default: every 2 seconds)",
     )
     options = p.parse_args(arguments)
+    if options.check and (options.json or options.watch is not None):
+        print("LVS UNKNOWN - --check cannot be combined with --json or --watch")
+        return UNREADABLE
+    if options.check:
+        return _check(options.socket)
     if options.watch is not None:
         return _watch(options.socket, options.watch, as_json=options.json)
+    return _print_status(options.socket, as_json=options.json)
+
+
+def _print_status(path: str, *, as_json: bool) -> int:
     gc.disable()  # the answer may be long, and the process ends soon
-    if options.json and not sys.stdout.isatty():  # for programs: as received
-        text = _try_request(unix.ask_text, {"command": "status"}, options.socket)
+    if as_json and not sys.stdout.isatty():  # for programs: as received
+        text = _try_request(unix.ask_text, {"command": "status"}, path)
         if text is None:
             return UNREADABLE
         print(text.strip()[len(_STATUS) : -1] if text.startswith(_STATUS) else text)
         return DONE
-    answer = send_request({"command": "status"}, options.socket)
+    answer = send_request({"command": "status"}, path)
     if answer is None:
         return UNREADABLE
-    print(json.dumps(answer["status"], indent=1) if options.json else _screen(answer["status"]))
+    print(json.dumps(answer["status"], indent=1) if as_json else _screen(answer["status"]))
     return DONE
+
+
+def _check(path: str) -> int:
+    """Print the problems as a Nagios plugin, which must say everything on standard output."""
+    from ..monitoring import problems  # noqa: PLC0415 - as in _screen
+    from . import status_check  # noqa: PLC0415
+
+    try:
+        listed = problems.read(unix.ask({"command": "status"}, path)["status"])
+    except (OSError, ValueError, LookupError, TypeError) as error:
+        print(f"LVS UNKNOWN - no status from {path}: {getattr(error, 'strerror', None) or error}")
+        return UNREADABLE
+    exit_status, text = status_check.summarize(listed)
+    print(text)
+    return exit_status
 
 
 def _period(text: str) -> float:

@@ -12,7 +12,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ..monitoring import problems, status_tracking
-from ..monitoring.status_words import duration, list_drain_names, name_service
+from ..monitoring.server_states import is_drained
+from ..monitoring.status_words import duration, name_service
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
@@ -194,6 +195,8 @@ def _format_announcements(screen: Screen, announced: Announced | None) -> list[s
         return []
     kinds = {"announced": "good", "last resort": "doubt"}
     rows = [(address, (word, kinds.get(word, "bad"))) for address, word in announced["addresses"].items()]
+    if announced.get("daemon", "ok") != "ok":
+        rows = [(address, ("not passed on to the routers", "bad")) for address in announced["addresses"]]
     heading = "Announced" + (" (this director is withdrawn, as asked)" if announced["withdrawn"] else "")
     return ["", screen.paint(heading, "head"), *screen.table(rows)]
 
@@ -245,6 +248,6 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
         else:
             waiting.append(f"{check['check']} not run yet")
     word = ("up", "good") if server["alive"] else ("down", "bad")
-    if drained and any(name in drained for name in list_drain_names(server["name"])):
+    if is_drained(server, drained):
         word = ("drained", "doubt") if server["alive"] else ("down, drained", "bad")
     return [server["name"], word, weight, "; ".join(notes + waiting) or "no check"]

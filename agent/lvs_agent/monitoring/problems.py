@@ -8,16 +8,19 @@ of the status. The second also serves for the status of an earlier agent, which 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from ..problem import SEVERITIES, Finding, make_finding, parse_status_row
+from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, make_finding, parse_status_row
 from . import status_tracking
+from .server_states import Impairment, find_impairment
 from .status_parts import read_instances
 from .status_words import name_service
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Service, Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Announced, Service, Status
+
+_NAMED_SERVERS = 3
 
 
 def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
@@ -29,6 +32,8 @@ def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
         except (LookupError, TypeError, AttributeError) as error:  # the rest of the status is still needed
             text = f"a part of the status cannot be evaluated ({error!r}); please report this as a bug"
             problems.append(make_finding("status-incomplete", "", text))
+    reported = list(reported)
+    problems = drop_covered(problems, [problem for problem in reported if problem.severity == CRITICAL])
     return sorted(dict.fromkeys([*problems, *reported]), key=lambda problem: SEVERITIES.index(problem.severity))
 
 
@@ -47,7 +52,10 @@ def _of_parent(status: Status) -> Iterator[Finding]:
     for name, process in status["processes"].items():
         if process.get("silent") or not process["pid"]:
             yield make_finding("process-down", name, f"the {name} child does not answer")
-        elif process["deaths"]:
+            continue
+        if not process.get("ready", True):
+            yield make_finding("process-starting", name, f"the {name} process is starting")
+        if process["deaths"]:
             times = "once" if process["deaths"] == 1 else f"{process['deaths']} times"
             text = f"the {name} child died {times}; journalctl -u lvs-agent says why"
             yield make_finding("process-died", name, text)
@@ -61,6 +69,8 @@ def _of_vrrp(status: Status) -> Iterator[Finding]:
         if instance.get("faults") and not instance.get("standby"):
             text = f"{name} is in FAULT: {status_tracking.describe_faults(instance)}"
             yield make_finding("vrrp-fault", name, text)
+        elif instance["state"] == "INIT" or (instance["state"] == "BACKUP" and not instance["master"]):
+            yield make_finding("no-master-heard", name, f"{name} is {instance['state']} and has heard no master yet")
         yield from status_tracking.list_problems(name, instance)
 
 
@@ -119,13 +129,44 @@ def _of_checker(status: Status) -> Iterator[Finding]:
         yield make_finding("no-ipvs", "", f"the kernel's IPVS table cannot be used: {checker['kernel']}")
     for text in checker.get("refused", ()):
         yield make_finding("kernel-refuses", "", f"the kernel refuses {text}")
-    announced = checker.get("announced")
-    for router, state in (announced.get("routers", {}) if announced else {}).items():
+    if "announced" in checker:
+        yield from _of_announcements(checker["announced"])
+    drains = {row["server"] for row in checker.get("drains", ())}
+    for service in checker.get("services", ()):
+        problems = list(_of_service(service))
+        yield from problems
+        if not any(problem.severity == CRITICAL for problem in problems):
+            yield from drop_covered(_of_servers(service, drains), problems)
+
+
+def _of_announcements(announced: Announced) -> Iterator[Finding]:
+    if announced.get("daemon", "ok") != "ok":
+        text = f"the routers get no routes from this director: {announced['daemon']}"
+        yield make_finding("routing-daemon-down", "", text)
+    for router, state in announced.get("routers", {}).items():
         if state != "Established":
             text = f"the router {router} gets no routes: its BGP session is in state {state}"
             yield make_finding("bgp-session-down", router, f"{text}; birdc show protocols all")
-    for service in checker.get("services", ()):
-        yield from _of_service(service)
+    for address, state in announced.get("addresses", {}).items():
+        if state == "withdrawn":
+            reason = "until lvs-agent announce" if announced["withdrawn"] else "until its services can serve"
+            text = f"{address} is withdrawn {reason}: clients fail unless another director advertises it"
+            yield make_finding("not-announced", address, text)
+        elif state != "announced":
+            yield make_finding("announced-last-resort", address, f"{address} is advertised only as a last resort")
+
+
+def _of_servers(service: Service, drains: Collection[str]) -> Iterator[Finding]:
+    """List one problem for all servers of a service that are impaired in the same way."""
+    impaired: dict[Impairment, list[str]] = {}
+    for server in service["servers"]:
+        impairment = find_impairment(service, server, drains)
+        if impairment:
+            impaired.setdefault(impairment, []).append(server["name"])
+    for (code, word), names in impaired.items():
+        count = "1 server" if len(names) == 1 else f"{len(names):,} servers"
+        listed = ", ".join(names[:_NAMED_SERVERS]) + (", ..." if len(names) > _NAMED_SERVERS else "")
+        yield make_finding(code, service["name"], f"{name_service(service)}: {count} {word} ({listed})")
 
 
 def _of_service(service: Service) -> Iterator[Finding]:
@@ -133,7 +174,8 @@ def _of_service(service: Service) -> Iterator[Finding]:
     primaries = [server["alive"] for server in service["servers"] if not server.get("backup")]
     backups = [server["alive"] for server in service["servers"] if server.get("backup")]
     sorry = "; the sorry server serves" if service["sorry_server"] and service["sorry_server"]["in"] else ""
-    if "backup_pool" in service and service["backup_pool"]["in"]:
+    used = [server for server in service["servers"] if server["alive"] and server["weight"]]
+    if used and "backup_pool" in service and service["backup_pool"]["in"]:
         text = f"{title}: the backup servers serve; {sum(primaries)} of {len(primaries)} primary servers are up"
         yield make_finding("backup-pool-serves", name, text)
     elif primaries and not any(primaries):
@@ -143,9 +185,14 @@ def _of_service(service: Service) -> Iterator[Finding]:
         yield make_finding("all-servers-down", name, f"{title}: {text}{sorry}")
     elif not service["quorum_up"]:
         yield make_finding("no-quorum", name, f"{title}: no quorum{sorry}")
+    elif primaries and all(server.get("held") or not server["alive"] for server in service["servers"]):
+        text = f"{title}: 0 of {len(service['servers'])} up; servers that are down still get clients, because of floor"
+        yield make_finding("all-servers-down", name, text)
+    elif not used:
+        up = sum(primaries) + sum(backups)
+        yield make_finding("no-server", name, f"{title}: {up} of {len(service['servers'])} up, none takes connections")
     elif backups and not any(backups):
         yield make_finding("backup-pool-down", name, f"{title}: every backup server is down")
-    used = [server for server in service["servers"] if server["alive"] and server["weight"]]
     if used and all(any(check.get("ok") is False for check in server["checks"]) for server in used):
         text = f"{title}: every server that gets clients failed its last check, and stays in only until its retries end"
         yield make_finding("checks-failing", name, text)

@@ -54,7 +54,7 @@ def list_problems(name: str, instance: Instance) -> Iterator[Finding]:
             text = f"{start} is left out and so detects no failure ({last}); repair it and reload"
             yield make_finding("tracked-unchecked", name, text)
         elif each["kind"] == "check" and each.get("unchecked"):
-            text = f"{start} cannot be checked ({last}); it stays down until that is repaired"
+            text = f"{start} cannot be checked ({last}); it stays {each['state']} until that is repaired"
             yield make_finding("tracked-unchecked", name, text)
 
 

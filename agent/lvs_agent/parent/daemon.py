@@ -430,7 +430,9 @@ class Parent:
 
     def _list_problems(self) -> list[Finding]:
         problems = []
-        if not any(child.needed for child in self.children.values()) and not self.stopping:
+        if self.stopping:
+            problems.append(make_finding("agent-stopping", "", "the agent is stopping"))
+        elif not any(child.needed for child in self.children.values()):
             text = f"{self.options.file} has nothing to run, so this director serves nothing"
             problems.append(make_finding("nothing-configured", "", text))
         if self.handover.error:

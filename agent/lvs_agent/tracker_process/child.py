@@ -65,6 +65,7 @@ class Tracker:
         self._verdicts = Verdicts(carried)
         self._runner = Runner(loop, lambda *_change: None, lambda: 0.0)
         self._runner.context.on_attempt = self._on_attempt
+        self._runner.context.on_postponed = self._on_postponed
         self._units = Units(loop)
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
@@ -124,6 +125,10 @@ class Tracker:
         if not outcome.ok or (state.up and state.has_run):  # with several urls, a success needs all of them
             unchecked = key.condition.has_query and not outcome.ok and outcome != NO_ROW
             self._record(key.service, key.condition, outcome.text, success=outcome.ok, unchecked=unchecked)
+
+    def _on_postponed(self, key: CheckKey, error: OSError) -> None:
+        self._verdicts.record_not_made(key.service, key.condition, f"cannot be made: {error.strerror or error}")
+        self._report()
 
     def _record(
         self, name: str, condition: track_checks.Condition, text: str, *, success: bool, unchecked: bool = False

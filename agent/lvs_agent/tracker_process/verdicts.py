@@ -22,12 +22,14 @@ class Result(NamedTuple):
     """The state of one condition. answered: when it last had a result, in monotonic seconds.
 
     unchecked: the last failure says nothing about what the condition asks, as after a refused login.
+    is_stale: the last attempt could not be made.
     """
 
     score: track.Hysteresis
     text: str
     answered: float
     unchecked: bool = False
+    is_stale: bool = False
 
 
 class Verdicts:
@@ -71,10 +73,19 @@ class Verdicts:
         else:
             self._results[name, condition] = before._replace(text=text)
 
+    def record_not_made(self, name: str, condition: Condition, text: str) -> None:
+        """Note an attempt that this host could not make. It says nothing about the service, so the verdict stays."""
+        before = self._results.get((name, condition))
+        if before is not None:
+            self._results[name, condition] = before._replace(text=text, is_stale=True)
+
     def list_unchecked(self) -> frozenset[str]:
-        """The checks with a condition that is down because it cannot be tested."""
-        results = self._results.items()
-        return frozenset(name for (name, _condition), each in results if each.unchecked and not each.score.verdict)
+        """The checks with a condition that is down, or keeps an old verdict, because it cannot be tested."""
+        return frozenset(
+            name
+            for (name, _condition), result in self._results.items()
+            if result.is_stale or (result.unchecked and not result.score.verdict)
+        )
 
     def list_standbys(self) -> frozenset[str]:
         """The checks with no_row_is_standby that are down only because a query gives no row."""

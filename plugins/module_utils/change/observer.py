@@ -18,7 +18,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..director_files import file_io as configuration
-from ..engine import commands
+from ..engine import commands, keepalived_io
 from ..engine import systemd_io as service
 from ..engine.commands import ENGINES
 from ..engine.systemd_io import ask_agent
@@ -29,7 +29,6 @@ from ..programs_io import ProgramResult, run_program
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
 from ..service_key import ServiceKey, format_destination
-from . import keepalived_io
 from .judge import HOLD_NAME, NOBODY, SELF, ExpectedState, RouterKey, View, list_waiting
 
 if TYPE_CHECKING:
@@ -236,8 +235,10 @@ def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = Non
     """The part of a View that the engine reports. ask_keepalived: have it write a dump, which it notes in its log."""
     engine, deaths, pid = unit or _unit()
     if engine != "agent":
-        states, scripts = keepalived_io.read_states(pid) if ask_keepalived and pid else ({}, {})
-        return View(engine, deaths, instances=states, scripts=scripts)
+        if not (ask_keepalived and pid):
+            return View(engine, deaths)
+        state = keepalived_io.read_dump(pid)
+        return View(engine, deaths, instances=state.instances, scripts=state.scripts)
     return parse_status(service.extract_status(ask_agent("status")), deaths)
 
 

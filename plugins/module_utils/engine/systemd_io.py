@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controls systemd, and the running agent over its socket. It is the only file with side effects in this directory."""
+"""Controls systemd, and the running agent over its socket."""
 
 from __future__ import annotations
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import connection_table, forwarded
@@ -46,6 +46,8 @@ class Facts(NamedTuple):
     table_size: connection_table.Facts = connection_table.Facts()
     has_nft: bool = True
     uplinks: tuple[str, ...] = ()
+    not_forwarded: Mapping[str, str] = {}
+    """The sysctl that is 0, for each NAT server whose responses it stops."""
 
 
 def check_director(expected: Requirements, facts: Facts) -> list[Finding]:
@@ -205,6 +207,8 @@ def _check_service(service: Service, facts: Facts) -> Iterator[Finding]:
     if _has_remote(service, "NAT", facts) and facts.sysctls.get(forwarding) == "0" and not is_selective:
         remedy = f"sysctl -w {forwarding.replace('/', '.')}=1"
         yield Finding(ERROR, "forwarding-off", "forwarding is off, so no NAT answer reaches a client", remedy, name)
+    elif facts.not_forwarded:
+        yield from _check_interfaces_forward(service, facts)
     if service["snat"]:
         yield from rule_checks.check_snat(service, _read_own(facts), is_tracked=facts.sysctls.get(CONNTRACK) == "1")
     if service["ports"]:
@@ -216,6 +220,15 @@ def _check_service(service: Service, facts: Facts) -> Iterator[Finding]:
         program = "ip6tables" if service["family"] == 6 else "iptables"
         remedy = f"{program} -t mangle -A PREROUTING -d ADDRESS -p tcp --dport PORT -j MARK --set-mark {mark}"
         yield Finding(ERROR, "mark-not-set", f"no firewall rule sets the mark {mark}", remedy, name)
+
+
+def _check_interfaces_forward(service: Service, facts: Facts) -> Iterator[Finding]:
+    own = list_addresses(facts.links)
+    for server in service["servers"]:
+        sysctl = facts.not_forwarded.get(server["address"])
+        if sysctl and server["method"] == "NAT" and server["address"] not in own:
+            cause = f"{sysctl} is 0, so no NAT response that arrives there reaches a client"
+            yield Finding(ERROR, "forwarding-off", cause, f"sysctl -w {shlex.quote(sysctl)}=1", service["name"])
 
 
 def _read_own(facts: Facts) -> list[ruleset.Table] | None:

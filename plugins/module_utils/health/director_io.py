@@ -12,9 +12,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .. import network
 from ..director_files import file_io
+from ..engine import keepalived_io
 from ..engine.systemd_io import ask_agent, extract_status
 from ..host.service_rules import SNAT_TABLE
 from ..paths import DRAINED_WEIGHTS_FILE, MAINTENANCE_FILE, REVISION_FILE, UNDO_SCRIPT
+from ..problems.finding import make_finding
 from ..segment.observe import ROUTE_PROTOCOL
 from ..service_key import format_destination
 from . import (
@@ -40,6 +42,8 @@ CONNECT_TIMEOUT, DOWN_CONNECT_TIMEOUT = 7.5, 0.3
 ELECTION_MARGIN, MAX_ELECTION_TIME, POLL_INTERVAL = 3.0, 30.0, 0.3
 REMOVAL_TIMEOUT = 15.0
 """Seconds that the health checks get to take out a server that has just failed."""
+SESSION_TIMEOUT, RECHECK_TIMEOUT = 10.0, 1.0
+"""Seconds for a BGP session to come up after a change, and otherwise for a busy BIRD to respond."""
 _ENGINES = {"lvs-agent": "agent", "keepalived": "keepalived"}
 
 
@@ -62,14 +66,16 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     new = set(virtual) - set(configured)
     neighbours, links, holds, table = _await_election(expected, options.peers, new, wait=options.wait and bool(engine))
     facts = facts_io.collect_facts(expected, links)
-    status = extract_status(ask_agent("status")) if engine == "agent" else None
-    instances, findings = _read_engine(engine, expected, status)
+    status = _read_status(wait=options.wait) if engine == "agent" else None
+    instances, of_engine = _read_engine(engine, expected, status)
+    of_host = director_checks.check_director(expected, facts)
+    findings = list(engine_state.adapt_to_verdict(engine_state.drop_confirmed(of_engine, of_host), status))
     table, reasons = (
         _examine_servers(expected, table, engine_state.explain_servers(status or {})) if engine else (table, {})
     )
     if all(service["address"] in holds for service in expected["services"] if service["suspended"]):
         findings += engine_state.check_first_results(status or {})
-    findings += director_checks.check_director(expected, facts)
+    findings += of_host
     findings += _check_ports(expected, options.ports, facts)
     digest = file_io.digest(file_io.content(options.path) or b"")
     revision, file_findings = _read_revision(options.path, digest)
@@ -82,7 +88,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "holds": holds,
         "configured": configured,
         "local": [] if is_floating else host_io.read_local_networks(),
-        "announced": _list_announced() if expected["routed"] else [],
+        "announced": _list_announced() if expected["routed"] and engine_state.reaches_routers(status) else [],
         "instances": instances,
         "table": table,
         "reasons": reasons,
@@ -229,16 +235,40 @@ def _is_settled(
     return all(any(table.get(service["name"], {}).values()) for service in expected["services"])
 
 
+def _read_status(*, wait: bool) -> Status | None:
+    """Return the agent's status. wait: BGP sessions may be starting."""
+    deadline = time.monotonic() + (SESSION_TIMEOUT if wait else RECHECK_TIMEOUT)
+    while True:
+        status = extract_status(ask_agent("status"))
+        if engine_state.reaches_routers(status) or time.monotonic() > deadline:
+            return status
+        time.sleep(POLL_INTERVAL)
+
+
+def check_keepalived(expected: Requirements) -> list[Finding]:
+    """Return for `doctor` the faults of keepalived that the agent would report about itself."""
+    instances, findings = _read_engine("keepalived", expected, None)
+    for name, instance in instances.items():
+        if instance["state"] == "FAULT":
+            reasons = ", ".join(instance["faults"]) or "see its log"
+            findings.append(make_finding("vrrp-fault", name, f"{name} is in FAULT: {reasons}"))
+    table = _read_weights(expected)
+    for service in expected["services"]:
+        weights = (server_checks.find_weight(table, service, real) for real in service["servers"] if not real["sorry"])
+        if not service["suspended"] and not any(weights):
+            findings.append(make_finding("no-server", service["name"], "no real server gets clients"))
+    return findings
+
+
 def _read_engine(
     engine: str, expected: Requirements, status: Status | None
 ) -> tuple[dict[str, Instance], list[Finding]]:
     """(the virtual routers, findings about the engine). status: the agent's, if it answers."""
     if engine == "keepalived" and expected["routers"]:
-        run_id = (host_io.run("systemctl", "show", "--value", "--property=InvocationID", "keepalived") or "").strip()
-        log = host_io.run("journalctl", "--output=cat", "--lines=5000", f"_SYSTEMD_INVOCATION_ID={run_id}")
+        state = keepalived_io.read_unit_state(host_io.run)
         unusable = {name: path for name, path in expected["scripts"].items() if not os.access(path, os.X_OK)}
         findings = engine_state.check_scripts(expected["routers"], unusable)
-        return engine_state.parse_log(log or "", expected["routers"]), findings
+        return engine_state.convert_keepalived_state(state, expected["routers"]), findings
     if engine != "agent":
         return {}, []
     instances = engine_state.parse_status(status or {}, expected["routers"])

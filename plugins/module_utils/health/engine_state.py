@@ -1,32 +1,25 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the states of virtual routers and checks from the agent's status and from keepalived's log; pure."""
+"""Reads the states of virtual routers and checks from the agent's status and from keepalived's state; pure."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..problems.catalogue import look_up
-from ..problems.finding import make_finding, parse_status_row
+from ..problems.declaration import Source
+from ..problems.finding import drop_covered, lower_to_warning, make_finding, parse_status_row
+from ..service_key import ServiceKey
 from ..text import printable
-from .records import WARNING, Finding, format_endpoint
+from .records import WARNING, Finding, format_endpoint, name_service
 
 if TYPE_CHECKING:
+    from ..engine import keepalived_io
     from ..status_types import Status
     from .records import Instance, Router
 
-_STATE = re.compile(r"\((\S+)\):? Entering (MASTER|BACKUP|FAULT) STATE")
-_SCRIPT = re.compile(r"VRRP_Script\((\S+)\) (?:considered )?(succeeded|successful|failed|unsuccessful|timed.out)")
-_PROCESS = re.compile(r"Quorum (gained|lost) for tracked process (\S+)")
-_PRIORITY = re.compile(r"\((\S+)\):? Changing effective priority from \d+ to (\d+)")
-_JUDGED_ELSEWHERE = (
-    *("all-servers-down", "kernel-refuses", "no-ipvs", "process-down", "tracked-failing", "vrrp-fault"),
-    *("mark-not-set", "snat-missing", "forwarding-off", "answers-blocked", "conntrack"),
-)
-"""The agent's own problems that have a finding of their own."""
 _RESTORE = "restore the script's file; until then it counts as a success"
 
 
@@ -75,23 +68,57 @@ def list_problems(status: Status) -> list[Finding]:
     return [parse_status_row(row) for row in status.get("problems", ())]
 
 
-def check_status(status: Any) -> list[Finding]:
+def check_status(status: Status | None) -> list[Finding]:
     """Findings about a running agent itself. status None: it does not answer."""
     findings = [finding for finding in list_stuck_parts(status) if finding.subject in ("", "vrrp", "checker")]
     if status is None:
         return findings
-    findings += [
-        Finding(WARNING, "tracked-unchecked", f"{name} tracks script {one['name']}, which {one['last']}", _RESTORE)
-        for name, instance in (status.get("vrrp") or {}).get("instances", {}).items()
-        for one in instance.get("tracked", ())
-        if one["kind"] == "script" and one.get("unchecked") and one["state"] == "up"
+    vrrp = status.get("vrrp")
+    unchecked = [
+        make_finding("tracked-unchecked", name, f"{name} tracks script {item['name']}, which {item['last']}", _RESTORE)
+        for name, instance in (vrrp["instances"].items() if vrrp else ())
+        for item in instance.get("tracked", ())
+        if item["kind"] == "script" and item.get("unchecked") and item["state"] == "up"
     ]
-    # Whether clients fail is decided by the holders and the table, which are observed and not taken from the agent.
-    return findings + [
-        Finding(WARNING, problem["code"], problem["text"], "`lvs-agent status` has the details")
-        for problem in status.get("problems", ())
-        if problem["code"] not in _JUDGED_ELSEWHERE
-    ]
+    return [*findings, *unchecked, *drop_covered(list_problems(status), findings)]
+
+
+def drop_confirmed(of_engine: Sequence[Finding], of_host: Sequence[Finding]) -> list[Finding]:
+    """Return the engine's findings without those that the examination of the host has too, at the same level.
+
+    The examination names every affected service, where the agent names a setting, so subjects are not compared.
+    """
+    confirmed = {(finding.code, finding.level) for finding in of_host}
+    return [finding for finding in of_engine if (finding.code, finding.level) not in confirmed]
+
+
+def adapt_to_verdict(of_engine: Sequence[Finding], status: Status | None) -> Iterator[Finding]:
+    """List the engine's findings with the verdict's levels and names of services.
+
+    A fault that the examination of the host looks for, and has not confirmed, is no proof that clients fail.
+    """
+    checker = status.get("checker") if status else None
+    keys = {service["name"]: service.get("key") for service in checker["services"]} if checker else {}
+    for finding in of_engine:
+        declared = look_up(finding.code)
+        if declared.not_in_verdict:
+            continue
+        is_outage = not declared.no_outage and Source.HOST not in declared.sources
+        adapted = finding if is_outage else lower_to_warning(finding)
+        if key := keys.get(finding.subject):
+            name = name_service(ServiceKey.parse(key))
+            adapted = adapted._replace(subject=name, cause=finding.cause.replace(finding.subject, name, 1))
+        yield adapted
+
+
+def reaches_routers(status: Status | None) -> bool:
+    """Return False if the agent reports that no router gets the routes which it writes."""
+    checker = status.get("checker") if status else None
+    announced = checker.get("announced") if checker else None
+    if not announced:
+        return True
+    sessions = announced["routers"].values()
+    return announced.get("daemon", "ok") == "ok" and (not sessions or "Established" in sessions)
 
 
 def check_first_results(status: Mapping[str, Any]) -> list[Finding]:
@@ -144,19 +171,17 @@ def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
     return reasons
 
 
-def parse_log(text: str, routers: Sequence[Router]) -> dict[str, Instance]:
-    """The virtual routers by the last lines that keepalived logged about them. It offers no state without writing a
-    file."""
-    states, priorities = dict(_STATE.findall(text)), dict(_PRIORITY.findall(text))
-    is_up = {f"script {name}": word.startswith("succe") for name, word in _SCRIPT.findall(text)}
-    is_up.update({f"process {name}": word == "gained" for word, name in _PROCESS.findall(text)})
+def convert_keepalived_state(reported: keepalived_io.State, routers: Sequence[Router]) -> dict[str, Instance]:
+    """Return the virtual routers in keepalived's state."""
+    is_up = {f"script {name}": is_good for name, is_good in reported.scripts.items()}
+    is_up.update({f"process {name}": is_good for name, is_good in reported.processes.items()})
     instances: dict[str, Instance] = {}
     for router in routers:
-        state = states.get(router["name"], "")
+        state = reported.instances.get(router["name"], "")
         failed = [tracker for tracker in router["trackers"] if not is_up.get(tracker, True)]
         instances[router["name"]] = {
             "state": state,
-            "priority": int(priorities.get(router["name"], router["priority"])),
+            "priority": reported.priorities.get(router["name"], router["priority"]),
             "faults": failed if state == "FAULT" else [],
             "failed": failed,
         }

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from ..host import connection_table_io, ipvs_table
 from . import director_checks as checks
-from . import host_io, server_checks
+from . import forwarding_io, host_io, server_checks
 from .records import identify_service, list_addresses, name_service
 
 if TYPE_CHECKING:
@@ -32,8 +32,9 @@ def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Fact
     for pattern in (checks.RP_FILTER, checks.ACCEPT_LOCAL, checks.LINK_FORWARDING):
         names += [pattern.format(link) for link in ("all", *links)]
     firewall = host_io.read_firewall()
-    has_nat = any(server["method"] == "NAT" for service in expected["services"] for server in service["servers"])
     size = re.search(r"size=(\d+)", host_io.read_text("/proc/net/ip_vs"))
+    configured = (server for service in expected["services"] for server in service["servers"])
+    nat_servers = [server["address"] for server in configured if server["method"] == "NAT"]
     return checks.Facts(
         links=links,
         missing_modules=[name for name in expected["modules"] if not host_io.is_module_available(name)],
@@ -49,7 +50,8 @@ def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Fact
         missing_units=tuple(name for name in expected["units"] if host_io.is_unit_missing(name)),
         table_size=connection_table_io.read_facts(),
         has_nft=host_io.find_program("nft") is not None,
-        uplinks=_list_uplinks() if firewall and has_nat else (),
+        uplinks=_list_uplinks() if firewall and nat_servers else (),
+        not_forwarded=dict(forwarding_io.list_blocked(nat_servers)),
     )
 
 

@@ -64,5 +64,5 @@ class Code(NamedTuple):
 
 OBSERVED = "its effect on clients is observed directly"
 REDUNDANT = "another director or server may serve the clients"
-OUTSIDE_REVISION = "the previous revision would not repair it"
+OUTSIDE_REVISION = "it comes from a setting that another program has made"
 IN_LINES = "the lines for VIPs and services show the state"

@@ -179,4 +179,21 @@ CODES = (
         "A notify FIFO cannot be opened, or the script that reads it has exited.",
         "correct the path or the script, and reload",
     ),
+    Code(
+        "process-starting",
+        WARNING,
+        Source.AGENT,
+        "A child process of the agent is not ready yet.",
+        "wait; if it lasts, `journalctl -u lvs-agent` has the cause",
+        covered_by=("engine-stuck",),
+    ),
+    Code(
+        "agent-stopping",
+        ERROR,
+        Source.AGENT,
+        "The agent is stopping.",
+        "systemctl start lvs-agent",
+        no_outage=OBSERVED,
+        no_revert=OBSERVED,
+    ),
 )

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, FOREVER, OBSERVED, WARNING, Code, Source
+from .declaration import ERROR, FOREVER, IN_LINES, OBSERVED, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -33,9 +33,11 @@ CODES = (
     Code(
         "no-server",
         ERROR,
-        Source.PLAY | Source.GUARD,
+        Source.AGENT | Source.PLAY | Source.GUARD,
         "No real server of a service gets clients; at most its sorry server does.",
         "start or undrain the real servers, or correct their check or weight",
+        covered_by=("all-servers-drained",),
+        no_outage=OBSERVED,
         patience=0.3,
     ),
     Code(
@@ -216,5 +218,39 @@ CODES = (
         "The responses of a NAT server do not pass the director, or a director drops those of a DR or TUN server.",
         "NAT: make a VIP the server's gateway, or use snat. DR and TUN: use another gateway, or accept_local",
         aliases=("route-back",),
+    ),
+    Code(
+        "server-down",
+        WARNING,
+        Source.AGENT,
+        "Some real servers of a service fail their checks, and others serve.",
+        "repair them; `lvs-agent status` has the result of each check",
+        covered_by=("backup-pool-serves",),
+        not_in_verdict=IN_LINES,
+    ),
+    Code(
+        "server-failing",
+        WARNING,
+        Source.AGENT,
+        "A real server failed its last check, and gets clients until its retries end.",
+        "repair or drain it; `lvs-agent status` has the result of each check",
+        covered_by=("checks-failing",),
+        not_in_verdict="it connects to the server itself, and reports `dead-server`",
+    ),
+    Code(
+        "server-drained",
+        WARNING,
+        Source.AGENT,
+        "A real server is drained, by a command, a maintenance file or its load agent.",
+        "end the drain when the maintenance is over",
+        not_in_verdict=IN_LINES,
+    ),
+    Code(
+        "server-unchecked",
+        WARNING,
+        Source.AGENT,
+        "A real server counts as up, but its first check is still to come.",
+        "look again after delay_loop seconds (default 60)",
+        not_in_verdict="it connects to the server itself, and reports `checks-pending` if no server is checked",
     ),
 )

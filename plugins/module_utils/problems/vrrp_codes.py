@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, FOREVER, OBSERVED, OUTSIDE_REVISION, REDUNDANT, WARNING, Code, Source
+from .declaration import ERROR, FOREVER, IN_LINES, OBSERVED, OUTSIDE_REVISION, REDUNDANT, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -182,5 +182,13 @@ CODES = (
         Source.AGENT,
         "The agent's periodic segment check cannot run.",
         "`lvs-agent segment` shows the error",
+    ),
+    Code(
+        "no-master-heard",
+        WARNING,
+        Source.AGENT,
+        "A virtual router is not master, and has not heard one yet.",
+        "wait for the election, which takes about three advert intervals",
+        not_in_verdict=IN_LINES,
     ),
 )

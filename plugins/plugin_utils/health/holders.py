@@ -55,7 +55,7 @@ def judge_address(survey: Survey, address: str, routers: Mapping[str, Router], *
         text = f"held by {names}, which was not examined"
         problems += _check_unknown_master(survey, address, router, others)
     else:
-        return Holding([], "held by nobody", [_explain_vacancy(address, states), *problems])
+        return Holding([], "held by nobody", [_explain_vacancy(address, router, states), *problems])
     for host in holders:
         problems += _check_trackers(survey, host, routers[host], address)
     problems += _check_backups(states, routers)
@@ -92,7 +92,7 @@ def _check_split_brain(
     if len(masters) > 1 and not router["shared"]:
         cause = f"{' and '.join(masters)} each hold {address}: they do not receive each other's adverts"
         remedy = f"ansible-playbook -i INVENTORY lvs.cluster.segment -e segment_address={address}"
-        yield Problem("", Finding(ERROR, "two-holders", cause, remedy))
+        yield Problem("", Finding(ERROR, "two-holders", cause, remedy, router["name"]))
     known = {link["mac"] for host in survey.directors for link in survey.reports[host]["links"].values()}
     for owner in others:
         if owner.kind == ROUTER and owner.name not in known and not _is_virtual(owner):
@@ -130,11 +130,11 @@ def _is_virtual(owner: Owner) -> bool:
     return owner.name[:14] in frames.VIRTUAL_MAC or owner.name.startswith(frames.SHARED_MAC)
 
 
-def _explain_vacancy(address: str, states: Mapping[str, str]) -> Problem:
+def _explain_vacancy(address: str, router: Router, states: Mapping[str, str]) -> Problem:
     """Say why no director is master of a VIP. states: the results of `_describe_state`."""
     reasons = "; ".join(f"{host} {state or 'is backup'}" for host, state in states.items())
     remedy = "`lvs-agent status` or the engine's journal on these directors has the details"
-    return Problem("", Finding(ERROR, "no-holder", f"no director holds {address}: {reasons}", remedy))
+    return Problem("", Finding(ERROR, "no-holder", f"no director holds {address}: {reasons}", remedy, router["name"]))
 
 
 def _check_backups(states: Mapping[str, str], routers: Mapping[str, Router]) -> Iterator[Problem]:
@@ -143,7 +143,7 @@ def _check_backups(states: Mapping[str, str], routers: Mapping[str, Router]) -> 
         if state:
             cause = f"cannot take over {routers[host]['name']}: it {state}"
             remedy = "`lvs-agent status` or the engine's journal there has the details"
-            yield Problem(host, Finding(WARNING, "no-backup", cause, remedy))
+            yield Problem(host, Finding(WARNING, "no-backup", cause, remedy, routers[host]["name"]))
 
 
 def _is_sole_holder(survey: Survey, host: str, address: str, holders: list[str]) -> bool:
@@ -190,5 +190,7 @@ def _check_trackers(survey: Survey, host: str, router: Router, address: str) -> 
     if failed:
         is_dark = len(failed) == len(router["trackers"]) and not survey.expected[host]["services"]
         cause = f"it holds {router['name']} although its tracked {' and '.join(failed)} fails"
-        finding = Finding(ERROR if is_dark else WARNING, "tracker-down", cause, "start or repair what is tracked")
+        finding = Finding(
+            ERROR if is_dark else WARNING, "tracker-down", cause, "start or repair what is tracked", router["name"]
+        )
         yield Problem(host, finding)

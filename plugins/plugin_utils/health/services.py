@@ -158,7 +158,7 @@ def _explain_outage(survey: Survey, service: Service, pool: Pool, paths: Paths) 
         remedies.append(f"end the drain: run lvs.cluster.drain -e drain_server={drained[0]} -e drain_state=serving")
     if down or not drained:
         remedies.append(_suggest_repair(survey, [paths[key][1] for key in down if key in paths]))
-    return Problem(pool.director, Finding(ERROR, "no-server", cause, "; or ".join(remedies)))
+    return Problem(pool.director, Finding(ERROR, "no-server", cause, "; or ".join(remedies), service["name"]))
 
 
 def _list_used_servers(survey: Survey, service: Service, pools: list[Pool]) -> list[Server]:

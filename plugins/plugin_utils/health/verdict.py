@@ -12,18 +12,17 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import PREREQUISITES
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import Source
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import drop_covered
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, measured, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
-
-_HARMLESS_NOW = ("vrrp-blocked", "engine-stuck", "link-down", *PREREQUISITES)
-"""Faults of a director whose effect on clients shows in the holders or in the table, if they have any."""
 
 
 class ServiceHealth(NamedTuple):
@@ -85,6 +84,7 @@ def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
     problems += measured.list_failed_probe_hosts(survey)
     problems += _compare_overrides(survey)
     problems = [problem for problem in dict.fromkeys(problems) if problem.finding.code not in survey.ignored]
+    problems = _drop_repetitions(problems)
     serves = not any(problem.finding.level == ERROR for problem in problems)
     lines += [f"not examined: {', '.join(survey.missing)}"] if survey.missing else []
     problems.sort(key=lambda problem: problem.finding.level != ERROR)
@@ -209,5 +209,22 @@ def _list_director_problems(survey: Survey, serving: Mapping[str, list[str]]) ->
             is_standby = not is_affected and finding.subject in serving
             if is_standby and finding.code in ("no-listener", "bound-elsewhere", "outside-network"):
                 continue  # a service may start with the address, and the holder reports its network
-            level = finding.level if is_affected and finding.code not in _HARMLESS_NOW else WARNING
-            yield Problem(host, finding.name_subject()._replace(level=level, subject=""))
+            level = finding.level if is_affected and not look_up(finding.code).no_outage else WARNING
+            yield Problem(host, finding.name_subject()._replace(level=level))
+
+
+def _drop_repetitions(problems: list[Problem]) -> list[Problem]:
+    """Drop an agent's warning where the verdict has the same fault for that host, or for the cluster, by itself."""
+    by_subject: dict[str, list[Problem]] = {}
+    for problem in problems:
+        by_subject.setdefault(problem.finding.subject, []).append(problem)
+    kept = []
+    for problem in problems:
+        host, finding = problem
+        if finding.level == WARNING and finding.subject:
+            others = [other.finding for other in by_subject[finding.subject] if other.host in ("", host)]
+            listed = [other for other in others if other.code != finding.code or other.level == ERROR]
+            if Source.AGENT in look_up(finding.code).sources and not drop_covered([finding], listed):
+                continue
+        kept.append(problem)
+    return kept

@@ -278,3 +278,5 @@ def test_the_verdict_learns_of_pending_checks_and_drains(segment) -> None:
     assert [one.code for one in engine_state.check_first_results(director.status())] == ["checks-pending"]
     assert director.ask("drain", server="10.9.0.50:1000")["ok"]
     assert engine_state.list_overrides(director.status()) == ["the drain of 10.9.0.50:1000"]
+    assert [(server["weight"], "drained" in server) for server in servers(director)] == [(0, True), (1, False)]
+    assert "server-drained" in director.problems()

@@ -171,3 +171,17 @@ def test_a_missing_script_is_listed_and_after_a_reload_its_output(pair):
     assert wait(lambda: tracked(pair)["output"] == "all is well", 10) is not None
     assert status(pair)["problems"] == []
     assert "exit status 0: all is well" in pair.ours.run(*pair.agent, "status", *pair.socket)
+
+
+def test_a_check_that_cannot_be_made_is_a_problem_and_moves_no_vip(pair):
+    source = ("10.0.9.9/32", "dev", "lo")
+    pair.ours.run("ip", "address", "add", *source)
+    serve(pair)
+    pair.play(config("TCP_CHECK {\nconnect_port 8080\nbindto 10.0.9.9\n}"))
+    pair.moved(pair.ours)
+    pair.ours.run("ip", "address", "del", *source)
+    assert wait(lambda: "cannot be made" in tracked(pair)["last"], 10) is not None
+    assert [problem["code"] for problem in status(pair)["problems"]] == ["tracked-unchecked"]
+    assert pair.ours.has(VIP)
+    pair.ours.run("ip", "address", "add", *source)
+    assert wait(lambda: status(pair)["problems"] == [], 10) is not None

@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change import addresses_io, adverts, keepalived_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import addresses_io, adverts
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import (
     Entry,
     Router,
     Standing,
     compare_routers,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.keepalived_io import parse_dump
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import (
     RefusalError,
     find_reverts,
@@ -147,4 +148,5 @@ def test_announcements_are_those_of_scapy():
 def test_the_dump_of_keepalived(start, status, states, scripts):
     text = " VRRP Instance = V\n   VRRP Version = 2\n   State = FAULT\n   Wantstate = BACKUP\n------< VRRP Scripts >------\n"
     text += f" VRRP Script = check\n   Init state = {start}\n   Status = {status}\n   State = idle\n"
-    assert keepalived_io.parse_dump(text) == (states, scripts)
+    state = parse_dump(text)
+    assert (state.instances, state.scripts) == (states, scripts)

@@ -11,11 +11,13 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
 from lvs_agent.checker_process.child import Checker
+from lvs_agent.checker_process.drains import Drains
 from lvs_agent.checks import scheduler
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.task import LastAttempt
 from lvs_agent.parent import status as parent_status
 from lvs_agent.plan import checks as plan_checks
+from lvs_agent.pool.drain import Drain
 
 TEXT = """virtual_server 192.0.2.1 80 {
  protocol TCP
@@ -47,7 +49,8 @@ def checker(last, failed=False):
         table=SimpleNamespace(
             counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), access_error=""
         ),
-        drains=silent,
+        presence=None,
+        drains=SimpleNamespace(status=list, find_drained=lambda _service: {}),
         weights=SimpleNamespace(overrides={}),
         notices=silent,
         sync=silent,
@@ -79,6 +82,7 @@ def test_the_checkers_part_is_json(last, shown) -> None:
     assert status.pop("services") == [
         {
             "name": "[192.0.2.1]:tcp:80",
+            "key": "TCP 192.0.2.1:80",
             "quorum": 1,
             "hysteresis": 0,
             "quorum_up": True,
@@ -106,3 +110,13 @@ def test_the_checkers_part_is_json(last, shown) -> None:
 )
 def test_the_parts_are_joined(parts, whole) -> None:
     assert json.loads(parent_status.join_parts({"version": "1"}, parts)) == {"version": "1", **whole}
+
+
+@pytest.mark.parametrize(("deadline", "weight"), [(None, 0), (1.0, None)])
+def test_a_drained_server_has_the_weight_of_the_kernel(deadline, weight) -> None:
+    process = checker(None)
+    drains = Drains(None, lambda: 2.0, None)
+    drains.drains = (Drain("10.0.0.1", None, 0.0, deadline),)
+    process.drains.find_drained = drains.find_drained
+    servers = json.loads(Checker.status(process))["services"][0]["servers"]
+    assert [(server["weight"], server.get("drained")) for server in servers] == [(weight, True), (1, None)]

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.keepalived_io import parse_log
 from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import preflight
@@ -84,7 +85,9 @@ def test_the_preflight_refuses_by_the_log_of_keepalived():
     cluster = running("keepalived", "keepalived")
     log = "(V) Entering BACKUP STATE (init)\nVRRP_Script(primary) succeeded\n"
     for last, codes in (("", []), ("VRRP_Script(primary) failed (exited with status 1)\n", ["no-successor"])):
-        cluster.director("d2")["instances"] = engine_state.parse_log(log + last, cluster.expected["routers"])
+        cluster.director("d2")["instances"] = engine_state.convert_keepalived_state(
+            parse_log(log + last), cluster.expected["routers"]
+        )
         problems = preflight.check_cluster(cluster.survey(), {"d1": "agent", "d2": "agent"})
         assert [one.finding.code for one in problems] == codes
     assert preflight.check_cluster(cluster.survey(), {"d1": "keepalived", "d2": "agent"}) == []

@@ -24,6 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
     check_service_addresses,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 
 from .clusters import SCRIPT, TRACKING, VIP, WEB, expect, links, router, service
 
@@ -137,7 +138,9 @@ def test_the_agent_s_status_has_failed_trackers_and_problems_of_its_own():
             "tracking": {"script peer": {"verdict": "down"}, "check db": {"verdict": "down"}},
         },
         "processes": {"vrrp": {"ready": True}, "checker": {"ready": True, "silent": True}},
-        "problems": [{"code": code, "text": ""} for code in ("tracked-failing", "bgp-session-down")],
+        "problems": [
+            make_finding(code, "checker", "").as_status_row() for code in ("process-down", "bgp-session-down")
+        ],
     }
     instances = engine_state.parse_status(status, expect(blocks + router(tracking))["routers"])
     assert instances["V"]["failed"] == ["check db"]
@@ -173,7 +176,10 @@ def test_the_verdict_gets_the_reason_of_a_fault_and_what_cannot_be_checked():
         {"kind": "script", "name": "web", "state": "up", "last": "could not be started", "unchecked": True},
     ]
     instance = {"state": "FAULT", "effective_priority": 100, "faults": ["check db", "eth1"], "tracked": tracked}
-    status = {"vrrp": {"instances": {"V": instance}}, "problems": [{"code": "tracked-unchecked", "text": "db"}]}
+    status = {
+        "vrrp": {"instances": {"V": instance}},
+        "problems": [make_finding("tracked-unchecked", "V", "db").as_status_row()],
+    }
     assert engine_state.parse_status(status, [])["V"]["faults"] == ["check db: PGSQL_CHECK: login: refused", "eth1"]
     causes = [one.cause for one in engine_state.check_status(status)]
     assert causes == ["V tracks script web, which could not be started", "db"]

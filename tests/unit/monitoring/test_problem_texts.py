@@ -64,5 +64,5 @@ def test_a_script_that_is_missing_at_load_is_listed_for_those_that_track_it(plac
     assert (vrrp_plan.instances["V"].tracked, tracking.describe_left_out("W")) == ((), [])
     (listed,) = tracking.describe_left_out("V")
     assert [listed[key] for key in ("state", "weight", "fault", "priority_change")] == ["left out", -20, False, 0]
-    (problem,) = list_texts(V={"tracked": [listed]})
+    (problem,) = list_texts(V={"state": "MASTER", "tracked": [listed]})
     assert "script web, which is left out and so detects no failure (/no/such/file does not exist)" in problem

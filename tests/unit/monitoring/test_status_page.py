@@ -91,7 +91,9 @@ SORRY = {"name": "sorry", "in": True}
         (make_status(peers=None), "bad", "Unknown: the peers process"),
         (make_status(service(server(), DOWN)), "doubt", "web: 1 server down"),
         (make_status(service(server(), server(alive=False))), "doubt", "1 server down, rising"),
-        (make_status(service(server(ok=False))), "doubt", "1 server failing"),
+        (make_status(service(server(ok=False))), "doubt", "failed its last check"),
+        (make_status(service(server(), server(ok=False))), "doubt", "1 server failing"),
+        (make_status(service(server(checks=[{"check": "X", "has_run": False}]), suspended=True)), "good", "unchecked"),
         (make_status(service(server(checks=[{"check": "X", "has_run": False}]))), "doubt", "not checked yet"),
         (make_status(service(server(), server("b")), drains=[{"server": "192.0.2.1"}]), "doubt", "1 server drained"),
         (make_status(service(server(weight=0))), "bad", "none takes connections"),
@@ -114,6 +116,8 @@ SORRY = {"name": "sorry", "in": True}
 def test_the_verdict(status, kind, text) -> None:
     assert View(status).verdict.kind == kind
     assert text in Page(status).text
+    severities = [row["severity"] for row in status["problems"]]
+    assert severities[:1] == {"good": [], "doubt": ["warning"], "bad": ["critical"]}[kind], "the status has one list"
 
 
 def fill(word):

@@ -66,7 +66,7 @@ SHOWN = """\
 
 def test_the_sessions_with_the_routers() -> None:
     assert bird_io.parse_sessions(SHOWN) == {"10.7.0.1": "Established", "fd07::1": "Idle"}
-    assert bird_io.sessions("/nowhere") == {}
+    assert bird_io.read_routing("/nowhere").sessions == {}
 
 
 def test_only_the_difference_changes() -> None:

@@ -114,7 +114,7 @@ def test_an_idle_backup_server_begins_as_at_a_first_start(line, up):
     ("down", "expected", "metric"),
     [
         ((), [], announced.PREFERRED),
-        ((R2,), ["warning backup-pool-down"], announced.PREFERRED),
+        ((R2,), ["warning backup-pool-down", "warning server-down"], announced.PREFERRED),
         ((R1, R3), ["warning backup-pool-serves"], announced.LAST_RESORT),
         ((R1, R2, R3), ["critical all-servers-down"], 0),
     ],

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import quote
 
 from ...text import octets
+from ..server_states import find_impairment
 from ..status_words import duration, list_drain_names, name_service
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, badge, count, join, note, table, tag
 
@@ -61,8 +62,7 @@ def read(checker: status_types.Checker, critical: Collection[str]) -> list[Servi
 
 def _read_server(service: status_types.Service, server: status_types.Server, drained: Collection[str]) -> Server:
     names = list_drain_names(server["name"])
-    waits = server.get("backup", False) != _do_backups_serve(service)
-    state = _judge_server(server, is_drained=any(name in drained for name in names), waits=waits)
+    state = _judge_server(service, server, drained)
     results = (check.get("text", "") for check in server["checks"])
     role = "backup" if server.get("backup") else ""
     title = (name_service(service), *list_drain_names(service["name"]))
@@ -74,22 +74,16 @@ def _do_backups_serve(service: status_types.Service) -> bool:
     return "backup_pool" in service and bool(service["backup_pool"]["in"])
 
 
-def _judge_server(server: status_types.Server, *, is_drained: bool, waits: bool) -> State:
-    """waits: the other pool serves, of the primary and the backup servers."""
-    checks = server["checks"]
-    cases = (
-        (server["held"], "down, kept", BAD),
-        (not server["alive"] and is_drained, "down, drained", DOUBT),
-        (not server["alive"] and checks and all(check.get("ok") for check in checks), "down, rising", BAD),
-        (not server["alive"], "down", BAD),
-        (is_drained or ("load" in server and server["load"]["drained"]), "drained", DOUBT),
-        (any(check.get("ok") is False for check in checks), "failing", DOUBT),
-        (not all(check["has_run"] for check in checks), "not checked yet", DOUBT),
-        (not server["weight"], "up, waits" if waits else "up, idle", QUIET),
-        (not checks, "unchecked", QUIET),
-        (server["slow_start"], "up, starting", GOOD),
-    )
-    return next((State(word, kind) for holds, word, kind in cases if holds), State("up", GOOD))
+def _judge_server(service: status_types.Service, server: status_types.Server, drained: Collection[str]) -> State:
+    impairment = find_impairment(service, server, drained)
+    if impairment:
+        return State(impairment.word, BAD if impairment.code == "server-down" else DOUBT)
+    if not server["weight"]:
+        does_other_pool_serve = server.get("backup", False) != _do_backups_serve(service)
+        return State("up, waits" if does_other_pool_serve else "up, idle", QUIET)
+    if not server["checks"] or service.get("suspended"):
+        return State("unchecked", QUIET)
+    return State("up, starting" if server["slow_start"] else "up", GOOD)
 
 
 def _judge_service(service: status_types.Service, servers: Sequence[Server], kernel: str) -> State:

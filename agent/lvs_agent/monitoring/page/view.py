@@ -4,15 +4,13 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ...problem import CRITICAL
-from ..status_parts import read_announced, read_instances
+from ..status_parts import read_instances
 from ..status_words import duration
 from . import directors, services
-from .markup import BAD, DOUBT, GOOD, RANKS, SIGNS, Html, State, badge, count, join, note, section, tag
+from .markup import BAD, DOUBT, GOOD, SIGNS, Html, State, badge, count, join, note, section, tag
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import PublicStatus
@@ -22,14 +20,16 @@ MAX_PROBLEMS, MAX_WORDS = 20, 8
 
 
 class View:
-    """One public status, prepared once for all requests. `verdict` is GOOD only if nothing on the page is wrong."""
+    """One public status, prepared once for all requests. `verdict` follows from the list of problems alone."""
 
     def __init__(self, status: PublicStatus) -> None:
         self.status = status
-        self._critical = {problem["subject"] for problem in status["problems"] if problem["severity"] == CRITICAL}
+        critical = {problem["subject"] for problem in status["problems"] if problem["severity"] == CRITICAL}
         checker = status.get("checker")
-        self._services = services.read(checker, self._critical) if checker else []
-        self._findings = sorted(self._list_findings(), key=lambda finding: RANKS[finding.kind])
+        self._services = services.read(checker, critical) if checker else []
+        self._findings = [
+            State(row["text"], BAD if row["severity"] == CRITICAL else DOUBT) for row in status["problems"]
+        ]
         kind = self._findings[0].kind if self._findings else GOOD
         self.verdict = State({BAD: "Critical", DOUBT: "Needs attention", GOOD: "No problems"}[kind], kind)
         self._top = join([self._render_verdict(), *directors.render(status)])
@@ -44,32 +44,6 @@ class View:
         elif "checker" in self.status["processes"] and not self.status.get("checker"):
             sections.append(directors.render_unknown("services", "Services", "checker"))
         return self._top, join([*sections, self._events])
-
-    def _list_findings(self) -> Iterator[State]:
-        """The agent's problems, and what is no problem to it but must not look like a clean state."""
-        status = self.status
-        for problem in status["problems"]:
-            yield State(problem["text"], BAD if problem["severity"] == CRITICAL else DOUBT)
-        warned = {problem["subject"] for problem in status["problems"] if problem["code"] == "backup-pool-serves"}
-        for name, process in status["processes"].items():
-            if not process.get("ready") and name not in self._critical:
-                yield State(f"the {name} process is starting", DOUBT)
-        if not status["processes"] and not status["problems"]:
-            yield State("the agent is stopping", BAD)
-        for service in self._services:
-            name = service.status["name"]
-            if service.state.kind == BAD and name not in self._critical:
-                yield State(f"{name}: {service.state.word}", BAD)
-            elif service.state.kind == DOUBT and name not in warned:
-                faults = Counter(each.state.word for each in service.servers if each.state.kind in (BAD, DOUBT))
-                words = "; ".join(f"{count(number, 'server')} {word}" for word, number in faults.items())
-                yield State(f"{name}: {words or service.state.word}", DOUBT)
-        announced = read_announced(status)
-        addresses = announced.get("addresses", {}) if announced else {}
-        yield from (State(f"{name}: {word}", DOUBT) for name, word in addresses.items() if word != "announced")
-        for name, one in read_instances(status).items():
-            if one["state"] == "INIT" or (one["state"] == "BACKUP" and not one["master"]):
-                yield State(f"{name} is {one['state']} and has heard no master yet", DOUBT)
 
     def _render_verdict(self) -> Html:
         words = {BAD: "critical", DOUBT: "warning"}
