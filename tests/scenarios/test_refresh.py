@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import itertools
+
 import pytest
 
 from lvs_agent.vrrp.router import State
@@ -45,6 +47,20 @@ def test_of_two_masters_behind_a_firewall_the_later_one_keeps_the_clients(world)
     faults.power_cut(world, "d2", "")
     world.run(world.now + 8)
     assert world.neighbour == "d1"
+
+
+@pytest.mark.parametrize("loss", ["nothing", "announcements", "most probes"])
+def test_a_cut_off_master_leaves_the_clients_to_one_that_never_repeats(world, loss):
+    """As keepalived, d2 announces only at its takeover."""
+    world.machines["d2"].plan.refreshes = False
+    world._parse = lambda _name, _datagram: None
+    if loss == "announcements":
+        world.announce = lambda _name, mac, _repeat=1: setattr(world, "neighbour", mac)
+    if loss == "most probes":
+        probe, numbers = world.probe, itertools.count()
+        world.probe = lambda name: next(numbers) % 5 or probe(name)
+    world.run(world.now + 5)
+    assert watch_neighbour(world, 120) == {"d2"}
 
 
 def test_a_master_that_cannot_hear_announcements_does_not_repeat_its_own(world):

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Receives the gratuitous ARPs and unsolicited neighbour advertisements of other hosts, on all interfaces."""
+"""Receives gratuitous ARPs, replies to ARP probes and neighbour advertisements of other hosts, on all interfaces."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ if TYPE_CHECKING:
 
 PACKETS_PER_TURN = 32
 _ETH_P_ARP, _SO_ATTACH_FILTER = 0x0806, 26
-_LOAD_WORD, _LOAD_BYTE, _COPY, _IF_EQUAL, _IF_SAME, _IF_ANY_BIT, _RETURN = 0x20, 0x30, 0x07, 0x15, 0x1D, 0x45, 0x06
+_LOAD_WORD, _LOAD_BYTE, _COPY, _IF_EQUAL, _IF_SAME, _RETURN = 0x20, 0x30, 0x07, 0x15, 0x1D, 0x06
 _ACCEPT_OR_DROP = ((_RETURN, 0, 0, 64), (_RETURN, 0, 0, 0))
 _FILTERS = {
-    # RFC 826: the sender's address is the target's
-    4: ((_LOAD_WORD, 0, 0, 14), (_COPY, 0, 0, 0), (_LOAD_WORD, 0, 0, 24), (_IF_SAME, 0, 1, 0)),
-    # RFC 4861 4.4: type 136 without the flag S
-    6: ((_LOAD_BYTE, 0, 0, 0), (_IF_EQUAL, 0, 3, 136), (_LOAD_BYTE, 0, 0, 4), (_IF_ANY_BIT, 1, 0, 0x40)),
+    # RFC 826: the target's address is the sender's, or 0.0.0.0 in the reply to a probe
+    4: ((_LOAD_WORD, 0, 0, 14), (_COPY, 0, 0, 0), (_LOAD_WORD, 0, 0, 24), (_IF_SAME, 1, 0, 0), (_IF_EQUAL, 0, 1, 0)),
+    # RFC 4861 4.4: type 136
+    6: ((_LOAD_BYTE, 0, 0, 0), (_IF_EQUAL, 0, 1, 136)),
 }
 """Classic BPF (linux/filter.h), so that no other packet wakes the process."""
 _ADDRESS = {4: slice(14, 18), 6: slice(8, 24)}

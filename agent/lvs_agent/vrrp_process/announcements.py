@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 import errno
+import ipaddress
 import os
 from collections.abc import Hashable, Iterable
 from typing import TYPE_CHECKING, Callable
+
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames as segment_frames
 
 from ..link import state as link
 from ..vrrp import announce
@@ -26,13 +29,14 @@ class Announcements:
     def __init__(self, pacer: Pacer, counters: Counter[str]) -> None:
         self.error: int | None = None
         self.macs: dict[bytes, bytes] = {}
-        """By packed virtual address: the MAC address that it is announced with."""
+        """By packed virtual address: the MAC address that it is announced with. Empty unless all can be probed."""
         self.families: set[int] = set()
         self._pacer, self._counters = pacer, counters
         self._owner = ""
         self._everything: tuple[Hashable, ...] = ()
         self._frames: dict[Hashable, tuple[str, int, bytes]] = {}  # name and index of the outgoing interface, frame
         self._bundles: dict[tuple[str, int], Frames] = {}  # of `_everything`
+        self._probes: dict[bytes, tuple[str, int, bytes]] = {}  # by packed VIP; values as in `_frames`
         self._router_flags: dict[str, bool] = {}
 
     def prepare(self, plan: Instance, links: link.Links, source: bytes, is_router: Callable[[str], bool]) -> None:
@@ -54,7 +58,8 @@ class Announcements:
             self._frames[key] = (below.name, below.index, frame)
             self._pacer.announcer.open(below.name, below.index)
         self._bundles = self._bundle(self._everything)
-        self.macs = {each.address: self._frames[each][2][6:12] for each in plan.addresses if each in self._frames}
+        self._probes = self._encode_probes(plan, links) if plan.refreshes else {}
+        self.macs = {packed: frame[6:12] for packed, (_name, _index, frame) in self._probes.items()}
         self.families = {4 if len(packed) == 4 else 6 for packed in self.macs}
 
     def has_old_flags(self, is_router: Callable[[str], bool]) -> bool:
@@ -68,6 +73,14 @@ class Announcements:
             for (name, index), frames in bundles.items():
                 self._pacer.send(self._owner, name, index, frames, self._count)
 
+    def probe(self, address: bytes | None = None) -> bool:
+        """Ask whether another host has a packed VIP, by default any of them. Return whether all probes were sent."""
+        by_link: dict[tuple[str, int], list[bytes]] = {}
+        for packed, (name, index, frame) in self._probes.items():
+            if address in (None, packed):
+                by_link.setdefault((name, index), []).append(frame)
+        return all(self._pacer.announcer.send(name, index, frames) is None for (name, index), frames in by_link.items())
+
     def cancel(self, addresses: Iterable[Hashable]) -> None:
         """Drop the queued announcements of these addresses."""
         self._pacer.forget(self._owner, frozenset(self._frames[each][2] for each in addresses if each in self._frames))
@@ -75,6 +88,32 @@ class Announcements:
     def problems(self) -> list[str]:
         """One sentence if the last announcement failed."""
         return [] if self.error is None else [f"its addresses cannot be announced: {os.strerror(self.error)}"]
+
+    def _encode_probes(self, plan: Instance, links: link.Links) -> dict[bytes, tuple[str, int, bytes]]:
+        """Encode a probe for each announced VIP, or none at all if one cannot be probed.
+
+        With a virtual MAC address no neighbour can have a wrong entry, and a reply would mislead the switches.
+        """
+        if any(device.mac for device in plan.devices):
+            return {}
+        vips = {address.address for address in plan.addresses}
+        names = {address.interface for address in plan.addresses if len(address.address) > 4}
+        sources = {name: _find_link_local(links, name, vips) for name in names}
+        probes = {}
+        for address in plan.addresses:
+            if address not in self._frames:
+                continue
+            name, index, announcement = self._frames[address]
+            mac, vip = announcement[6:12].hex(":"), ipaddress.ip_address(address.address)
+            source = sources.get(address.interface)
+            if isinstance(vip, ipaddress.IPv4Address):
+                frame = segment_frames.arp_probe(mac, mac, vip)
+            elif source is not None:
+                frame = segment_frames.solicitation(mac, mac, source, vip)
+            else:
+                return {}
+            probes[address.address] = (name, index, frame)
+        return probes
 
     def _bundle(self, addresses: tuple[Hashable, ...]) -> dict[tuple[str, int], Frames]:
         """The announcements of these addresses, by outgoing interface."""
@@ -89,3 +128,10 @@ class Announcements:
             self._counters["announcements_sent"] += count
         else:
             self._counters[f"announce_{errno.errorcode.get(error, str(error))}"] += 1
+
+
+def _find_link_local(links: link.Links, name: str, vips: set[bytes]) -> ipaddress.IPv6Address | None:
+    """Return an interface's own link-local address, at which it receives the replies to its probes."""
+    interface = link.named(links, name)
+    source = link.primary(interface, 6, vips) if interface is not None else None
+    return ipaddress.IPv6Address(source) if source else None

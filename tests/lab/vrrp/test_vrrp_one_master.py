@@ -18,6 +18,7 @@ from vrrp_segment import VIP, cable, segment
 
 from lvs_agent.vrrp import announce, socket_io
 from lvs_agent.vrrp.listener_io import Listener
+from lvs_agent.vrrp_process import refresh
 
 pytestmark = pytest.mark.netns(limit=300)
 
@@ -150,6 +151,22 @@ def test_a_wrong_entry_is_corrected_although_the_master_noticed_nothing(lan) -> 
     lan.resolve()
     lan.client.batch(f"neigh replace {VIP} lladdr {lan.d2.mac()} dev eth0 nud stale")
     becomes(lan.neighbour, lan.d1.mac(), 30)
+
+
+def test_announcements_are_repeated_only_while_no_other_host_has_the_vip(lan) -> None:
+    """d2 has both VIPs and never announces them, so only the replies to probes tell of it."""
+    lan.d2.batch(f"addr add {VIP}/24 dev eth0\naddr add fd00::100/64 dev eth0 nodad")
+    once = "garp_master_delay 1000\ngarp_master_repeat 1"
+    ipv6 = instance(150, once, addresses="fd00::100/64").replace("VI_1", "VI_6")
+    lan.d1.serve(instance(150, once) + ipv6[ipv6.index("vrrp_instance") :])
+
+    def count_announcements() -> tuple[int, ...]:
+        return tuple(row["counters"].get("announcements_sent", 0) for row in lan.d1.status()["instances"].values())
+
+    becomes(count_announcements, (1, 1))
+    assert seen_during(refresh.QUIET_INTERVALS * refresh.INTERVAL + 2.5, count_announcements) == {(1, 1)}
+    lan.d2.batch("addr flush dev eth0")
+    becomes(lambda: min(count_announcements()) > 1, True, 15)
 
 
 @pytest.mark.parametrize("address", [VIP, "fe80::100"])

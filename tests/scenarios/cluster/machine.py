@@ -212,7 +212,7 @@ class Machine:
         self.vrrp = self.peers = self.on_announcement = None
         self.counters, self.place = Counter(), SimpleNamespace(index=1)
         self.plan = SimpleNamespace(addresses=(), settings=world.nodes[name].settings, refreshes=True)
-        self.announcements = SimpleNamespace(macs={VIP: name}, families=(4,))
+        self.announcements = SimpleNamespace(macs={VIP: name}, families=(4,), probe=lambda *_vip: world.probe(name))
         self._requests, self._impairment = {}, ""
         self.lines = Line(), Line()
         self.lines[0].other, self.lines[1].other = self.lines[1], self.lines[0]

@@ -161,6 +161,15 @@ class Cluster(World):
             if hears and self.random.random() >= self.loss**repeat:
                 machine.vrrp.soon(functools.partial(machine.on_announcement, VIP, mac))
 
+    def probe(self, name):
+        """The kernel of each other host with the VIP replies."""
+        asking = self.machines[name]
+        for other, machine in self.machines.items():
+            replies = other != name and machine.kernel.has_address
+            if replies and self._hears(name, other) and self._hears(other, name) and self.random.random() >= self.loss:
+                asking.vrrp.soon(functools.partial(asking.on_announcement, VIP, other))
+        return True
+
     def send_beacon(self, sender, beacon):
         for name, machine in self.machines.items():
             arrives = name != sender and name not in self.unflooded and self._hears(sender, name)
