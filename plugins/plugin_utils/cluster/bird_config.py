@@ -25,6 +25,15 @@ if TYPE_CHECKING:
 
 PROTOCOL, PREFERRED = 76, 100
 """The agent's routes have this protocol number, and this metric unless the address is announced as a last resort."""
+_INTERNAL_FILTER = f"""\
+# iBGP: a router drops a path that contains its own AS, so a last resort has a lower local preference instead.
+filter announced_internal {{
+  if krt_metric > {PREFERRED} then {{
+    bgp_local_pref = 50;
+  }}
+  accept;
+}}
+"""
 
 
 def of_host(document: model.Document, host: str, inventory: Inventory) -> str | None:
@@ -50,7 +59,7 @@ def render(announce: Announce, table: int, addresses: Sequence[str]) -> str:
         "protocol device {\n}\n",
         *(["protocol bfd {\n}\n"] if any(one.bfd for one in announce.routers) else []),
         *(_table(family, table) for family in families),
-        _filter(announce.as_number),
+        *_render_filters(announce),
         *(_session(number, one, announce.as_number) for number, one in enumerate(announce.routers, 1)),
     ]
     return "\n".join(parts)
@@ -80,7 +89,17 @@ protocol kernel served{family} {{
 """
 
 
-def _filter(as_number: int) -> str:
+def _render_filters(announce: Announce) -> list[str]:
+    numbers = {router.as_number for router in announce.routers}
+    filters = []
+    if numbers - {announce.as_number}:
+        filters.append(_render_external_filter(announce.as_number))
+    if announce.as_number in numbers:
+        filters.append(_INTERNAL_FILTER)
+    return filters
+
+
+def _render_external_filter(as_number: int) -> str:
     longer = f"    bgp_path.prepend({as_number});\n" * 3
     return f"""\
 # A longer path: routers use this director only if no other can serve the address better.
@@ -94,7 +113,10 @@ filter announced {{
 
 def _session(number: int, router: Router, as_number: int) -> str:
     family = ipaddress.ip_address(router.address).version
+    export = "announced_internal" if router.as_number == as_number else "announced"
     more = "  bfd on;\n" if router.bfd else ""
+    if router.bfd and router.as_number == as_number:
+        more += "  direct;\n"  # iBGP is multihop by default, and BIRD then refuses BFD without a local address
     if router.password is not None:
         more += f'  password "{router.password}";\n'
     return f"""\
@@ -109,7 +131,7 @@ protocol bgp router{number} {{
 {more}  ipv{family} {{
     table virtual{family};
     import none;
-    export filter announced;
+    export filter {export};
     next hop self;
   }};
 }}

@@ -9,7 +9,7 @@ import subprocess
 import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
 
-ROUTERS = [{"address": "192.0.2.1", "as": 65000}, {"address": "2001:db8::1", "as": 65000, "bfd": True}]
+ROUTERS = [{"address": "192.0.2.1", "as": 65000}, {"address": "2001:db8::1", "as": 65010, "bfd": True}]
 
 
 @pytest.mark.parametrize("password", [None, "a $b {c} # 'd' \\", 12])

@@ -155,3 +155,11 @@ def test_a_service_needs_a_router_of_its_family(routers, warned) -> None:
     outcome = check.check_all(inventory(description))
     assert outcome.errors == []
     assert any("announced-family" in one and "no IPv4 router" in one for one in check.fold_warnings(outcome)) == warned
+
+
+def test_a_last_resort_has_no_own_as_in_its_path_for_ibgp():
+    written = text({**ANNOUNCE, "routers": [ROUTERS[0], {"address": "192.0.2.2", "as": 65010}]})
+    names = [part.partition(";")[0] for part in written.split("export filter ")[1:]]
+    external, internal = (written.partition(f"filter {name} {{")[2].partition("accept;")[0] for name in names)
+    assert ("prepend(65010)" in external, "bgp_local_pref" in external) == (True, False)
+    assert ("prepend" in internal, "bgp_local_pref = 50" in internal) == (False, True)
