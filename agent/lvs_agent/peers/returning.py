@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Computes what a returning director waits for before it takes over from a serving one. Pure.
 
-It does not wait for a director that does not answer, which runs keepalived, an older agent, or nothing. A director's
-last message is valid for SILENCE seconds.
+It does not wait for a director without a peer link, which runs keepalived, an older agent, or nothing. Silence on the
+link does not prove that a master is gone, so its connections are still awaited. That cannot cause an outage: if its
+adverts stop too, VRRP takes over without a permission (hold.py).
 """
 
 from __future__ import annotations
@@ -36,7 +37,8 @@ class PeerState:
 @dataclass(frozen=True)
 class Peer:
     """The state of another director. `heard_at`: when its last message came; `has_sent_connections`: whether they have
-    all arrived; `refused`: why it does not send them; `served_at`: when it last reported that it serves.
+    all arrived; `refused`: why it does not send them; `served_at`: when it last reported that it serves; `has_stalled`:
+    during this return its host has accepted a connection that its agent did not answer.
     """
 
     state: PeerState = PeerState()
@@ -44,6 +46,7 @@ class Peer:
     has_sent_connections: bool = False
     refused: str = ""
     served_at: float = float("-inf")
+    has_stalled: bool = False
 
 
 def is_alive(peer: Peer, now: float) -> bool:
@@ -52,16 +55,25 @@ def is_alive(peer: Peer, now: float) -> bool:
 
 
 def takeover_blockers(
-    here: PeerState, peers: Mapping[str, Peer], since: float, now: float, *, syncs: bool = False, pings: bool = False
+    here: PeerState,
+    peers: Mapping[str, Peer],
+    since: float,
+    now: float,
+    *,
+    syncs: bool = False,
+    pings: bool = False,
+    awaits_silent: bool = False,
 ) -> tuple[str, ...]:
     """What this director still waits for; empty if it can take over. syncs: lvs_sync_daemon is configured here.
     pings: it is not decided yet whether another director reaches more ping nodes.
+    awaits_silent: wait for a silent director that may be master.
     """
     blockers = []
     serving = any(is_alive(peer, now) and peer.state.master for peer in peers.values())
     for name, peer in peers.items():
         if not is_alive(peer, now):
-            if now - since < FIRST_ANSWER_TIMEOUT:
+            may_serve = not serving and (peer.state.master or peer.has_stalled)
+            if now - since < FIRST_ANSWER_TIMEOUT or (awaits_silent and may_serve):
                 blockers.append(f"an answer from {name}")
         elif peer.state.master:
             if peer.state.services != here.services:

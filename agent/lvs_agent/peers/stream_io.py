@@ -34,6 +34,7 @@ MOST = 4
 """The most simultaneous connections from one director."""
 FULL = 256 * 1024
 """The number of unsent bytes above which a stream is `full`, so that senders pause."""
+STALLED = "it sent nothing in time, although its port is open"
 _CHUNK = 256 * 1024
 
 
@@ -88,10 +89,14 @@ class Stream:
             self._loop.watch(self._sock.fileno(), events, self._ready)
 
     def _check_authenticated(self) -> None:
-        if not self.proved:
-            self._end(
-                "it did not prove in time that it has the key" if self._session.open else "it sent nothing in time"
-            )
+        if self.proved:
+            return
+        if self._session.open:
+            self._end("it did not prove in time that it has the key")
+        elif self._source and not self._outbox:  # our opening was sent, so the connection is established
+            self._end(STALLED)
+        else:
+            self._end("it sent nothing in time")
 
     def _explain(self, error: OSError | None) -> str:
         """Why the connection has ended. A peer closes before its opening if it does not list this address, and often

@@ -96,7 +96,8 @@ class Handover:
             return False
         self._exchange.restart()
         cluster.peers = {
-            name: replace(peer, has_sent_connections=False, refused="") for name, peer in cluster.peers.items()
+            name: replace(peer, has_sent_connections=False, refused="", has_stalled=False)
+            for name, peer in cluster.peers.items()
         }
         for name in cluster.peers.keys() - cluster.find_answering(now):
             self._streams.reconnect(name)
@@ -107,11 +108,21 @@ class Handover:
         now, cluster = self._loop.now(), self._cluster
         if not self.gate.is_closed:
             return
+        # with active_active, waiting would also keep this director from serving its share
+        awaits_silent = cluster.plan.syncs and not cluster.plan.shared
         for name, peer in cluster.peers.items():
             if returning.needs_connections(cluster.here, peer, now):
                 self._ask(name)
+            elif awaits_silent and not returning.is_alive(peer, now) and self._streams.is_stalled(name):
+                cluster.peers[name] = replace(peer, has_stalled=True)
         waits = returning.takeover_blockers(
-            cluster.here, cluster.peers, self.gate.since, now, syncs=cluster.plan.syncs, pings=pings
+            cluster.here,
+            cluster.peers,
+            self.gate.since,
+            now,
+            syncs=cluster.plan.syncs,
+            pings=pings,
+            awaits_silent=awaits_silent,
         )
         if waits and waits != self.waits:
             log.info("before it takes over, this director waits for %s", ", ".join(waits))

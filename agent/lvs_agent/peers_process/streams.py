@@ -10,7 +10,7 @@ import os
 from typing import TYPE_CHECKING, Callable
 
 from ..peers.session import NAME
-from ..peers.stream_io import Caller, Listener, Stream
+from ..peers.stream_io import STALLED, Caller, Listener, Stream
 from . import wire
 
 if TYPE_CHECKING:
@@ -88,6 +88,11 @@ class Streams:
         if caller is None:
             return "this director has no key"
         return self.malformed.get(peer) or caller.trouble or "no answer yet"
+
+    def is_stalled(self, peer: str) -> bool:
+        """Return whether a director's host accepted the last connection, and its agent did not answer."""
+        caller = self._find_caller(peer)
+        return caller is not None and caller.trouble == STALLED
 
     def _find_caller(self, peer: str) -> Caller | None:
         for place, caller in self._callers.items():

@@ -77,3 +77,19 @@ def test_an_idle_third_director_is_not_waited_for() -> None:
 def test_a_sync_daemon_that_does_not_run_yet() -> None:
     here = PeerState(settled=True, services="s", syncid=-1)
     assert takeover_blockers(here, {"d2": Peer(SERVES, 1.0)}, 0.0, 1.0, syncs=True) == ("the sync daemon of this host",)
+
+
+@pytest.mark.parametrize(
+    ("peers", "expected"),
+    [
+        ({"d2": Peer(SERVES, 1.0)}, ("an answer from d2",)),
+        ({"d2": Peer(SERVES, 1.0, has_sent_connections=True)}, ("an answer from d2",)),
+        ({"d2": Peer(has_stalled=True)}, ("an answer from d2",)),
+        ({"d2": Peer()}, ()),
+        ({"d2": Peer(PeerState(), 1.0)}, ()),
+        ({"d2": Peer(SERVES, 1.0), "d3": Peer(SERVES, 30.0, has_sent_connections=True)}, ()),
+    ],
+    ids=["master", "newest connections", "never answered", "no agent", "backup", "replaced master"],
+)
+def test_a_master_whose_link_pauses_is_still_awaited(peers: dict[str, Peer], expected: tuple[str, ...]) -> None:
+    assert takeover_blockers(HERE, peers, 0.0, 30.0, awaits_silent=True) == expected

@@ -9,6 +9,7 @@ import socket
 import pytest
 
 from lvs_agent.loop import Loop
+from lvs_agent.peers import stream_io
 from lvs_agent.peers.session import NAME, NUMBER, opening
 from lvs_agent.peers.stream_io import Stream
 
@@ -45,3 +46,15 @@ def test_silence_is_blamed_on_the_key_only_after_an_opening(opened):
     loop.close()
     theirs.close()
     assert ["key" in why for why in reasons] == [opened]
+
+
+def test_an_open_port_without_an_answer_is_a_stalled_agent(monkeypatch):
+    monkeypatch.setattr(stream_io, "ANSWER", 0.01)
+    loop, reasons = Loop(), []
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        stream = Stream(loop, socket.create_connection(server.getsockname()), b"k" * 32, b"a" * NAME, caller=True)
+        stream.on_gone = lambda _stream, why: (reasons.append(why), loop.stop())
+        stream._flush()
+        loop.run()
+    loop.close()
+    assert reasons == [stream_io.STALLED]
