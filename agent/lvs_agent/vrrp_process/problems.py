@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 from ..link.netlink_io import describe
 from ..problem import Finding, lower_to_warning, make_finding
-from ..vrrp.packet import Note
 from ..vrrp.router import State
 from . import interface
 from .static_objects import present_addresses
@@ -49,12 +49,24 @@ def _discarded_adverts(routers: Routers) -> Iterator[Finding]:
 
 
 def _differing_addresses(routers: Routers) -> Iterator[Finding]:
-    """A failover would lose the addresses that only the master's file has."""
-    for name, one in routers.routers.items():
-        if one.router.state is State.BACKUP and one.last_advert and Note.ADDRESSES in one.last_advert.notes:
-            master = interface.text(one.reasons.heard_from)
-            theirs = ", ".join(map(interface.text, one.last_advert.advert.addresses))
-            text = f"({name}) the master {master} has {theirs}, and this file has another list; compare the files"
+    """Compare the VIPs of each backup with those that its master advertises."""
+    for name, backup in routers.routers.items():
+        heard = backup.last_advert
+        if backup.router.state is not State.BACKUP or heard is None:
+            continue
+        ours, theirs = set(backup.plan.advertised), heard.advert.addresses
+        master = f"the master {interface.text(backup.reasons.heard_from)}"
+        listed = ", ".join(map(interface.text, theirs)) or "no address"
+        # unrelated IPv6 clusters may well use the same link-local address
+        routable = {vip for vip in ours if not ip_address(vip).is_link_local} or ours
+        if routable and routable.isdisjoint(theirs):
+            text = (
+                f"({name}) yields to {master}, which has {listed} instead of the VIPs of this file;"
+                " give each cluster its own virtual_router_id, or compare the files"
+            )
+            yield make_finding("vrrp-foreign-master", name, text)
+        if ours != set(theirs):
+            text = f"({name}) {master} has {listed}, and this file has another list; compare the files"
             yield make_finding("vrrp-addresses-differ", name, text)
 
 

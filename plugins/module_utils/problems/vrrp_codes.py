@@ -110,6 +110,15 @@ CODES = (
         "make virtual_ipaddress the same in both files",
     ),
     Code(
+        "vrrp-foreign-master",
+        ERROR,
+        Source.AGENT,
+        "This director yields to a master that advertises none of its VIPs, so no director may have them.",
+        "give each cluster its own virtual_router_id, or make virtual_ipaddress the same in both files",
+        no_outage=OBSERVED,
+        no_revert="a change of all VIPs reaches the backup before the master",
+    ),
+    Code(
         "vrrp-stray-address",
         ERROR,
         Source.AGENT,
