@@ -20,7 +20,7 @@ LIMIT = 3600  # s for everything
 GUESTS = 2
 
 
-def private() -> None:
+def private(module: str = "parity") -> None:
     """Become the same program in namespaces of its own; does not return."""
     sys.path.append(str(ROOT / "tests" / "lab" / "support"))
     from run_in_guest import PRIVATE
@@ -28,7 +28,7 @@ def private() -> None:
     command = ["setpriv", "--pdeathsig", "KILL", "timeout", "-s", "KILL", str(LIMIT)]
     command += ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--fork"]
     command += ["--kill-child=KILL", "--mount-proc", "--propagation", "private"]
-    command += ["sh", "-c", PRIVATE, "sh", sys.executable, "-m", "parity", *sys.argv[1:]]
+    command += ["sh", "-c", PRIVATE, "sh", sys.executable, "-m", module, *sys.argv[1:]]
     os.environ.update(LAB="netns")
     os.chdir(ROOT / "tests")
     os.execvp(command[0], command)

@@ -6,8 +6,12 @@ from __future__ import annotations
 
 import sys
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from . import ROOT
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 TRIXIE = ROOT / ".cache" / "trixie" / "usr"
 
@@ -31,6 +35,18 @@ PROGRAM = "/usr/local/sbin/engine"
 """Where each host has its engine's script."""
 KEEPALIVED = ("Startup complete|Starting Healthcheck child", "Reload complete|Got SIGHUP")
 
+
+def make_agent(checkout: Path) -> Engine:
+    """Return the agent of a checkout."""
+    return Engine(
+        "lvs-agent",
+        f"#!/bin/sh\nexport PYTHONDONTWRITEBYTECODE=1 PYTHONPATH={checkout}/agent:{checkout}/.ansible/collections\n"
+        f'exec {sys.executable} -m lvs_agent run "$@"\n',
+        "starts on|virtual servers, |nothing to run",
+        " reloaded$| is refused",
+    )
+
+
 ENGINES: dict[str, Engine] = {
     "debian12": Engine("keepalived 2.2.7", '#!/bin/sh\nexec /usr/sbin/keepalived "$@"\n', *KEEPALIVED),
     "debian13": Engine(
@@ -39,12 +55,6 @@ ENGINES: dict[str, Engine] = {
         f'exec $libraries/ld-linux*.so.* --inhibit-cache --library-path $libraries {TRIXIE}/sbin/keepalived "$@"\n',
         *KEEPALIVED,
     ),
-    "agent": Engine(
-        "lvs-agent",
-        f"#!/bin/sh\nexport PYTHONDONTWRITEBYTECODE=1 PYTHONPATH={ROOT}/agent:{ROOT}/.ansible/collections\n"
-        f'exec {sys.executable} -m lvs_agent run "$@"\n',
-        "starts on|virtual servers, |nothing to run",
-        " reloaded$| is refused",
-    ),
+    "agent": make_agent(ROOT),
 }
 AGENT = "agent"

@@ -39,7 +39,6 @@ LEFT_OUT = {
     "links": r" (?!00:00:5e)(\w\w:){5}\w\w| (0\.0\.0\.0|::) |<.*",
 }
 """The parts of these lines that are not compared."""
-ASK = "; ".join(f"echo '== {aspect}'; {{ {command}; }}" for aspect, command in KERNEL.items())
 NOISE = re.compile(
     r"\\|(?: (?:proto \S+|linkdown|pref medium|metric \d+ pref medium|error -\d+|expires \d+sec)(?= |$))"
 )
@@ -49,11 +48,12 @@ WHOSE = re.compile(r'(?i)\b(instance|group) "?([^" ]+)')
 DELETED = re.compile(r"^Deleted \d+: (\S+) +inet6? (\S+)", re.MULTILINE)
 
 
-def kernel(place: Place) -> Snapshot:
-    """What the kernel of this host has now."""
+def kernel(place: Place, aspects: tuple[str, ...]) -> Snapshot:
+    """What the kernel of this host has now, in these aspects of KERNEL."""
+    commands = "; ".join(f"echo '== {aspect}'; {{ {KERNEL[aspect]}; }}" for aspect in aspects)
     snapshot: Snapshot = {aspect: [] for aspect in KERNEL}
     aspect = "addresses"
-    for line in place.sh(ASK).splitlines():
+    for line in place.sh(commands).splitlines():
         if line.startswith("== "):
             aspect = line[3:]
         elif kept := re.sub(LEFT_OUT.get(aspect, "$^"), "", line):
@@ -80,12 +80,12 @@ def by_instance(lines: list[str]) -> list[str]:
 class Watch:
     """Looks at one host, step after step; mails arrive at the other one."""
 
-    def __init__(self, place: Place, mailbox: Place) -> None:
-        self.place = place
+    def __init__(self, place: Place, mailbox: Place, aspects: tuple[str, ...]) -> None:
+        self.place, self._aspects = place, aspects
         self._grows = {"states": place, "calls": place, "monitor": place, "mails": mailbox}
         place.sh("ip monitor address route rule link >/run/monitor 2>&1 &")
         place.sh("mkfifo -m 600 /run/notify.fifo; cat <>/run/notify.fifo >/run/states &")
-        self.before = kernel(place)
+        self.before = kernel(place, aspects)
         self._seen: dict[str, int] = {}
         self.step()
 
@@ -106,7 +106,7 @@ class Watch:
         snapshot: Snapshot = {
             name: by_instance(NOT_A_STATE.sub("", new[name]).splitlines()) for name in ("states", "calls", "mails")
         }
-        snapshot.update(beside(kernel(self.place), self.before))
+        snapshot.update(beside(kernel(self.place, self._aspects), self.before))
         snapshot["lost"] = sorted({f"{address} {device}" for device, address in DELETED.findall(new["monitor"])})
         snapshot["status"] = self.place.read("ended").split()
         snapshot["said"] = output.splitlines()

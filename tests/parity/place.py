@@ -29,6 +29,14 @@ PAUSE = 1.5 if os.environ.get("LAB") == "uml" else 0.2
 WORDS = ROOT / "tests" / "parity" / "words.sh"
 
 
+def _find_child(pid: int) -> int:
+    """Return the pid of the only child of a process, or 0."""
+    try:
+        return int(Path(f"/proc/{pid}/task/{pid}/children").read_text() or 0)
+    except FileNotFoundError:  # a kernel without CONFIG_PROC_CHILDREN; pgrep reads all of /proc
+        return int(subprocess.run(["pgrep", "-P", str(pid)], stdout=subprocess.PIPE, check=False).stdout or 0)
+
+
 class Place:
     """One host. `sh` runs a line there; `root` shows its files."""
 
@@ -47,8 +55,7 @@ class Place:
                 raise RuntimeError(f"{name}: no such host could be made")
             time.sleep(0.05)
             if not self.pid:
-                pgrep = subprocess.run(["pgrep", "-P", str(self._maker.pid)], stdout=subprocess.PIPE, check=False)
-                self.pid = int(pgrep.stdout or 0)
+                self.pid = _find_child(self._maker.pid)
         if not (self.root / WORDS.relative_to("/")).exists():  # no engine would start, and all rows be the same
             self.close()
             raise RuntimeError(f"{name} does not see {ROOT}: use a checkout on the root file system, outside /tmp")

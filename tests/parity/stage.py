@@ -12,7 +12,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from .engine import PROGRAM
-from .look import Snapshot, Watch
+from .look import KERNEL, Snapshot, Watch
 from .place import Place, cable
 
 if TYPE_CHECKING:
@@ -29,7 +29,7 @@ link set eth1 up
 END"""
 SERVERS = "ip addr add 10.1.0.21/24 dev eth1; ip addr add 10.1.0.22/24 dev eth1"
 STATES = "global_defs {\n    notify_fifo /run/notify.fifo\n}\n"
-RECORDER_SCRIPT = '#!/bin/sh\necho "$(basename "$0")" "$@" >>/run/calls\n'
+RECORDER_SCRIPT = '#!/bin/sh\necho "${0##*/}" "$@" >>/run/calls\n'
 """A script for the rows: /usr/local/sbin/told."""
 CONF = "etc/keepalived/keepalived.conf"
 
@@ -37,7 +37,7 @@ CONF = "etc/keepalived/keepalived.conf"
 class Stage:
     """`step` does what a row says, `snapshot` returns the resulting state."""
 
-    def __init__(self, row: Row, engine: Engine) -> None:
+    def __init__(self, row: Row, engine: Engine, aspects: tuple[str, ...] = tuple(KERNEL)) -> None:
         self.engine = engine
         self.director, self.lan = Place("director", engine.environment), Place("lan", {})
         self.output = ""
@@ -53,7 +53,7 @@ class Stage:
             whole = text if row.plain or not name.endswith(".conf") else STATES + text
             self.director.write(f"run/{name}", whole)
             self.lan.write(f"run/{name}", text)
-        self.watch = Watch(self.director, self.lan)
+        self.watch = Watch(self.director, self.lan, aspects)
 
     def step(self, lines: str) -> None:
         """Do it, line by line where neighbours go to the same host."""

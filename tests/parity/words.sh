@@ -78,9 +78,9 @@ ask() {
 # children - the engine's processes below the first, the oldest first.
 children() { pgrep -P "$(cat /run/engine.pid)"; }
 
-# rival FILE - Debian's keepalived as another router, with /run/FILE.
+# rival FILE - Debian's keepalived as another router, with /run/FILE. A busy machine must not delay its adverts.
 rival() {
-  keepalived -n -l -D -P -f "/run/$1" >>/run/log 2>&1 </dev/null &
+  nice -n -20 setsid keepalived -n -l -D -P -f "/run/$1" >>/run/log 2>&1 </dev/null &
   echo $! >/run/rival
 }
 
@@ -89,4 +89,47 @@ mailbox() {
   /usr/bin/python3 -SE "$LAB/../parity/mailbox.py" /run/mails >>/run/log 2>&1 </dev/null &
   echo $! >/run/mailbox
   patiently sh -c 'ss -ltn | grep -q :25'
+}
+
+# stop_rival - and wait for its exit.
+stop_rival() {
+  kill "$(cat /run/rival)"
+  patiently has_exited "$(cat /run/rival)"
+}
+
+has_exited() { ! grep -qs '^State:.[^Z]' "/proc/$1/status"; }
+
+# start_served ARGUMENT... - a process of /run/served below a parent of its own. /run/served.pids lists them.
+start_served() {
+  : >/run/served.new
+  sh -c '/run/served "$@" & echo $! $$ "$@" >/run/served.new; wait' sh "$@" >/dev/null 2>&1 &
+  patiently test -s /run/served.new
+  read -r pid _ </run/served.new
+  patiently grep -qx served "/proc/$pid/comm"
+  cat /run/served.new >>/run/served.pids
+}
+
+# end_served [zombie] - the oldest of them exits; with `zombie` its parent does not reap it.
+end_served() {
+  read -r pid parent _ </run/served.pids
+  sed -i 1d /run/served.pids
+  [ -z "${1:-}" ] || kill -STOP "$parent"
+  kill "$pid"
+  patiently has_exited "$pid"
+}
+
+# replace_served - a process like the oldest starts, then the oldest exits.
+replace_served() {
+  read -r _ _ arguments </run/served.pids
+  # shellcheck disable=SC2086 # several words
+  start_served $arguments
+  end_served
+}
+
+# count_served QUORUM PGREP-OPTION... - /run/too-few says whether fewer such processes run.
+count_served() {
+  quorum=$1
+  shift
+  echo $(($(pgrep -c -r R,S,D "$@") < quorum)) >/run/new
+  mv /run/new /run/too-few
 }
