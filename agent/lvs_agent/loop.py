@@ -45,7 +45,7 @@ _LIBC = ctypes.CDLL(None, use_errno=True)
 
 
 class _Itimerspec(ctypes.Structure):
-    """struct itimerspec of timerfd_settime(2), with 64-bit long."""
+    """struct itimerspec of timerfd_settime(2). The symbol of that name takes longs, also where time_t is wider."""
 
     _fields_ = [
         ("interval_sec", ctypes.c_long),

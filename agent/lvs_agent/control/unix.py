@@ -16,11 +16,11 @@ import os
 import select
 import socket
 import stat
-import struct
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ..paths import CONTROL_SOCKET
+from ..system.timeval import pack_timeout
 from ..text import octets
 from .client import Client, Handler
 
@@ -33,7 +33,6 @@ MAX_CLIENTS = 32
 MAX_UNREAD = 64 << 20
 """The most bytes of unread answers; beyond that the client that has not read for longest is disconnected."""
 _CHUNK_SIZE = 1 << 20
-_TIMEVAL = struct.Struct("@ll")
 
 
 class Server:
@@ -148,7 +147,7 @@ def ask_text(request: Mapping[str, object], path: str = PATH, timeout: float = 1
     """Like `ask`, but return the answer as received: a line of JSON."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as sock:
         # With settimeout, connect fails at once if the backlog is full; with SO_SNDTIMEO it waits.
-        sock.setsockopt(socket.SOL_SOCKET, socket.SO_SNDTIMEO, _TIMEVAL.pack(int(timeout), int(timeout % 1 * 1e6)))
+        sock.setsockopt(socket.SOL_SOCKET, socket.SO_SNDTIMEO, pack_timeout(socket.SO_SNDTIMEO, timeout))
         try:
             sock.connect(path)
         except BlockingIOError:

@@ -11,10 +11,10 @@ from __future__ import annotations
 import _socket as socket  # the module socket adds names and enums, which take time at the start
 import errno
 import os
-import struct
 from collections.abc import Iterable, Iterator
 
 from ..system import netlink
+from ..system.timeval import pack_timeout
 from . import genl
 
 TYPE_CHECKING = False  # as in genl.py
@@ -48,7 +48,9 @@ class IpvsSocket:
         self._sequence = 0
         try:
             # Not settimeout, which calls poll() before every recv and so doubles the time of a dump.
-            self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("@ll", ANSWER_TIMEOUT, 0))
+            self._socket.setsockopt(
+                socket.SOL_SOCKET, socket.SO_RCVTIMEO, pack_timeout(socket.SO_RCVTIMEO, ANSWER_TIMEOUT)
+            )
             self._socket.setsockopt(SOL_NETLINK, NETLINK_CAP_ACK, 1)
             try:
                 self._socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, RECEIVE_BUFFER)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import socket
 import struct
+import sys
 from collections.abc import Iterator
 from ipaddress import ip_address
 from typing import NamedTuple
@@ -67,6 +68,6 @@ def decode(kind: int, body: bytes, protocol: int) -> Iterator[KernelRoute]:
         return
     values = netlink.attributes(memoryview(body)[_ROUTE.size :])
     if _DST in values:
-        metric = int.from_bytes(values.get(_PRIORITY, b""), "little")
-        table = int.from_bytes(values[_TABLE], "little") if _TABLE in values else table
+        metric = int.from_bytes(values.get(_PRIORITY, b""), sys.byteorder)
+        table = int.from_bytes(values[_TABLE], sys.byteorder) if _TABLE in values else table
         yield KernelRoute(str(ip_address(bytes(values[_DST]))), table, route_type, metric)
