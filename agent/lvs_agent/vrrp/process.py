@@ -11,7 +11,8 @@ _COMM = 15  # the kernel keeps so many characters of a name
 
 @dataclass(frozen=True)
 class Pattern:
-    """`command` is the program and its arguments. `match`: "" for the name only, else exact, initial or partial.
+    """`command` is the program and its arguments. `match`: "", exact, initial or partial; only exact makes a
+    command without arguments refuse a process that has some.
     `full`: compare the program with the command line, not with the kernel's short name.
     """
 
@@ -31,10 +32,12 @@ class Pattern:
             return name == program[:_COMM]
         if not command_line or command_line[0] != program:
             return False
+        if not expected and self.match != "exact":
+            return True
         actual = command_line[1:]
         if self.match == "partial":
             return actual[: len(expected)] == expected
-        if self.match == "initial" and expected:
+        if self.match == "initial":
             last = actual[len(expected) - 1] if len(actual) >= len(expected) else ""
             return actual[: len(expected) - 1] == expected[:-1] and last.startswith(expected[-1])
         return actual == expected

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import os
 
+from ..system.processes_io import sample
+
 _MAX_READ_SIZE = 4096
 
 
@@ -18,6 +20,11 @@ def name(pid: int) -> str | None:
     """The kernel's short name of a process; None if it has ended."""
     text = _read(f"/proc/{pid}/comm")
     return None if text is None else text.decode(errors="surrogateescape").rstrip("\n")
+
+
+def is_running(pid: int) -> bool:
+    """Whether a process has not exited. A zombie keeps its name until its parent reaps it."""
+    return sample(pid).state not in "ZX"
 
 
 def command_line(pid: int) -> tuple[str, ...]:

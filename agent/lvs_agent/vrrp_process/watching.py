@@ -26,6 +26,8 @@ EVERY = 1.0
 """Seconds between two checks of all of them."""
 PER_TURN = 64
 """Processes checked per loop iteration; each takes reading two small files."""
+AT_LOAD = 2048
+"""Processes checked at once when a tracker is new, so that on most hosts its first verdict is no guess."""
 _READ = 0x001  # EPOLLIN
 OnVerdict = Callable[[str, str, Optional[int]], None]
 """(kind, name, verdict)."""
@@ -79,53 +81,72 @@ class Files:
 
 
 class Processes:
-    """track_process: reports 1 or 0 by name, None until all processes were checked once."""
+    """track_process: reports 1 or 0 by name, None until all processes were checked once.
+
+    Only a scan of /proc changes a verdict. An exit or the end of a delay starts a scan, because a successor may have
+    started since the last one.
+    """
 
     def __init__(self, loop: Loop, on_verdict: OnVerdict) -> None:
         self._loop, self._on_verdict = loop, on_verdict
         self._plans: Mapping[str, TrackProcess] = {}
-        self._standings: dict[str, process.ProcessState] = {}
-        self._pids: dict[str, set[int]] = {}
-        self._new: dict[str, set[int]] = {}
+        self._states: dict[str, process.ProcessState] = {}
+        self._pids: dict[str, set[int]] = {}  # by tracker: what the last scan found
+        self._found: dict[str, set[int]] = {}  # by tracker: what the present scan has found
         self._left: list[int] = []
+        self._is_second_scan = False
         self._ends = processes.Ends()
 
     def configure(self, plans: Mapping[str, TrackProcess], *, presumed: bool) -> None:
-        """Track these from now on. Unchanged ones keep their verdict; presumed: others count as running at first."""
-        kept = {name for name, plan in plans.items() if self._plans.get(name) == plan}
-        first = process.ProcessState(True if presumed else None)
-        self._standings = {name: self._standings[name] if name in kept else first for name in plans}
-        self._pids = {name: self._pids.get(name, set()) if name in kept else set() for name in plans}
+        """Track these from now on. A tracker keeps its verdict and a running delay, whatever is edited.
+
+        presumed: a new tracker counts as up until its first scan ends.
+        """
+        has_new = not plans.keys() <= self._plans.keys()
+        self._states = {name: self._states.get(name, process.ProcessState()) for name in plans}
         self._plans = plans
-        for name in plans:
-            self._publish(name)
-        self._start_scan(self._loop.now())
+        self._start_scan(self._loop.now(), AT_LOAD if has_new else PER_TURN)
+        for name, state in self._states.items():
+            if state.up is None:
+                self._on_verdict("process", name, 1 if presumed else None)
 
-    def _start_scan(self, now: float) -> None:
-        """Start a check of all processes: some now, the rest in the next loop iterations."""
-        self._left, self._new = processes.pids() if self._plans else [], {name: set() for name in self._plans}
-        self._scan(now)
+    def _start_scan(self, now: float, limit: int = PER_TURN, *, is_second: bool = False) -> None:
+        """Start a check of all processes: up to `limit` now, the rest in the next loop iterations."""
+        self._is_second_scan = is_second
+        self._left = processes.pids() if self._plans else []
+        self._found = {name: set() for name in self._plans}
+        self._scan(now, limit)
 
-    def _scan(self, now: float) -> None:
+    def _scan(self, now: float, limit: int = PER_TURN) -> None:
         by_name = all(plan.pattern.by_name for plan in self._plans.values())
-        for _one in range(min(PER_TURN, len(self._left))):
+        for _ in range(min(limit, len(self._left))):
             pid = self._left.pop()
             called = processes.name(pid)
             if called is None:
                 continue
             line = () if by_name else processes.command_line(pid)
             for name, plan in self._plans.items():
-                if plan.pattern.matches(called, line):
-                    self._new[name].add(pid)
+                if plan.pattern.matches(called, line) and processes.is_running(pid):
+                    self._found[name].add(pid)
         if self._left:
             self._loop.wake("track_process", now, self._scan)
-            return
-        self._loop.wake("track_process", now + EVERY if self._plans else None, self._start_scan)
-        self._on_scanned()
+        elif not self._is_second_scan and self._contradicts_verdict(self._found):
+            # A scan misses both processes if one replaces the other meanwhile.
+            self._start_scan(now, limit, is_second=True)
+        else:
+            self._watch_found()
+            self._judge()
 
-    def _on_scanned(self) -> None:
+    def _contradicts_verdict(self, pids: Mapping[str, set[int]]) -> bool:
+        """Whether a tracker would change its verdict with these processes."""
+        for name, plan in self._plans.items():
+            if self._states[name].up not in (None, plan.quorum.is_met(len(pids[name]))):
+                return True
+        return False
+
+    def _watch_found(self) -> None:
         before = set().union(*self._pids.values())
-        self._pids = self._new
+        self._pids = self._found
         now_there = set().union(*self._pids.values())
         for pid in before - now_there:
             self._forget(pid)
@@ -133,7 +154,6 @@ class Processes:
             descriptor = self._ends.watch(pid)
             if descriptor is not None and pid not in before:
                 self._loop.watch(descriptor, _READ, lambda _events, pid=pid: self._on_ended(pid))  # type: ignore[misc]
-        self._judge()
 
     def _forget(self, pid: int) -> None:
         descriptor = self._ends.forget(pid)
@@ -143,20 +163,19 @@ class Processes:
 
     def _on_ended(self, pid: int) -> None:
         self._forget(pid)
-        for pids in (*self._pids.values(), *self._new.values()):
+        for pids in (*self._pids.values(), *self._found.values()):
             pids.discard(pid)
-        self._judge()
+        if not self._left and self._contradicts_verdict(self._pids):
+            self._start_scan(self._loop.now())
 
     def _judge(self) -> None:
-        now, moments = self._loop.now(), []
+        """Report the verdicts after a scan, and schedule the next scan."""
+        now = self._loop.now()
+        next_scan = now + EVERY
         for name, plan in self._plans.items():
-            standing = process.after_count(self._standings[name], plan.quorum, len(self._pids[name]), now)
-            self._standings[name] = standing
-            moments += [standing.wake_at(plan.quorum)]
-            self._publish(name)
-        due = min((moment for moment in moments if moment is not None), default=None)
-        self._loop.wake("track_process due", due, lambda _now: self._judge())
-
-    def _publish(self, name: str) -> None:
-        up = self._standings[name].up
-        self._on_verdict("process", name, None if up is None else int(up))
+            state = process.after_count(self._states[name], plan.quorum, len(self._pids[name]), now)
+            self._states[name] = state
+            if (due := state.wake_at(plan.quorum)) is not None:
+                next_scan = min(next_scan, due)
+            self._on_verdict("process", name, 1 if state.up else 0)
+        self._loop.wake("track_process", next_scan if self._plans else None, self._start_scan)
