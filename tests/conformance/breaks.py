@@ -64,7 +64,7 @@ def _one(file: str, old: str, new: str) -> tuple[Edit, ...]:
 
 V3_HEAD = "0x31, advert.vrid, advert.priority, count, advert.interval)"
 GROUP = "ip_address(effective.multicast_group(document, block)).packed"
-SOURCE = 'plan.source or (link.primary(speaks, plan.family, own) if speaks else None) or b""'
+SOURCE = 'plan.source or (link.primary(speaks, plan.family, vips, current) if speaks else None) or b""'
 OWNER_START = "if owner and not settings.sync and not event.delay:"
 OWNER_WAIT = "    if owner:\n        wait = 0.0"
 SUMMED = "return None if _has_valid_checksum(datagram, expect) else Discard.CHECKSUM"

@@ -16,6 +16,8 @@ from typing import Union
 IFF_UP, IFF_LOOPBACK, IFF_RUNNING, IFF_NOARP = 0x1, 0x8, 0x40, 0x80
 IFA_F_SECONDARY, IFA_F_DADFAILED, IFA_F_TENTATIVE = 0x01, 0x08, 0x40
 MACVLAN_PRIVATE, IPVLAN_BRIDGE, IPVLAN_PRIVATE, IPVLAN_VEPA = 1, 0, 1, 2
+_SIBLINGS = {"macvlan": ("macvlan", "macvtap"), "ipvlan": ("ipvlan", "ipvtap")}
+"""The kernel does not stack these kinds: it puts the new interface on the one below its base."""
 
 
 @dataclass(frozen=True)
@@ -328,7 +330,10 @@ def places(links: Links, addresses: Iterable[Address] = ()) -> dict[str, int]:
 def is_device_present(links: Links, device: Device) -> bool:
     """Whether our own interface exists with the right kind, base and MAC."""
     current, base = named(links, device.name), named(links, device.base)
-    if current is None or base is None or (current.kind, current.base) != (device.kind, base.index):
+    if current is None or base is None or current.kind != device.kind:
+        return False
+    lower = base.base if base.kind in _SIBLINGS[device.kind] else base.index
+    if current.base != lower:
         return False
     return not device.mac or current.mac == device.mac
 
@@ -349,17 +354,20 @@ def has_address(links: Links, address: bytes) -> bool:
     )
 
 
-def primary(interface: Interface, family: int, virtual: AbstractSet[bytes]) -> bytes | None:
-    """The source address for adverts (RFC 9568 7.2), never a virtual one.
+def primary(interface: Interface, family: int, virtual: AbstractSet[bytes], current: bytes = b"") -> bytes | None:
+    """Return the source address for adverts (RFC 9568 7.2), or None if the interface has none.
 
-    IPv4: the first one that is not secondary. IPv6: a usable link-local one. None if there is none.
+    It is never in `virtual`, and stays `current` as long as that is usable. For IPv6 it is link-local. For IPv4 it may
+    be secondary: the kernel promotes a VIP when the host's address is deleted, and the next one is secondary to it.
     """
-    for address in interface.addresses:
-        if address.address in virtual or len(address.address) != (4 if family == 4 else 16):
-            continue
-        if family == 4 and not address.flags & IFA_F_SECONDARY:
-            return address.address
-        usable = not address.flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)
-        if family == 6 and address.address[0] == 0xFE and address.address[1] & 0xC0 == 0x80 and usable:
-            return address.address
-    return None
+    usable = [held for held in interface.addresses if held.address not in virtual and _can_send_from(held, family)]
+    if not usable:
+        return None
+    return min(usable, key=lambda held: (held.address != current, held.flags & IFA_F_SECONDARY)).address
+
+
+def _can_send_from(held: KernelAddress, family: int) -> bool:
+    if family == 4:
+        return len(held.address) == 4
+    is_link_local = len(held.address) == 16 and held.address[0] == 0xFE and held.address[1] & 0xC0 == 0x80
+    return is_link_local and not held.flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)

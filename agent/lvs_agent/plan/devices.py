@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The macvlans and ipvlans of virtual routers: use_vmac, use_vmac_addr, use_ipvlan. Pure.
 
-Names are keepalived's: vrrp.VRID for IPv4 and vrrp6.VRID for IPv6 (vmac_prefix for vrrp) on the instance's interface;
+The names are vrrp.VRID for IPv4 and vrrp6.VRID for IPv6 (vmac_prefix for vrrp) on the instance's interface;
 vrrp1.VRID and so on (vmac_addr_prefix) for single addresses on others. MAC addresses are RFC 9568 7.3's.
 """
 

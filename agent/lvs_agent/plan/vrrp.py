@@ -18,7 +18,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..link.guard import Guard
 from ..link.state import Address, Device, KernelObject, Raised, Route, Rule
 from ..vrrp import ah, packet, trailer
-from ..vrrp.events import Notice
 from ..vrrp.router import OWNER, Settings
 from ..vrrp.track import Tracked, in_group
 from . import devices as plan_devices
@@ -30,6 +29,7 @@ from . import routes as plan_routes
 from . import tracking as plan_tracking
 from .hmac_keys import hmac_keys
 from .vrrp_limits import unsupported
+from .vrrp_scripts import Scripts, plan_scripts
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -45,14 +45,6 @@ _OLD_CHECKSUM = {None: None, "always": True, "never": False}
 
 
 @dataclass(frozen=True)
-class Scripts:
-    """The script for each notice; `always` then runs with the arguments INSTANCE|GROUP NAME STATE PRIORITY."""
-
-    by_notice: Mapping[Notice, model.Script]
-    always: model.Script | None = None
-
-
-@dataclass(frozen=True)
 class Instance:
     """One vrrp_instance, complete except for the interface's source address (`settings.source` is empty).
 
@@ -64,7 +56,7 @@ class Instance:
     authentication, `keys` auth_hmac's. `ttls` are the smallest and largest accepted TTL of unicast peers.
     `old_checksum`: the checksum of very old keepalived versions in unicast: True to send and accept it, None only to
     accept it. `track_source`, `needs_peer`: the instance is in FAULT without the configured source address, or without
-    a peer. `untracked` objects are not restored when another program removes them. `receive_buffer` in bytes, 0 for the
+    a peer. `untracked` objects that are missing are set again only by a reload. `receive_buffer` in bytes, 0 for the
     default. Without `accepts` packets to its addresses are dropped. `refreshes`: see vrrp_process/refresh.py.
     """
 
@@ -115,8 +107,12 @@ class Instance:
     @cached_property
     def routes(self) -> tuple[KernelObject, ...]:
         """The routes and rules that are restored when another program removes them."""
-        addresses = (each for each in self.settings.addresses if isinstance(each, (Route, Rule)))
-        return tuple(each for each in addresses if each not in self.untracked)
+        return tuple(route for route in self.all_routes if route not in self.untracked)
+
+    @property
+    def all_routes(self) -> tuple[KernelObject, ...]:
+        """The routes and rules, also those with no_track."""
+        return tuple(route for route in self.settings.addresses if isinstance(route, (Route, Rule)))
 
     @cached_property
     def devices(self) -> tuple[Device, ...]:
@@ -168,6 +164,16 @@ class Plan:
             by_name.update((name, together) for name in together)
         return by_name
 
+    @cached_property
+    def vips(self) -> frozenset[bytes]:
+        """The packed addresses that move with an instance. Those of an address owner are the host's own."""
+        moving: set[bytes] = set()
+        owned: set[bytes] = set()
+        for instance in self.instances.values():
+            addresses = owned if instance.settings.priority == OWNER else moving
+            addresses.update(address.address for address in instance.addresses)
+        return frozenset(moving - owned)
+
     @property
     def has_routes(self) -> bool:
         """Whether the plan has routes or rules, so that their removal has to be noticed."""
@@ -214,7 +220,7 @@ def _groups(document: model.Document) -> tuple[Group, ...]:
         members = tuple(name for name in block.group or () if name in left)
         left.difference_update(members)
         if members:
-            groups.append(Group(block.name, members, _scripts(block)))
+            groups.append(Group(block.name, members, plan_scripts(block)))
     return tuple(groups)
 
 
@@ -268,7 +274,7 @@ def _instance(
         keys=hmac_keys(document, block) if block.auth_hmac else None,
         checksum_as_v2=effective.v3_checksum_as_v2(document, block),
         ttl=packet.TTL if block.unicast_ttl is None or not block.unicast_peer else block.unicast_ttl,
-        scripts=_scripts(block),
+        scripts=plan_scripts(block),
         tracked=tracked,
         track_primary=not block.dont_track_primary,
         notify_priority=_notifies_priority(document, block),
@@ -367,22 +373,3 @@ def _other_skew(document: model.Document, block: model.VrrpInstance) -> float:
         return 0.0
     unit = 1.0 if effective.version(document, block) == 2 else effective.advert_int(document, block)
     return (256 - block.timer_expired_backup) / 256 * unit
-
-
-def _scripts(block: model.VrrpInstance | model.VrrpSyncGroup) -> Scripts:
-    """The notify scripts of a vrrp_instance or vrrp_sync_group."""
-    by_notice = {
-        Notice.MASTER: block.notify_master,
-        Notice.BACKUP: block.notify_backup,
-        Notice.FAULT: block.notify_fault,
-        Notice.STOP: block.notify_stop,
-        Notice.DELETED: _find_deletion_script(block),
-        Notice.MASTER_RX_LOWER_PRI: getattr(block, "notify_master_rx_lower_pri", None),
-    }
-    return Scripts({notice: script for notice, script in by_notice.items() if script is not None}, block.notify)
-
-
-def _find_deletion_script(block: model.VrrpInstance | model.VrrpSyncGroup) -> model.Script | None:
-    """The script of notify_deleted, which may also have none."""
-    script: model.Script | None = getattr(block, "notify_deleted", None)
-    return script if script is not None and script.argv else None

@@ -95,9 +95,9 @@ class VirtualRouter:
         """Whether a change of these interfaces may concern it."""
         return bool(names) and (self.plan.source is not None or not self.interfaces.isdisjoint(names))
 
-    def read_place(self, links: link.Links) -> Place:
-        """The interface's present index, MAC, source address and faults."""
-        return read_place(self.plan, links)
+    def read_place(self, links: link.Links, vips: frozenset[bytes] = frozenset()) -> Place:
+        """The interface's present index, MAC, source address and faults. vips: those of all instances."""
+        return read_place(self.plan, links, vips, self.place.source)
 
     @property
     def keys(self) -> tuple[tuple[str, int, int], ...]:
@@ -114,7 +114,7 @@ class VirtualRouter:
         """The plan's settings with the interface's source address."""
         return replace(self.plan.settings, source=self.place.source)
 
-    def missing(self, links: link.Links) -> tuple[link.Address, ...]:
+    def missing(self, links: link.Links, *, untracked: bool = False) -> tuple[link.Address, ...]:
         """Virtual addresses that the kernel lacks, on existing interfaces and on those of our macvlans that are up."""
         own = {device.name for device in self.plan.devices}
         places = ((each, link.named(links, each.interface)) for each in self._addresses)
@@ -123,18 +123,18 @@ class VirtualRouter:
             for each, interface in places
             if interface is not None
             and (each.address not in interface.packed or (interface.name in own and not interface.flags & link.IFF_UP))
-            and each not in self.plan.untracked
+            and (untracked or each not in self.plan.untracked)
         )
 
-    def restore_routes(self) -> None:
-        """Set the routes and rules that are missing."""
-        if self.plan.routes:
-            self.kernel.restore_routes(self._batch(self.plan.routes, remove=False))
+    def restore_routes(self, *, untracked: bool = False) -> None:
+        """Set the routes and rules that are missing. untracked: also those with no_track."""
+        if routes := self.plan.all_routes if untracked else self.plan.routes:
+            self.kernel.restore_routes(self._batch(routes, remove=False))
 
     def restore(self, missing: tuple[link.Address, ...]) -> None:
         """Set all addresses of a master again and announce the `missing` ones to the neighbours."""
-        wanted = tuple(each for each in self.plan.settings.addresses if each not in self.plan.untracked)
-        self._set(wanted)
+        left_out = self.plan.untracked.difference(missing)
+        self._set(tuple(wanted for wanted in self.plan.settings.addresses if wanted not in left_out))
         back = tuple(each for each in missing if each not in self.kernel.refused)
         self.counters["addresses_restored"] += len(back)
         self.announcements.send(back, 1)

@@ -10,7 +10,6 @@ from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 from ..link import state as link
-from ..vrrp.router import OWNER
 
 if TYPE_CHECKING:
     from ..plan.vrrp import Instance
@@ -37,8 +36,12 @@ class Place:
         return (self.up and not before.up) or not set(self.others) <= set(before.others)
 
 
-def read_place(plan: Instance, links: link.Links) -> Place:
-    """Evaluate the plan's interface in its present state."""
+def read_place(plan: Instance, links: link.Links, vips: frozenset[bytes] = frozenset(), current: bytes = b"") -> Place:
+    """Evaluate the plan's interface in its present state.
+
+    vips: the addresses that move with any instance of this host. Adverts are never sent from them.
+    current: the source address so far.
+    """
     name = plan.interface
     interface = link.named(links, name)
     carriers = (link.named(links, each) for each in sorted(_carriers(plan)))
@@ -53,9 +56,8 @@ def read_place(plan: Instance, links: link.Links) -> Place:
     faults += [
         f"interface {each.name} is not there" for each in plan.devices if not link.is_device_present(links, each)
     ]
-    own = frozenset(address.address for address in plan.addresses) if plan.settings.priority != OWNER else frozenset()
     speaks = link.named(links, plan.own.advert_interfaces[0])
-    source = plan.source or (link.primary(speaks, plan.family, own) if speaks else None) or b""
+    source = plan.source or (link.primary(speaks, plan.family, vips, current) if speaks else None) or b""
     if not source:
         faults.append(f"interface {name} has no address to send from")
     faults += _own_faults(plan, links)

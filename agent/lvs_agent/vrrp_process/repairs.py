@@ -55,12 +55,15 @@ class Repairs:
                 self._later(name, FIRST_DELAY)
 
     def repair_all(self) -> None:
-        """Repair at once, after a reload: what it removed for one instance, another may need."""
+        """Repair at once, after a reload: what it removed for one instance, another may need.
+
+        As in keepalived, a reload also sets what has no_track. Neutron relies on that after it sets a link up.
+        """
         for _name, router in self._masters():
-            if missing := router.missing(self._links()):
+            if missing := router.missing(self._links(), untracked=True):
                 router.restore(missing)
         for _name, router in self._masters():
-            router.restore_routes()
+            router.restore_routes(untracked=True)
 
     def _masters(self) -> Iterator[tuple[str, VirtualRouter]]:
         return ((name, router) for name, router in self._routers.items() if router.router.state is State.MASTER)

@@ -123,7 +123,7 @@ class Routers:
             self._ability_changed,
         )
         self._gathering = False  # whether changed verdicts are being collected
-        self.gone = False  # while instances stop that a reload removed
+        self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self.reloads = 0
         self._resumed: Mapping[str, str] = {}
         self._routes_audit_at = 0.0
@@ -184,11 +184,11 @@ class Routers:
         """Apply a new plan: changed instances get a ConfigChanged, removed ones stop, new ones start."""
         self.reloads += 1
         names = carry_over.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
-        self.gone = True
-        for name in [name for name in self.routers if name not in names]:
+        self._removed = {name: router.router.state for name, router in self.routers.items() if name not in names}
+        for name in self._removed:
             self._deliver(name, Shutdown())
             del self.routers[name]
-        self.gone = False
+        self._removed = {}
         groups = self._group_states()
         self._rename(names)
         self.plan, self.members = plan, plan.members
@@ -201,7 +201,7 @@ class Routers:
             router = self.routers[name]
             log_addresses(plan.instances[name], router.plan)
             router.plan = plan.instances[name]
-            router.place = router.read_place(self.links)
+            router.place = router.read_place(self.links, self.plan.vips)
             self._prepare(router)
             router.sending.reset()
         if changed:
@@ -318,7 +318,7 @@ class Routers:
         affected = [each for each in self.routers.values() if each.depends_on(changes.names)]
         for router in affected:
             router.listen(self.links)
-        changed = [router for router in affected if router.read_place(self.links) != router.place]
+        changed = [router for router in affected if router.read_place(self.links, self.plan.vips) != router.place]
         for router in changed:
             self._settle(router)
         if changed:
@@ -359,7 +359,7 @@ class Routers:
         last advert must have the old source address, and addresses are removed from an interface even if it was
         renamed.
         """
-        place = router.read_place(self.links)
+        place = router.read_place(self.links, self.plan.vips)
         if router.router.state is State.MASTER:
             self._raise_faults(router, (*place.faults, *self._effective(router)[1]))
         before, router.place = router.place, place
@@ -584,8 +584,10 @@ class Routers:
     def _notify(self, name: str, notify: Notify) -> None:
         router = self.routers[name]
         notice = notify.notice
-        if self.gone and notice is Notice.STOP:  # as keepalived
+        if name in self._removed and notice is Notice.STOP:  # as keepalived
             notice = Notice.DELETED if router.plan.notify_deleted else Notice.FAULT
+            if notice is Notice.FAULT and self._removed[name] is State.FAULT:
+                return
         reason = router.reasons.became_master(router.router.own) if notice is Notice.MASTER else ""
         state, source = router.router.state.value, router.place.source
         self.notices.instance(router.plan, notice, state, notify.priority, source, reason)

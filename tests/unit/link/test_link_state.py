@@ -83,7 +83,8 @@ V6 = (held("2001:db8::1", 64), held("fe80::99", 64), held("fe80::1", 64))
     [
         (ETH0.addresses, 4, (), "192.0.2.1"),
         (ETH0.addresses[::-1], 4, (), "192.0.2.1"),  # .2 is secondary wherever it stands
-        (ETH0.addresses, 4, ("192.0.2.1",), None),
+        (ETH0.addresses, 4, ("192.0.2.1",), "192.0.2.2"),  # secondary to a VIP
+        (ETH0.addresses, 4, ("192.0.2.1", "192.0.2.2"), None),
         ((), 4, (), None),
         (V6, 4, (), None),
         (V6, 6, (), "fe80::99"),

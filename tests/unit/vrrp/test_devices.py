@@ -159,6 +159,10 @@ LINKS: Links = {
     2: Interface(2, "vrrp.51", 0, RFC4, 0, (), "macvlan", 1),
     3: Interface(3, "vrrp.52", 0, RFC4, 0, (), "macvlan", 2),
     4: Interface(4, "vrrp.53", 0, RFC4, 0, (), "dummy", 1),
+    5: Interface(5, "mv0", 0, b"", 0, (), "macvlan", 1),
+    6: Interface(6, "eth0.7", 0, b"", 0, (), "vlan", 1),
+    7: Interface(7, "iv0", 0, b"", 0, (), "ipvlan", 90),  # on an interface of another namespace
+    8: Interface(8, "vrrp.55", 0, b"", 0, (), "ipvlan", 90),
 }
 
 
@@ -166,6 +170,9 @@ LINKS: Links = {
     ("device", "there"),
     [
         (Device("vrrp.51", "eth0", RFC4), True),
+        (Device("vrrp.51", "mv0", RFC4), True),
+        (Device("vrrp.55", "iv0"), True),
+        (Device("vrrp.51", "eth0.7", RFC4), False),
         (Device("vrrp.51", "eth0", RFC6), False),
         (Device("vrrp.51", "eth9", RFC4), False),
         (Device("vrrp.52", "eth0", RFC4), False),

@@ -12,13 +12,12 @@ from lvs_agent.bfd.session import Config
 from lvs_agent.link import debounce
 from lvs_agent.link.debounce import DebouncedState, Delay
 from lvs_agent.link.guard import Guard
-from lvs_agent.link.state import Address, Hop, Interface, KernelAddress, Route, Rule
+from lvs_agent.link.state import Address, Hop, Interface, Route, Rule
 from lvs_agent.plan import process as plan_process
 from lvs_agent.plan.bfd import BfdPeer
 from lvs_agent.vrrp.pacing import Pace, Pacer
 from lvs_agent.vrrp.process import Pattern, ProcessState, Quorum, after_count
 from lvs_agent.vrrp.track import Tracked
-from lvs_agent.vrrp_process.interface import read_place
 
 from .test_plan_vrrp import findings_of, one, planned
 from .vectors import ip
@@ -53,23 +52,6 @@ def test_static_things_stand() -> None:
     )
     assert plan.restored_addresses == {first, Address(ip("10.2.0.1"), 24, "eth0")}
     assert plan.instances["VI_1"].tracked == (Tracked("interface", "eth1", 0),)
-
-
-PLACES: list[tuple[str, str, str]] = [
-    ("", "", ""),
-    ("track_src_ip\nmcast_src_ip 10.0.0.9", "", "source address 10.0.0.9 is not there"),
-    ("track_src_ip\nmcast_src_ip 10.0.0.1", "", ""),
-    ("mcast_src_ip 10.0.0.9", "", ""),
-    ("unicast_src_ip 10.0.0.9\nunicast_peer {\n 10.0.0.2\n}", "", "source address 10.0.0.9 is not there"),
-    ("unicast_fault_no_peer", "", "no unicast_peer"),
-    ("use_vmac", "", "interface vrrp.51 is not there"),
-]
-
-
-@pytest.mark.parametrize(("lines", "before", "fault"), PLACES)
-def test_faults_of_the_place(lines: str, before: str, fault: str) -> None:
-    links = {1: Interface(1, "eth0", 0x41, bytes(6), 1500, (KernelAddress(ip("10.0.0.1"), 24, 0, 0),))}
-    assert read_place(one(lines, before=before), links).faults == ((fault,) if fault else ())
 
 
 def test_delays_and_settings() -> None:
@@ -300,6 +282,8 @@ def test_the_quorum_of_a_process(process: str, quorum: Quorum) -> None:
         (Pattern(("a",), "exact"), "x", ("a",), True),
         (Pattern(("a",), "exact"), "x", ("a", "b"), False),
         (Pattern(("/bin/a",), "", full=True), "a", ("/bin/a",), True),
+        (Pattern(("/bin/a",), "", full=True), "a", ("/bin/a", "b"), True),
+        (Pattern(("/bin/a",), "initial"), "a", ("/bin/a", "b"), True),
         (Pattern(("/bin/a",), "", full=True), "a", (), False),
     ],
 )
