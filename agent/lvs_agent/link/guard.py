@@ -11,6 +11,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from ipaddress import ip_address
 
+from ..system import nftables
+
 
 @dataclass(frozen=True)
 class Guard:
@@ -23,7 +25,7 @@ class Guard:
 
     def removal(self) -> str:
         """Commands to remove the table, whether or not it exists."""
-        return f"add table inet {self.table}; delete table inet {self.table}"
+        return nftables.remove_table("inet", self.table)
 
     def commands(self) -> str:
         """Commands to replace the table in one transaction."""
@@ -31,8 +33,6 @@ class Guard:
             return self.removal()
         chain = f"inet {self.table} input"  # nft before 0.9.9 takes `in` for a keyword
         lines = [
-            self.removal(),
-            f"add table inet {self.table}",
             f"add chain {chain} {{ type filter hook input priority {self.priority}; policy accept; }}",
             f"add rule {chain} icmpv6 type {{ nd-neighbor-solicit, nd-neighbor-advert }} accept",
         ]
@@ -41,4 +41,4 @@ class Guard:
             names = sorted(str(ip_address(each)) for each in self.addresses if len(each) == size)
             if names:
                 lines.append(f"add rule {chain} {word} daddr {{ {', '.join(names)} }} {verdict}")
-        return "; ".join(lines)
+        return nftables.replace_table("inet", self.table, lines)

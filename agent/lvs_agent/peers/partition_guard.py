@@ -12,6 +12,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ..system import nftables
+
 TABLE = "lvs_agent_partition"
 _CHAIN, _DELAY_CHAIN = "LVS-AGENT-PARTITION", "LVS-AGENT-DELAY"
 DELAY = 5
@@ -31,8 +33,6 @@ class PartitionGuard:
         """The nft commands to set the rules. When a set is full, packets pass."""
         table = f"inet {TABLE}"
         lines = [
-            self.nft_removal(),
-            f"add table {table}",
             f"add chain {table} own {{ type filter hook output priority 0; policy accept; }}",
             f"add chain {table} servers {{ type filter hook postrouting priority 0; policy accept; }}",
         ]
@@ -56,7 +56,7 @@ class PartitionGuard:
                 lines.append(f"add rule {table} own {resets} jump {delay}")
             if servers:
                 lines.append(f"add rule {table} servers {word} saddr . tcp sport {{ {servers} }} jump {delay}")
-        return "\n".join(lines)
+        return nftables.replace_table("inet", TABLE, lines)
 
     def iptables(self, *, wide: bool) -> str:
         """The input for iptables-restore, or with `wide` for ip6tables-restore; '' if there are no rules. These count
@@ -82,7 +82,7 @@ class PartitionGuard:
     @staticmethod
     def nft_removal() -> str:
         """The nft commands to remove the rules, whether or not they exist."""
-        return f"add table inet {TABLE}; delete table inet {TABLE}"
+        return nftables.remove_table("inet", TABLE)
 
     @staticmethod
     def iptables_removal() -> str:

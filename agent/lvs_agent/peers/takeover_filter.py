@@ -14,6 +14,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from ..system import nftables
+
 TABLE = "lvs_agent_return"
 _CHAIN = "LVS-AGENT-RETURN"
 LASTS = 5
@@ -30,8 +32,6 @@ class TakeoverFilter:
     def nft(self) -> str:
         """The nft commands to set the rules, in one transaction."""
         lines = [
-            self.nft_removal(),
-            f"add table inet {TABLE}",
             f"add chain inet {TABLE} own {{ type filter hook output priority 0; policy accept; }}",
             f"add chain inet {TABLE} servers {{ type filter hook postrouting priority 0; policy accept; }}",
         ]
@@ -50,7 +50,7 @@ class TakeoverFilter:
                     f"add element inet {TABLE} {word}_servers {{ {', '.join(servers)} }}",
                     f"add rule inet {TABLE} servers {word} saddr . tcp sport @{word}_servers drop",
                 ]
-        return "; ".join(lines)
+        return nftables.replace_table("inet", TABLE, lines)
 
     def iptables(self, *, wide: bool) -> str:
         """The input for iptables-restore, or with `wide` for ip6tables-restore; '' if there are no rules."""
@@ -70,7 +70,7 @@ class TakeoverFilter:
     @staticmethod
     def nft_removal() -> str:
         """The nft commands to remove the rules, whether or not they exist."""
-        return f"add table inet {TABLE}; delete table inet {TABLE}"
+        return nftables.remove_table("inet", TABLE)
 
     @staticmethod
     def iptables_removal() -> str:

@@ -18,6 +18,7 @@ import struct
 from dataclasses import dataclass
 from ipaddress import ip_address
 
+from ..system import nftables
 from . import lease
 from .agreement import CELLS
 
@@ -59,8 +60,7 @@ class Rules:
 
     def removal(self) -> str:
         """Commands to remove the tables, whether or not they exist."""
-        names = [f"{family} {self.table}" for family in ("netdev", "arp")]
-        return "\n".join(f"add table {name}\ndelete table {name}" for name in names)
+        return "\n".join(nftables.remove_table(family, self.table) for family in ("netdev", "arp"))
 
     def commands(self) -> str:
         """Commands to set the tables, which accept nobody yet. ICMP errors come from routers, so each director gets
@@ -70,27 +70,26 @@ class Rules:
         hook = f'type filter hook ingress device "{self.interface}" priority 0'
         answers = f'oifname "{self.interface}" arp saddr ip {{ {", ".join(self.addresses)} }}'
         chain = f"add rule {own} clients"
-        return "\n".join(
-            (
-                self.removal(),
-                f"add table {own}",
-                f"add set {own} cells {{ type mark; }}",
-                f"add set {own} served {{ type ipv4_addr; flags timeout; }}",
-                f"add chain {own} clients {{ {hook}; policy accept; }}",
-                f"{chain} ether daddr != {self.mac} accept",
-                f"{chain} meta pkttype set host",
-                f"{chain} ether type != ip accept",
-                f"{chain} ip daddr != @served drop",
-                f"{chain} icmp type {_ERRORS} accept",
-                f"{chain} meta mark set jhash ip saddr mod {CELLS} seed {_SEED:#x}",
-                f"{chain} meta mark @cells meta mark set 0 accept",
-                f"{chain} drop",
-                f"add table {arp}",
-                f"add set {arp} unshared {{ type ipv4_addr; }}",
-                f"add chain {arp} replies {{ type filter hook output priority 0; policy accept; }}",
-                f"add rule {arp} replies {answers} arp saddr ip != @unshared arp saddr ether set {self.mac}",
-            )
+        clients = (
+            f"add set {own} cells {{ type mark; }}",
+            f"add set {own} served {{ type ipv4_addr; flags timeout; }}",
+            f"add chain {own} clients {{ {hook}; policy accept; }}",
+            f"{chain} ether daddr != {self.mac} accept",
+            f"{chain} meta pkttype set host",
+            f"{chain} ether type != ip accept",
+            f"{chain} ip daddr != @served drop",
+            f"{chain} icmp type {_ERRORS} accept",
+            f"{chain} meta mark set jhash ip saddr mod {CELLS} seed {_SEED:#x}",
+            f"{chain} meta mark @cells meta mark set 0 accept",
+            f"{chain} drop",
         )
+        replies = (
+            f"add set {arp} unshared {{ type ipv4_addr; }}",
+            f"add chain {arp} replies {{ type filter hook output priority 0; policy accept; }}",
+            f"add rule {arp} replies {answers} arp saddr ip != @unshared arp saddr ether set {self.mac}",
+        )
+        tables = {"netdev": clients, "arp": replies}
+        return "\n".join(nftables.replace_table(family, self.table, content) for family, content in tables.items())
 
     def count_rules(self) -> dict[int, int]:
         """By family: the number of rules that `commands` sets."""

@@ -21,8 +21,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine imp
 
 from ..ipc import handover_file, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
-from ..link import filter_io as packet_filter
-from ..link import state as link
 from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
@@ -31,7 +29,7 @@ from ..plan import shares as plan_shares
 from ..plan import tracking as plan_tracking
 from ..plan import vrrp as plan_vrrp
 from ..realtime import real_time
-from ..system import open_files_io
+from ..system import nftables_io, open_files_io
 from ..system.title_io import rename
 from . import problems, status
 from .leftovers_io import remove_objects
@@ -44,6 +42,7 @@ if TYPE_CHECKING:
 
     from ..ipc.channel import Channel
     from ..ipc.direct_io import DirectLine
+    from ..link import state as link
 
 log = logging.getLogger("lvs-agent")
 
@@ -160,7 +159,7 @@ def release(document: model.Document, but: model.Document | None = None) -> None
     gone += [each for one in plan_shares.plan(document) for each in one.addresses if each not in {*stays, *shared}]
     remove_objects(gone)
     if plan.guard.addresses and but is None:
-        packet_filter.run(plan.guard.removal())
+        nftables_io.run_at_exit(plan.guard.removal())
 
 
 def _objects_of(plan: plan_vrrp.Plan) -> dict[link.KernelObject, None]:

@@ -12,9 +12,9 @@ import logging
 import shutil
 from typing import TYPE_CHECKING, Callable
 
-from ..link import filter_io
 from ..link.guard import Guard
 from ..notify.scripts import NOT_STARTED, Job
+from ..system import nftables_io
 
 if TYPE_CHECKING:
     from .watching import OnVerdict
@@ -64,7 +64,7 @@ class Filter:
 
     def audit(self) -> None:
         """Set the rules again if their table is gone, as after `nft flush ruleset` of a firewall's reload."""
-        if self._guard.addresses and self._up and filter_io.is_table_gone(self._guard.table):
+        if self._guard.addresses and self._up and nftables_io.is_table_gone(self._guard.table):
             log.warning("no_accept: the table inet %s is missing; it is set again", self._guard.table)
             self.revived()
 
@@ -92,11 +92,13 @@ class Filter:
     def close(self) -> None:
         """Remove the rules."""
         if self._guard.addresses:
-            filter_io.run(self._guard.removal())
+            nftables_io.run_at_exit(self._guard.removal())
 
     def _run(self, commands: str) -> None:
         self._number += 1
-        program = shutil.which(filter_io.PROGRAM) or shutil.which(filter_io.PROGRAM, path=_SBIN) or filter_io.PROGRAM
+        program = (
+            shutil.which(nftables_io.PROGRAM) or shutil.which(nftables_io.PROGRAM, path=_SBIN) or nftables_io.PROGRAM
+        )
         self._start(Job((program, commands), "root", None, _TIMEOUT, ident=f"{_MARK}{self._number}"))
 
     def _publish(self, up: int | None) -> None:

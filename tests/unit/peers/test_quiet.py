@@ -15,7 +15,7 @@ QUIET = TakeoverFilter(("192.0.2.1", "fd00::1"), (("10.0.0.2", 80),))
 
 
 def test_nft() -> None:
-    rules = QUIET.nft().split("; ")
+    rules = QUIET.nft().splitlines()
     assert "add rule inet lvs_agent_return own ip saddr @ip_own tcp flags & rst == rst drop" in rules
     assert "add element inet lvs_agent_return ip6_own { fd00::1 }" in rules
     assert "add element inet lvs_agent_return ip_servers { 10.0.0.2 . 80 }" in rules

@@ -25,7 +25,8 @@ def test_only_our_own_tables_are_touched() -> None:
 def test_no_chain_has_a_name_that_older_nft_reserves() -> None:
     """nft before 0.9.9 refuses `in` and `out`. Chains of those names go with their tables, which are deleted first."""
     assert re.findall(r"add chain \w+ \w+ (\w+)", RULES.commands()) == ["clients", "replies"]
-    assert RULES.commands().startswith(RULES.removal())
+    for family in ("netdev", "arp"):
+        assert RULES.commands().index(f"delete table {family}") < RULES.commands().index(f"add set {family}")
 
 
 def test_new_rules_accept_nobody() -> None:

@@ -199,9 +199,9 @@ def test_who_accepts(lines: str, accepts: bool) -> None:
 
 
 def test_the_rules_of_the_packet_filter() -> None:
-    assert Guard().commands() == "add table inet lvs_agent; delete table inet lvs_agent"
+    assert Guard().commands() == "add table inet lvs_agent\ndelete table inet lvs_agent"
     text = Guard(frozenset({ip("10.0.0.2"), ip("10.0.0.1"), ip("fe80::1")}), "mine", 5, counters=True).commands()
-    assert text.split("; ", 2)[2] == (
+    assert "; ".join(text.splitlines()[2:]) == (
         "add table inet mine; "
         "add chain inet mine input { type filter hook input priority 5; policy accept; }; "
         "add rule inet mine input icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept; "

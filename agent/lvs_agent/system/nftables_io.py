@@ -9,8 +9,8 @@ import logging
 import socket
 
 from ..programs_io import run_program
-from ..system import netlink
 from ..text import octets
+from . import netlink
 
 log = logging.getLogger("lvs-agent")
 
@@ -30,7 +30,7 @@ def is_table_gone(name: str) -> bool:
         return False
 
 
-def run(commands: str) -> None:
+def run_at_exit(commands: str) -> None:
     """Run nft with these commands; errors are only logged. Only for the end of a process: it blocks."""
     result = run_program([PROGRAM, commands], timeout=_TIMEOUT)
     if result.status:
