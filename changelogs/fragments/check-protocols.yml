@@ -13,5 +13,6 @@ bugfixes:
   - The size limits of responses to checks hold however the bytes arrive.
   - The HTTP listener retries until it can listen, and is the problem ``monitoring-down`` meanwhile. It accepts OPTIONS, which is
     HAProxy's default probe, and absolute request targets.
+  - The programs of firewalls run in the C locale, so an active ufw is detected in every language.
 security_fixes:
   - The password of a check is masked in the log and the status if the server echoes it.

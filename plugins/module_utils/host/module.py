@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
+from ..programs_io import C_LOCALE
 from . import firewalls, linux_io, settings, sysctl_order
 from .settings import (
     ConflictError,
@@ -40,7 +41,7 @@ def runner(module: AnsibleModule) -> linux_io.Run:
             return firewalls.NOT_FOUND, "", f"{words[0]} is not installed"
         limit = ["timeout", str(FIREWALL_TIMEOUT)] if words[0] in ("firewall-cmd", "ufw") else []
         command = [*limit, program, *words[1:]]
-        status, out, error = module.run_command(command, data=text)  # type: ignore[no-untyped-call]
+        status, out, error = module.run_command(command, data=text, environ_update=C_LOCALE)  # type: ignore[no-untyped-call]
         return status, out, error
 
     return run

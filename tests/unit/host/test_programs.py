@@ -4,6 +4,10 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
+from ansible_collections.lvs.cluster.plugins.module_utils.host.module import runner
+
 from lvs_agent.programs_io import NOT_STARTED, TIMED_OUT, run_program
 
 
@@ -15,6 +19,14 @@ def test_a_program_runs_in_the_c_locale(monkeypatch):
     monkeypatch.setenv("LC_ALL", "fr_FR.UTF-8")
     monkeypatch.setenv("LANGUAGE", "fr")
     assert run_program(["printenv", "LC_ALL", "LANGUAGE"]).stdout == "C\nC\n"
+
+
+def test_the_programs_of_a_module_run_in_the_c_locale():
+    def run_command(_words, **options):
+        return 0, options["environ_update"]["LANGUAGE"], ""
+
+    module = SimpleNamespace(get_bin_path=lambda name, **_options: name, run_command=run_command)
+    assert runner(module)(["ufw", "status"], None) == (0, "C", "")
 
 
 def test_without_a_path_only_the_system_directories_are_searched(monkeypatch):
