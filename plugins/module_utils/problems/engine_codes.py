@@ -91,7 +91,7 @@ CODES = (
         "monitoring-down",
         WARNING,
         Source.AGENT,
-        "A monitoring interface of the agent, such as SNMP or D-Bus, does not work.",
+        "A monitoring interface of the agent, such as SNMP, D-Bus or the HTTP listener, does not work.",
         "start the daemon that it connects to, or correct its address",
     ),
     Code(

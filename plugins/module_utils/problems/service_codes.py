@@ -125,7 +125,7 @@ CODES = (
         ERROR,
         Source.AGENT,
         "Checks cannot be made on this director, and keep their last results.",
-        "provide what they lack, such as the address of bindto",
+        "provide what they lack, such as the address of bindto or a usable client certificate",
         no_outage=OBSERVED,
         patience=2.0,
     ),
