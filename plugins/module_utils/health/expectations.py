@@ -14,12 +14,6 @@ from ..service_key import ServiceKey
 from . import client_checks
 from .records import MASQUERADE, Address, Requirements, Router, Server, Service, name_service
 
-_TCP_CHECKS = (
-    *(model.TcpCheck, model.HttpGet, model.SmtpCheck, model.GrpcCheck, model.SimpletcpCheck),
-    *(model.FtpCheck, model.ImapCheck, model.PopCheck, model.LdapCheck, model.NntpCheck),
-)
-"""Not the checks of databases, which count a connection without a login as an error of its client."""
-
 
 def derive(document: model.Document) -> Requirements:
     """The expectations of one director."""
@@ -153,7 +147,9 @@ def _derive_server(address: str, port: int | None, forwarding: model.Forwarding,
 def _find_check_port(server: model.VirtualServer, real: model.RealServer) -> int:
     """The port of the first check that opens an ordinary TCP connection to the server's own address, or 0."""
     for check in real.checks:
-        if not isinstance(check, _TCP_CHECKS) or (isinstance(check, model.SmtpCheck) and check.hosts):
+        if not isinstance(check, model.NetworkCheck) or check.ip_protocol != "tcp" or check.needs_login:
+            continue
+        if isinstance(check, model.SmtpCheck) and check.hosts:
             continue
         address, port = effective.check_target(server, real, check)
         if address == real.address and not (check.data_path or check.bindto or check.bind_if or check.fwmark):

@@ -124,7 +124,7 @@ def check_protocol(server: model.VirtualServer, check: model.ConnectOptions) -> 
     """The protocol of a health check, tcp or udp."""
     if isinstance(check, own_check.SipCheck):
         return (check.transport or ("TCP" if check.tls else effective.protocol(server)) or "UDP").lower()
-    return "udp" if isinstance(check, (model.UdpCheck, model.DnsCheck, own_check.RadiusCheck)) else "tcp"
+    return "udp" if isinstance(check, model.NetworkCheck) and check.ip_protocol == "udp" else "tcp"
 
 
 def router_addresses(instances: Iterable[model.VrrpInstance]) -> list[model.VirtualAddress]:

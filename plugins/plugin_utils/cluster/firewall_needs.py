@@ -180,14 +180,14 @@ def _tunnel_types(document: model.Document) -> list[str]:
 
 
 def _check_ports(document: model.Document) -> list[int]:
-    """The TCP ports that health checks connect to."""
+    """The TCP ports that keepalived's health checks connect to."""
     return sorted(
         {
             effective.check_target(server, real, one)[1]
             for server in document.virtual_servers
             for real in server.all_servers
             for one in real.checks
-            if isinstance(one, (model.TcpCheck, model.HttpGet, model.SmtpCheck))
+            if isinstance(one, model.NetworkCheck) and one.ip_protocol == "tcp" and not one.agent
         }
     )
 

@@ -58,12 +58,16 @@ class ConnectOptions(Declared):
 class NetworkCheck(Check, ConnectOptions):
     """What every checker that connects somewhere has."""
 
+    ip_protocol: ClassVar[str]  # tcp, udp or icmp; "" if the settings decide. No default: each check must declare it
+    needs_login: ClassVar[bool] = False  # whether the server counts a connection without a login as an error
+
 
 @declared
 class TcpCheck(NetworkCheck):
     """TCP_CHECK { ... }: a connection is accepted."""
 
     keyword: ClassVar[str] = "TCP_CHECK"
+    ip_protocol: ClassVar[str] = "tcp"
 
 
 @declared
@@ -71,6 +75,7 @@ class PingCheck(NetworkCheck):
     """PING_CHECK { ... }: an ICMP echo is answered."""
 
     keyword: ClassVar[str] = "PING_CHECK"
+    ip_protocol: ClassVar[str] = "icmp"
 
 
 @declared
@@ -78,6 +83,7 @@ class UdpCheck(NetworkCheck):
     """UDP_CHECK { ... }: no ICMP error comes back, or a reply does."""
 
     keyword: ClassVar[str] = "UDP_CHECK"
+    ip_protocol: ClassVar[str] = "udp"
 
     payload: str | None = key(HexBytes(), "bytes to send, hexadecimal digits")
     require_reply: str | None = key(
@@ -92,6 +98,7 @@ class DnsCheck(NetworkCheck):
     """DNS_CHECK { ... }: a query is answered without error and with an answer."""
 
     keyword: ClassVar[str] = "DNS_CHECK"
+    ip_protocol: ClassVar[str] = "udp"
 
     type: str | None = key(
         Choice(("A", "NS", "CNAME", "SOA", "MX", "TXT", "AAAA", "RRSIG", "DNSKEY"), fold=True),
@@ -105,12 +112,15 @@ class DnsCheck(NetworkCheck):
 class SmtpHost(NetworkCheck):
     """host { ... } in SMTP_CHECK: one more place to check."""
 
+    ip_protocol: ClassVar[str] = "tcp"
+
 
 @declared
 class SmtpCheck(NetworkCheck):
     """SMTP_CHECK { ... }: a mail server greets and takes HELO."""
 
     keyword: ClassVar[str] = "SMTP_CHECK"
+    ip_protocol: ClassVar[str] = "tcp"
 
     helo_name: str | None = key(Word(), "name given in HELO", default="smtpchecker.keepalived.org")
     hosts: tuple[SmtpHost, ...] = key(Blocks(SmtpHost), "places to check", word="host", many=True)
@@ -170,6 +180,7 @@ class HttpGet(NetworkCheck):
     """HTTP_GET { ... }: every url is answered with the right status, digest or text."""
 
     keyword: ClassVar[str] = "HTTP_GET"
+    ip_protocol: ClassVar[str] = "tcp"
 
     retry: int | None = key(
         Int(0, _U32), "retries after a failure before the server is down", default=1, legacy=("nb_get_retry",)

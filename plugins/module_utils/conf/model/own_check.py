@@ -31,6 +31,8 @@ class OwnCheck(NetworkCheck):
 class StreamCheck(OwnCheck):
     """What those over TCP have."""
 
+    ip_protocol: ClassVar[str] = "tcp"
+
     connects: int | None = key(Int(0, 1000), "number of checks that only connect between two complete ones", default=0)
 
 
@@ -115,6 +117,8 @@ class NntpCheck(TlsCheck):
 class SqlCheck(StreamCheck):
     """What the checkers of databases have."""
 
+    needs_login: ClassVar[bool] = True
+
     login: str | None = key(Word(_MAX_NAME_LENGTH), "user (default: no login)")
     passwd: str | None = key(Word(_MAX_NAME_LENGTH), "password", secret=True)
     database: str | None = key(Word(_MAX_NAME_LENGTH), "database to use")
@@ -140,6 +144,7 @@ class RadiusCheck(OwnCheck):
     """RADIUS_CHECK { ... }: a user and a password are accepted, by somebody who knows the secret."""
 
     keyword: ClassVar[str] = "RADIUS_CHECK"
+    ip_protocol: ClassVar[str] = "udp"
 
     login: str | None = key(Word(_MAX_NAME_LENGTH), "user", required=True)
     passwd: str | None = key(Word(128), "password", required=True, secret=True)
@@ -151,6 +156,7 @@ class SipCheck(TlsCheck):
     """SIP_CHECK { ... }: OPTIONS is answered with 200."""
 
     keyword: ClassVar[str] = "SIP_CHECK"
+    ip_protocol: ClassVar[str] = ""
 
     transport: str | None = key(
         Choice(("UDP", "TCP"), fold=True), "transport protocol (default: the virtual server's; TCP with tls)"

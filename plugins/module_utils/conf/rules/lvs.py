@@ -21,10 +21,6 @@ if TYPE_CHECKING:
     from ..kinds.fields import Declared
     from .context import RuleContext
 
-_TCP_CHECKS = (
-    model.TcpCheck, model.HttpGet, model.SmtpCheck, model.SimpletcpCheck, model.FtpCheck, model.ImapCheck,
-    model.PopCheck, model.LdapCheck, model.NntpCheck, model.SqlCheck, model.GrpcCheck,
-)  # fmt: skip
 _UNWEIGHTED = ("rr", "lc")
 _FLAGS = (("sh", "sh_port"), ("sh", "sh_fallback"), ("mh", "mh_port"), ("mh", "mh_fallback"))
 
@@ -59,7 +55,7 @@ def _needs_method(server: model.VirtualServer) -> bool:
 def _protocol(context: RuleContext, server: model.VirtualServer) -> None:
     checks = [check for real in server.all_servers for check in real.checks]
     for check in checks:
-        if isinstance(check, _TCP_CHECKS):
+        if isinstance(check, model.NetworkCheck) and check.ip_protocol == "tcp":
             message = f"virtual_server {name(server)} names no protocol: keepalived makes it UDP, under {check.keyword}"
             context.tolerated("missing-protocol", message, server, help_text="protocol TCP", word=0, kept=True)
             return
