@@ -118,9 +118,6 @@ class Clock:
     def now(self) -> float:
         return self.time
 
-    def cancel(self, key) -> None:
-        self.due.pop(key, None)
-
     def wake(self, key, when, due) -> None:
         self.due[key] = (when, due)
 
