@@ -83,7 +83,7 @@ def test_a_static_address_without_its_interface_and_an_address_on_a_backup_are_p
     lan.d1.batch("link add eth7 type veth", f"addr add {VIP}/32 dev eth0")
     assert wait(lambda: f"{VIP} on eth0 is set although" in lan.d1.problems(), 5) is not None
     lan.d1.batch(f"addr del {VIP}/32 dev eth0")
-    becomes(lan.d1.problems, "")
+    becomes(lan.d1.problems, "VI_1 is BACKUP and has heard no master yet")
 
 
 def test_the_hosts_address_stays_when_a_primary_virtual_one_goes(lan) -> None:
