@@ -12,13 +12,13 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-import json
 import socket
 import struct
 from collections.abc import Collection
 from typing import NamedTuple
 
 from ..host.real_server import LINKS
+from ..interfaces import InterfaceError, read_interfaces
 from ..segment import frames
 from .install_io import run_tool
 
@@ -35,13 +35,15 @@ class Place(NamedTuple):
 
 def locate(*, loopback: bool = False) -> dict[str, Place]:
     """The addresses of this host. loopback: those on `lo` and `tunl0` instead of all others."""
-    status, out, _error = run_tool(["ip", "-details", "-json", "address", "show"])
+    try:
+        interfaces = read_interfaces(run_tool, details=True)
+    except InterfaceError:
+        return {}
     places = {}
-    for row in json.loads(out or "[]") if status == 0 else ():
-        is_virtual = row.get("linkinfo", {}).get("info_kind") in ("macvlan", "ipvlan")
-        place = Place(row.get("ifname", ""), (is_virtual and row.get("link")) or row.get("ifname", ""))
-        if (place.interface in LINKS) == loopback:
-            places.update({entry["local"]: place for entry in row.get("addr_info", ()) if "local" in entry})
+    for interface in interfaces:
+        if (interface.name in LINKS) == loopback:
+            place = Place(interface.name, interface.parent or interface.name)
+            places.update({address: place for address, _length in interface.addresses})
     return places
 
 

@@ -9,7 +9,6 @@ Reads the current file and engine of a director, and the version of the running 
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import select
 import socket
@@ -25,6 +24,7 @@ from ..engine.systemd_io import ask_agent
 from ..health import engine_state
 from ..host import ipvs_table
 from ..host.real_server import LINKS
+from ..interfaces import InterfaceError, read_interfaces
 from ..programs_io import ProgramResult, run_program
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
@@ -218,17 +218,11 @@ class Probe:
 
 def own_addresses() -> set[str]:
     """The addresses of this host, without the virtual addresses that it has as a real server."""
-    status, out, _error = run(["ip", "-json", "address", "show"])
     try:
-        rows = json.loads(out or "[]") if status == 0 else []
-    except ValueError:
-        rows = []
-    return {
-        entry["local"]
-        for row in rows
-        for entry in row.get("addr_info", ())
-        if "local" in entry and row["ifname"] not in LINKS
-    }
+        interfaces = [interface for interface in read_interfaces(run) if interface.name not in LINKS]
+    except InterfaceError:
+        return set()
+    return {address for interface in interfaces for address, _length in interface.addresses}
 
 
 def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = None) -> View:

@@ -12,6 +12,7 @@ import shutil
 import struct
 from typing import TYPE_CHECKING, Any
 
+from ..interfaces import InterfaceError, read_interfaces
 from ..programs_io import run_program
 from . import ruleset_iptables, ruleset_nft
 
@@ -66,19 +67,20 @@ def run_ip(*arguments: str) -> list[dict[str, Any]]:
 
 def read_links() -> dict[str, Link]:
     """All interfaces by name, and by their alternative names. Raises ProbeError."""
+    try:
+        interfaces = read_interfaces(lambda words: run_program(words, timeout=COMMAND_TIMEOUT))
+    except InterfaceError as error:
+        raise ProbeError(f"{error}; install iproute2 4.17 or newer") from error
     links: dict[str, Link] = {}
-    for row in run_ip("address", "show"):
-        entries = [entry for entry in row.get("addr_info", ()) if "local" in entry]
-        links[row["ifname"]] = {
-            "mac": row.get("address", ""),
-            "kind": row.get("link_type", ""),
-            "up": "UP" in row["flags"] and "NO-CARRIER" not in row["flags"],
-            "addresses": [f"{entry['local']}/{entry['prefixlen']}" for entry in entries],
+    for interface in interfaces:
+        links[interface.name] = {
+            "mac": interface.mac,
+            "kind": interface.link_type,
+            "up": "UP" in interface.flags and "NO-CARRIER" not in interface.flags,
+            "addresses": [f"{address}/{length}" for address, length in interface.addresses],
         }
-        for name in row.get("altnames", ()):
-            links[name] = {**links[row["ifname"]], "addresses": []}
-    if not links:
-        raise ProbeError("`ip -json address show` fails: install iproute2 4.17 or newer")
+        for name in interface.altnames:
+            links[name] = {**links[interface.name], "addresses": []}
     return links
 
 

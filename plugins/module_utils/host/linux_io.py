@@ -15,6 +15,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any, Callable, Optional
 
 from ..atomic_io import replace_file
+from ..interfaces import InterfaceError, read_interfaces
 from ..paths import SYSTEMD_MARKER
 from . import firewalls, sysctl_order
 from .settings import Facts, Kind, Plan, Record, Setting, Step, Value, family, from_text, ip_words, to_text
@@ -269,16 +270,11 @@ def _run_checked(run: Run, words: Sequence[str], text: str | None = None) -> str
 def _links(run: Run) -> tuple[dict[str, str], set[str]]:
     """The state of each link, `up` or `down`, and all addresses as `address/length link`."""
     try:
-        rows = json.loads(_run_checked(run, ["ip", "-json", "address", "show"]) or "[]")
-    except ValueError as error:
-        raise HostError(f"ip -json address show answered no JSON: {error}") from error
-    links = {row["ifname"]: "up" if "UP" in row["flags"] else "down" for row in rows if "ifname" in row}
-    addresses = {
-        f"{entry['local']}/{entry['prefixlen']} {row['ifname']}"
-        for row in rows
-        for entry in row.get("addr_info", ())
-        if "local" in entry
-    }
+        interfaces = read_interfaces(lambda words: run(words, None))
+    except InterfaceError as error:
+        raise HostError(str(error)) from error
+    links = {link.name: "up" if "UP" in link.flags else "down" for link in interfaces}
+    addresses = {f"{address}/{length} {link.name}" for link in interfaces for address, length in link.addresses}
     return links, addresses
 
 

@@ -77,7 +77,7 @@ def running() -> list[str]:
 
 
 def parse_addresses(text: str) -> list[LinkAddress]:
-    """The addresses in what `ip -o address show` prints."""
+    """The addresses in what `ip -o address show` prints. A host that is adopted may be too old for `ip -json`."""
     return [
         LinkAddress(link, address, int(length or (128 if ":" in address else 32)))
         for link, address, length in _ADDRESS_LINE.findall(text)

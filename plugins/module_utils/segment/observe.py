@@ -14,6 +14,7 @@ import json
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Callable
 
+from ..interfaces import Interface, InterfaceError, read_interfaces
 from . import socket_io
 from .listener import SegmentListener
 from .loop import READ, Loop
@@ -129,8 +130,14 @@ def _to_advert_row(row: dict[str, Any]) -> AdvertRow:
 
 def list_own_addresses(run: Runner) -> list[list[str]]:
     """All addresses of this host as [address, interface]."""
-    rows = _run_ip(run, "address", "show")
-    return [[entry["local"], row["ifname"]] for row in rows for entry in row.get("addr_info", ()) if "local" in entry]
+    return [[address, link.name] for link in _read_interfaces(run) for address, _length in link.addresses]
+
+
+def _read_interfaces(run: Runner) -> list[Interface]:
+    try:
+        return read_interfaces(run)
+    except InterfaceError as error:
+        raise ObserveError(str(error)) from error
 
 
 def list_announcements(run: Runner) -> dict[str, list[str]]:
@@ -172,10 +179,10 @@ def interface_to(run: Runner, near: Sequence[str]) -> str:
     is needed for a real server, which has the virtual address itself.
     """
     networks = [
-        (ipaddress.ip_interface(f"{entry['local']}/{entry['prefixlen']}").network, str(row["ifname"]))
-        for row in _run_ip(run, "address", "show")
-        for entry in row.get("addr_info", ())
-        if "local" in entry and row["ifname"] != "lo"
+        (ipaddress.ip_interface(address).network, link.name)
+        for link in _read_interfaces(run)
+        for address in link.addresses
+        if link.name != "lo"
     ]
     for address in near:
         route = find_route(run, address)

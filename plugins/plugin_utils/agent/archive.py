@@ -25,6 +25,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.wheels import WH
 ROOT = pathlib.Path(__file__).absolute().parents[3]
 LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
 SHARED_FILES = (
+    "interfaces.py",
     "status_types.py",
     "atomic_io.py",
     "network.py",
