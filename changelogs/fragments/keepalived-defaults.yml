@@ -1,6 +1,8 @@
 ---
 minor_changes:
   - A notify script that fails or hangs is logged, and is the problem ``notify-script-failed``.
+  - The agent no longer ignores ``lvs_sync_daemon_interface``, ``nftables_ipvs`` with its priority and first mark, ``include_check``,
+    ``process_names``, ``disable_local_igmp``, ``config_save_dir``, ``vrrp_rx_bufs_policy`` and ``vrrp_rx_bufs_multiplier``.
 bugfixes:
   - The scripts of a virtual or real server run in the order of its events, also across a reload that changes its name or port.
   - A FIFO script that dies is restarted and reported. A reload terminates one that was replaced, edited or removed.

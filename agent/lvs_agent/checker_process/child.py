@@ -55,6 +55,7 @@ from ..system.watched_files_io import read
 from . import snmp_events
 from . import status as checker_status
 from .drains import Drains, IsRestored
+from .group_marks_io import GroupMarks
 from .host_settings_io import list_lost_settings
 from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
@@ -135,6 +136,7 @@ def run(
     # It forks before the plan is made: later it would keep the old copy of each page that this process then changes.
     scripts = Scripts(insecure)
     checker = Checker(loop, document, scripts, planned)
+    marks = GroupMarks(loop)
 
     def send_event(event: StateEvent) -> None:
         channel.send(messages.Event(event))
@@ -143,6 +145,7 @@ def run(
         gc.disable()
         checker.send_event = send_event if has_snmp(document) else None
         checker.reload(document)
+        marks.configure(document, checker.plan.services.values())
         freeze_heap()
         channel.send(messages.States(checker.handover()))
 
@@ -173,6 +176,7 @@ def run(
             *list_missing_rules(checker.document),
             *list_lost_settings(checker.document, services=checker.plan.services.values()),
             *checker.notices.notifier.list_problems(),
+            *marks.list_problems(),
         ],
         handlers={
             messages.Journal: lambda message: checker.open_journals(message.path),
@@ -190,11 +194,13 @@ def run(
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
     checker.start(resume)
     Supervision(loop, scripts, checker.notices.notifier)
+    marks.configure(document, checker.plan.services.values())
     channel.send(messages.States(checker.handover()))
     freeze_heap()
     channel.send(messages.Ready())
     loop.run()
     checker.stop()
+    marks.remove()
     scripts.close()
     scripts.wait()
     return 0
@@ -728,7 +734,8 @@ class Checker:
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
 
     def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
-        return self.drains.apply(plan_checks.entries_of(service, self.states[service.name], self.weights_time))
+        entries = plan_checks.entries_of(service, self.states[service.name], self.weights_time)
+        return self.drains.apply(entries, [place.key for place in service.services] if service.has_group_mark else ())
 
     def _sync_table(self, current: Table | None = None) -> int:
         """Bring the kernel's table in line with the pools; return the number of changes."""

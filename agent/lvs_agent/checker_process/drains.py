@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import itertools
 import logging
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from ..control.requests import DrainWords
     from ..ipvs.connections import Connection
     from ..ipvs.stats import ServiceStats
-    from ..ipvs.table import Destination, Entry
+    from ..ipvs.table import Entry, ServiceKey
     from ..loop import Loop
     from ..plan.checks import Service
 
@@ -123,31 +123,35 @@ class Drains:
 
     # the table
 
-    def apply(self, entries: Iterable[Entry]) -> Iterator[Entry]:
-        """The wanted table entries with the drains applied."""
+    def apply(self, entries: Iterable[Entry], group_keys: Sequence[ServiceKey] = ()) -> Iterator[Entry]:
+        """The wanted table entries with the drains applied.
+
+        group_keys: the services of a group with nftables_ipvs. A DR or TUN server has port 0 in the service of the
+        mark, where the drain of any member's port applies to it.
+        """
         if not self.drains and not self.files:
             return iter(entries)
         now = self.clock()
-        return (self._apply_to_service(entry, now) for entry in entries)
+        marks = {key for key in group_keys if key.fwmark}
+        ports = {key.port for key in group_keys}
+        return (self._apply_to_service(entry, ports if entry.service.key in marks else {0}, now) for entry in entries)
 
-    def _apply_to_service(self, entry: Entry, now: float) -> Entry:
+    def _apply_to_service(self, entry: Entry, ports: set[int], now: float) -> Entry:
         """One service with the drains applied. With sh and mh a server of weight 0 keeps its share of the clients, and
         they are refused unless the fallback flag is set (sh-fallback, mh-fallback).
-        """
-        destinations = tuple(d for each in entry.destinations for d in self._with_drain(each, now))
-        service = entry.service
-        if service.scheduler in FALLBACK_SCHEDULERS and any(
-            self.is_expired(*each.key, now) is False for each in destinations
-        ):
-            service = replace(service, flags=service.flags | F_SCHED1)
-        return entry._replace(service=service, destinations=destinations)
 
-    def _with_drain(self, destination: Destination, now: float) -> Iterator[Destination]:
-        expired = self.is_expired(destination.address, destination.port, now)
-        if expired is None:
-            yield destination
-        elif not expired:
-            yield replace(destination, weight=0)
+        ports: those that port 0 stands for.
+        """
+        service, destinations = entry.service, []
+        for destination in entry.destinations:
+            drained = {self.is_expired(destination.address, destination.port or port, now) for port in ports}
+            if drained == {None}:
+                destinations.append(destination)
+            elif True not in drained:
+                destinations.append(replace(destination, weight=0))
+                if service.scheduler in FALLBACK_SCHEDULERS:
+                    service = replace(service, flags=service.flags | F_SCHED1)
+        return entry._replace(service=service, destinations=tuple(destinations))
 
     def is_expired(self, address: str, port: int, now: float) -> bool | None:
         """The drain state of a server, with maintenance files; the values are those of `drain.is_expired`."""

@@ -59,7 +59,7 @@ def desired_daemons(
 
     yielded: the instances that went from MASTER to BACKUP less than FLUSH_TIME ago.
     """
-    configured = effective.global_defs(document).lvs_sync_daemon
+    configured = effective.sync_daemon(document)
     if configured is None:
         return None
     numbers = {block.name: block.virtual_router_id or 0 for block in document.vrrp_instances}
@@ -129,7 +129,7 @@ class SyncDaemons:
         """Start and stop the kernel's daemons as needed; return how many were started and stopped. Raises OSError if
         IPVS cannot be accessed.
         """
-        is_configured = effective.global_defs(document).lvs_sync_daemon is not None
+        is_configured = effective.sync_daemon(document) is not None
         if not is_configured and not self.configured:
             return 0
         self.configured = is_configured

@@ -45,11 +45,11 @@ class Settings:
         return self.repair(minimums) or bool(unwanted)
 
     def repair(self, paths: Iterable[str]) -> bool:
-        """Raise those of these wanted sysctls that are too low. True if `originals` changed."""
+        """Raise these sysctls if they are too low, and turn off those wanted at 0. True if `originals` changed."""
         count = len(self.originals)
         for path in paths:
             current, minimum, logged = read(path), self.minimums[path], self.problems.pop(path, "")
-            if current is None or current >= minimum:
+            if current is None or current == minimum or current > minimum > 0:
                 continue
             if problem := write(path, minimum):
                 self.problems[path] = problem
@@ -86,6 +86,8 @@ def write(path: str, value: int) -> str:
 
 
 def _write_by_netlink(path: str, value: int) -> bool:
+    if path.count("/") != 3:  # not a setting of an interface
+        return False
     family, _conf, interface, word = path.split("/")
     if family != "ipv4" or word not in device.DEVCONF:
         return False

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..ipvs.stats import Counters
+from ..plan.checks import destination_in
 from .status_parts import read_services
 
 if TYPE_CHECKING:
@@ -48,10 +49,12 @@ def of_service(table: TableCounters, service: Service) -> Counters:
 
 def of_server(table: TableCounters, service: Service, server: str) -> tuple[Counters, int, int, int]:
     """The counters of a real server, and its active, inactive and persistent connections."""
-    wanted = service.destinations.get(server)
-    if wanted is None:
+    if server not in service.destinations:
         return Counters(), 0, 0, 0
-    rows = (table.destinations.get((place.key, wanted.key)) for place in service.services)
+    rows = (
+        table.destinations.get((place.key, destination_in(service, place.key, server).key))
+        for place in service.services
+    )
     counters = [each for each in rows if each is not None]
     return (
         sum_counters(each.counters for each in counters),

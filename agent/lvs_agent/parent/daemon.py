@@ -136,6 +136,7 @@ class Parent:
         gc.freeze()  # so that the garbage collector writes to no pages that the children share
         self._apply_roles()
         gc.enable()
+        settings_io.save_config(self.config.document, 0)
         self.handover.end_idle()
         self.watchdog.start()
         self._turn()
@@ -359,6 +360,7 @@ class Parent:
             self._show_name()
             self.timetable.configure(self.settings)
             self._apply_roles()
+            settings_io.save_config(config.document, self.reloads["accepted"])
             log.info(events.RELOADED, self.options.file)
         self._report_ready()
         idle = [f"warning: {one.text}" for one in self._list_problems() if one.code == "nothing-configured"]

@@ -16,9 +16,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+
+from ..atomic_io import replace_file
 from ..paths import PID_FILE
 from ..plan import parent
 from ..system import pid_files
+from ..text import octets
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -97,6 +102,19 @@ def report(planned: parent.ParentSettings, lines: Sequence[str]) -> None:
                 file.writelines(f"{line}\n" for line in lines)
         except OSError as error:
             log.error("reload_check_config %s: %s", planned.report, error.strerror)
+
+
+def save_config(document: model.Document, reloads: int) -> None:
+    """Write a loaded configuration to config_save_dir. It may hold passwords, so only its owner can read the copy."""
+    directory = effective.global_defs(document).config_save_dir
+    if not directory:
+        return
+    try:
+        os.makedirs(directory, mode=0o700, exist_ok=True)
+        path = os.path.join(directory, f"keepalived.conf.{os.getpid()}.{reloads}")
+        replace_file(path, octets(conf.write(document)), sync=False)
+    except (OSError, ValueError) as error:
+        log.error("config_save_dir %s: %s", directory, error)
 
 
 def usual_pid_files(options: Options) -> Options:

@@ -4,6 +4,8 @@
 
 A Service here is one virtual_server block. It has one service in the kernel or, with a group, one for each of the
 group's addresses and marks, which share its pool and checks.
+
+Long because reading a pool's state from the table has to mirror how the table is made.
 """
 
 from __future__ import annotations
@@ -26,6 +28,7 @@ from ..pool import state as pool_state
 from ..pool import weights
 from . import services as plan_paths
 from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
+from .group_marks import plan_mark_services
 from .real_servers import with_shared
 from .services import forwarding, kernel_services, mark_family
 
@@ -51,6 +54,7 @@ class Service:
     destinations: Mapping[str, ipvs.Destination]
     real_servers: Mapping[str, model.RealServer]
     paths: tuple[ipvs.Entry, ...] = ()
+    has_group_mark: bool = False
 
     @property
     def keepalived_name(self) -> str:
@@ -60,9 +64,9 @@ class Service:
     @property
     def suspend_addresses(self) -> frozenset[str]:
         """ha_suspend: the checks run only while one of these addresses is on this host; empty: always."""
-        if not self.block.ha_suspend or any(place.key.fwmark for place in self.services):
+        if not self.block.ha_suspend or (not self.has_group_mark and any(place.key.fwmark for place in self.services)):
             return frozenset()
-        return frozenset(place.key.address for place in self.services)
+        return frozenset(place.key.address for place in self.services if place.key.address)
 
     @property
     def keys(self) -> list[ipvs.ServiceKey]:
@@ -135,6 +139,8 @@ def plan(
         used_keys.update(place.key for place in own)
         owns_all = len(own) == len(service.services)
         services[service.name] = service if owns_all else replace(service, services=own)
+        if marked := plan_mark_services(document, service.block, own, marks):
+            services[service.name] = replace(service, services=(*own, *marked), has_group_mark=True)
     return Plan(services, checks, basis, planned)
 
 

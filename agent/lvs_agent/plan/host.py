@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from ..link.state import KernelObject
 
 _DEFAULT_INTERFACE = "eth0"
+_ETHERNET_MTU = 1500
 FILTER = "packet filter"
 """The kind of tracked object by which an instance with no_accept depends on the nftables rules."""
 
@@ -72,12 +73,30 @@ def track_group_interfaces(document: model.Document, instance: str) -> tuple[str
 
 
 def settings(document: model.Document, owns: Iterable[plan_devices.Own]) -> Mapping[str, int]:
-    """The minimum values of sysctls below /proc/sys/net."""
+    """The minimum values of sysctls below /proc/sys/net; 0 for one that has to be off."""
     sysctls = dict(plan_devices.settings(owns))
     for block in document.vrrp_instances:
         if block.promote_secondaries and block.interface:
             sysctls[f"ipv4/conf/{block.interface}/promote_secondaries"] = 1
+    if effective.global_defs(document).disable_local_igmp:
+        sysctls["ipv4/igmp_link_local_mcast_reports"] = 0
     return sysctls
+
+
+def size_receive_buffer(document: model.Document, block: model.VrrpInstance) -> int:
+    """Return the bytes that an instance adds to the receive buffer of its socket; 0 if the file asks for none.
+
+    Both policies count a full Ethernet frame for each advert, since the kernel needs about that much for any packet.
+    """
+    glob = effective.global_defs(document)
+    words = [word.upper() for word in glob.vrrp_rx_bufs_policy or ()]
+    if block.kernel_rx_buf_size:
+        return block.kernel_rx_buf_size
+    if words and words[0].isdecimal():
+        return int(words[0])
+    if "MTU" in words or "ADVERT" in words:
+        return (glob.vrrp_rx_bufs_multiplier or 3) * _ETHERNET_MTU
+    return 0
 
 
 def guard(document: model.Document, unaccepted: Iterable[Address]) -> Guard:

@@ -86,7 +86,7 @@ def plan(document: model.Document) -> Plan:
         _digest(services),
         bool(services.checks),
         _quiet(document, services),
-        glob.lvs_sync_daemon is not None and bool(document.virtual_servers),
+        effective.sync_daemon(document) is not None and bool(document.virtual_servers),
         tuple(tuple(str(ip_address(each)) for each in node) for node in glob.ping_nodes),
         document.net_namespace_ipvs,
         plan_shares.plan(document),

@@ -77,7 +77,7 @@ def plan(glob: model.GlobalDefs, mailing: VrrpMail | None = None) -> Process:
         log_unknown_vrids=bool(glob.log_unknown_vrids),
         rttime=glob.vrrp_rlimit_rttime or 0,
         peer_wait=(glob.peer_wait or PEER_WAIT) if glob.peers and glob.peer_key else 0.0,
-        name=glob.vrrp_process_name,
+        name=glob.vrrp_process_name or _choose_name(glob, "vrrp"),
         mailing=mailing,
     )
 
@@ -89,7 +89,7 @@ def plan_bfd(glob: model.GlobalDefs) -> Process:
         nice=glob.bfd_priority,
         cpus=glob.bfd_cpu_affinity or (),
         rttime=glob.bfd_rlimit_rttime or 0,
-        name=glob.bfd_process_name,
+        name=glob.bfd_process_name or _choose_name(glob, "bfd"),
     )
 
 
@@ -101,8 +101,12 @@ def plan_checker(glob: model.GlobalDefs) -> Process:
         cpus=glob.checker_cpu_affinity or (),
         rttime=glob.checker_rlimit_rttime or 0,
         no_swap=bool(glob.checker_no_swap),
-        name=glob.checker_process_name,
+        name=glob.checker_process_name or _choose_name(glob, "lvs"),
     )
+
+
+def _choose_name(glob: model.GlobalDefs, function: str) -> str | None:
+    return f"keepalived_{function}" if glob.process_names else None
 
 
 def umask(glob: model.GlobalDefs) -> int | None:

@@ -285,7 +285,7 @@ def _instance(
         track_source=bool(block.track_src_ip),
         needs_peer=bool(block.unicast_fault_no_peer) and not block.unicast_peer,
         untracked=_untracked(block, own),
-        receive_buffer=block.kernel_rx_buf_size or 0,
+        receive_buffer=plan_host.size_receive_buffer(document, block),
         notify_deleted=block.notify_deleted is not None,
         refreshes=plan_garp.refreshes(document, block),
         accepts=effective.accept(document, block),

@@ -320,14 +320,14 @@ GROUPS = (Column(2, Kind.OCTETS, lambda name: name),)
 
 def _daemon(read: Callable[[model.LvsSyncDaemon], Reading]) -> Callable[[Snapshot], Reading]:
     def read_setting(w: Snapshot) -> Reading:
-        daemon = w.glob.lvs_sync_daemon
+        daemon = effective.sync_daemon(w.document)
         return None if daemon is None else read(daemon)
 
     return read_setting
 
 
 DAEMON = (
-    Column(1, Kind.INTEGER, lambda w: w.glob.lvs_sync_daemon is not None),
+    Column(1, Kind.INTEGER, lambda w: effective.sync_daemon(w.document) is not None),
     Column(2, Kind.OCTETS, _daemon(lambda d: d.interface)),
     Column(3, Kind.OCTETS, _daemon(lambda d: d.instance)),
     Column(4, Kind.INTEGER, _daemon(lambda d: d.id or 0)),

@@ -72,7 +72,7 @@ def _interval(r: Router) -> int:
 
 
 def _sync_interface(r: Router) -> str | None:
-    daemon = r.snapshot.glob.lvs_sync_daemon
+    daemon = effective.sync_daemon(r.snapshot.document)
     return daemon.interface if daemon is not None and daemon.instance == r.block.name else None
 
 

@@ -58,7 +58,7 @@ class Announcements:
             self._frames[key] = (below.name, below.index, frame)
             self._pacer.announcer.open(below.name, below.index)
         self._bundles = self._bundle(self._everything)
-        self._probes = self._encode_probes(plan, links) if plan.refreshes else {}
+        self._probes = self._encode_probes(plan, links, source) if plan.refreshes else {}
         self.macs = {packed: frame[6:12] for packed, (_name, _index, frame) in self._probes.items()}
         self.families = {4 if len(packed) == 4 else 6 for packed in self.macs}
 
@@ -89,7 +89,9 @@ class Announcements:
         """One sentence if the last announcement failed."""
         return [] if self.error is None else [f"its addresses cannot be announced: {os.strerror(self.error)}"]
 
-    def _encode_probes(self, plan: Instance, links: link.Links) -> dict[bytes, tuple[str, int, bytes]]:
+    def _encode_probes(
+        self, plan: Instance, links: link.Links, advert_source: bytes
+    ) -> dict[bytes, tuple[str, int, bytes]]:
         """Encode a probe for each announced VIP, or none at all if one cannot be probed.
 
         With a virtual MAC address no neighbour can have a wrong entry, and a reply would mislead the switches.
@@ -98,7 +100,7 @@ class Announcements:
             return {}
         vips = {address.address for address in plan.addresses}
         names = {address.interface for address in plan.addresses if len(address.address) > 4}
-        sources = {name: _find_link_local(links, name, vips) for name in names}
+        sources = {name: _find_link_local(links, name, vips, advert_source) for name in names}
         probes = {}
         for address in plan.addresses:
             if address not in self._frames:
@@ -130,8 +132,8 @@ class Announcements:
             self._counters[f"announce_{errno.errorcode.get(error, str(error))}"] += 1
 
 
-def _find_link_local(links: link.Links, name: str, vips: set[bytes]) -> ipaddress.IPv6Address | None:
+def _find_link_local(links: link.Links, name: str, vips: set[bytes], preferred: bytes) -> ipaddress.IPv6Address | None:
     """Return an interface's own link-local address, at which it receives the replies to its probes."""
     interface = link.named(links, name)
-    source = link.primary(interface, 6, vips) if interface is not None else None
+    source = link.primary(interface, 6, vips, preferred) if interface is not None else None
     return ipaddress.IPv6Address(source) if source else None

@@ -28,6 +28,7 @@ PER_TURN = 64
 """Packets read from one socket per loop iteration, so that a flood does not delay our own adverts."""
 PERIOD = 60.0
 """Seconds between two log lines about the same unknown virtual router."""
+_MAX_BUFFER = 2**31 - 1  # setsockopt takes an int
 _READ = 0x001  # EPOLLIN
 Key = tuple[str, int, int]
 """Which socket: interface, family, IP protocol."""
@@ -57,7 +58,7 @@ class AdvertSockets:
         for router in there:
             for key in router.keys:
                 groups.setdefault(key, []).extend(() if router.plan.peers else (router.plan.group,))
-                self._buffers[key] = max(self._buffers.get(key, 0), router.plan.receive_buffer)
+                self._buffers[key] = min(self._buffers.get(key, 0) + router.plan.receive_buffer, _MAX_BUFFER)
                 by_vrid = self._receivers.setdefault(key, {})
                 by_vrid.setdefault(router.plan.settings.vrid, []).append((router, router.expect()))
         for key, opened in list(self._sockets.items()):

@@ -175,7 +175,7 @@ def _list_interfaces(document: model.Document) -> dict[str, str]:
         named.update(
             {track.name: f"track_interface of vrrp_sync_group {group.name}" for track in group.track_interface}
         )
-    daemon = effective.global_defs(document).lvs_sync_daemon
+    daemon = effective.sync_daemon(document)
     if daemon is not None:
         named.setdefault(daemon.interface, "lvs_sync_daemon")
     return {name: keyword for name, keyword in named.items() if name and name not in created}

@@ -253,4 +253,11 @@ CODES = (
         "look again after delay_loop seconds (default 60)",
         not_in_verdict="it connects to the server itself, and reports `checks-pending` if no server is checked",
     ),
+    Code(
+        "group-marks-missing",
+        WARNING,
+        Source.AGENT,
+        "The rules of nftables_ipvs cannot be set, so each member of a virtual_server_group is scheduled by itself.",
+        "install nftables; the agent tries again",
+    ),
 )

@@ -237,7 +237,7 @@ def _local_nodes(
         if all(server.snat for server, _own in real_server_plan.uses_of(documents[host], inventory.addresses(host))):
             continue  # the master sends to its own address, where no virtual service is
         methods = {one["lvs_method"] for one in real_server_plan.services(documents[host], inventory.addresses(host))}
-        daemon = effective.global_defs(documents[host]).lvs_sync_daemon
+        daemon = effective.sync_daemon(documents[host])
         if "NAT" in methods:
             yield (
                 f"{host}: error[local-node-nat]: a director cannot be a real server by NAT: as a backup it would answer"

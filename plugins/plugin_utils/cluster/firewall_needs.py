@@ -92,7 +92,7 @@ def _without_groups(instance: model.VrrpInstance) -> model.VrrpInstance:
 
 
 def _between_directors(document: model.Document) -> dict[str, object]:
-    daemon, linked = effective.global_defs(document).lvs_sync_daemon, effective.global_defs(document).peers
+    daemon, linked = effective.sync_daemon(document), effective.global_defs(document).peers
     needs: dict[str, object] = {"sync": None}
     if daemon:
         family = endpoints.family_of(daemon.group or "")

@@ -21,7 +21,7 @@ def read_by_the_agent(*but: str) -> frozenset[str]:
     """Every attribute that the agent's code takes from something, by name or through getattr; convert only writes."""
     names: set[str] = set()
     files = [file for file in AGENT.rglob("*.py") if file.parent.name not in ("convert", *but)]
-    for file in (*files, FOLDER / "model" / "effective.py"):
+    for file in (*files, FOLDER / "model" / "effective.py", FOLDER / "syntax" / "expand.py"):
         for node in ast.walk(ast.parse(file.read_text())):
             if isinstance(node, ast.Attribute):
                 names.add(node.attr)
@@ -62,13 +62,13 @@ def test_a_keyword_that_is_read_does_not_say_that_it_is_not() -> None:
 
 def test_what_is_said_of_a_file() -> None:
     text = (
-        "global_defs {\n  vrrp_iptables\n  config_save_dir /a\n  random_seed 7\n  router_id x\n}\n"
+        "global_defs {\n  vrrp_iptables\n  tmp_config_directory /a\n  random_seed 7\n  router_id x\n}\n"
         "virtual_server 10.0.0.1 80 {\n  hashed\n  real_server 10.1.0.1 80 {\n  }\n}\n"
     )
     messages = [one.message for one in ignored(read(text, "k.conf").document, "k.conf")]
     assert [one.partition(" is not done by lvs-agent: ")[0] for one in messages] == [
         "global_defs: vrrp_iptables",
         "global_defs: random_seed",
-        "global_defs: config_save_dir",
+        "global_defs: tmp_config_directory",
         "virtual_server 10.0.0.1 80: hashed",
     ]

@@ -269,3 +269,14 @@ def test_maintenance_directory(tmp_path) -> None:
     assert [back("192.0.2.1", 80) for back in changes] == [False, True]
     drains.watch(None)
     assert (drains.files, loop.due["maintenance"][0]) == (frozenset(), None)
+
+
+@pytest.mark.parametrize(("port", "weight"), [(80, 0), (None, 0), (25, 1)])
+def test_the_drain_of_a_member_s_port_applies_to_the_mark_of_its_group(port, weight) -> None:
+    member, mark = ServiceKey(AF_INET, 6, "198.51.100.1", 80), ServiceKey(AF_INET, fwmark=1000)
+    drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
+    drains.drains = (Drain("192.0.2.1", port),)
+    (result,) = drains.apply(
+        [Entry(Service(mark, "rr"), (Destination("192.0.2.1", 0, Forward.DR, 1),))], [member, mark]
+    )
+    assert result.destinations[0].weight == weight

@@ -126,15 +126,16 @@ def _compare_reals(
 
 def sync_daemons_agree(cluster: Cluster) -> None:
     """All directors must have a sync daemon with the same ID, group and port."""
-    daemons = [(director, effective.global_defs(director.document).lvs_sync_daemon) for director in cluster.directors]
+    daemons = [(director, effective.sync_daemon(director.document)) for director in cluster.directors]
     having = [(director, daemon) for director, daemon in daemons if daemon is not None]
     if not having:
         return
     first, reference = having[0]
     for director, daemon in daemons:
         path: tuple[str | int, ...] = ("global_defs", "lvs_sync_daemon")
-        if daemon is None:
+        if effective.global_defs(director.document).lvs_sync_daemon is None:
             path = ("global_defs",) if director.document.global_defs else ()
+        if daemon is None:
             message = (
                 f"{first.name} has lvs_sync_daemon, this director has none: it knows no connections after a takeover"
             )

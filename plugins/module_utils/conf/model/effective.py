@@ -55,6 +55,17 @@ def global_defs(document: model.Document) -> model.GlobalDefs:
     return document.global_defs or _NO_GLOBALS
 
 
+def sync_daemon(document: model.Document) -> model.LvsSyncDaemon | None:
+    """Return lvs_sync_daemon, or else the first lvs_sync_daemon_interface, to which keepalived gives the ID 0."""
+    configured = global_defs(document).lvs_sync_daemon
+    if configured is not None:
+        return configured
+    for instance in document.vrrp_instances:
+        if instance.lvs_sync_daemon_interface:
+            return model.LvsSyncDaemon(instance.lvs_sync_daemon_interface, instance.name, 0)
+    return None
+
+
 def family(instance: model.VrrpInstance) -> int:
     """The address family, 4 or 6, from the first address of the instance. 4 if it has none."""
     addresses = [item.address for item in instance.virtual_ipaddress or instance.virtual_ipaddress_excluded]

@@ -30,7 +30,6 @@ from ..kinds.vrrp_lines import PeerKeyLine
 
 _U32 = 0xFFFFFFFF
 _READS_AGAIN = "if a buffer is too small, the agent reads everything again"
-_NO_MARKS = "each address of a group is a separate service without a firewall mark"
 _NICE = Int(-20, 19)
 _REAL_TIME = Int(1, 99)
 _BYTES = Int(0, _U32)
@@ -43,9 +42,7 @@ class GlobalDefs(Declared):
     """Settings for the whole director."""
 
     process_names: bool | None = key(
-        Flag(),
-        "name the child processes keepalived_vrrp, keepalived_ipvs and so on",
-        ignored="the processes are named after their functions",
+        Flag(), "name the child processes keepalived_vrrp, keepalived_lvs and keepalived_bfd"
     )
     process_name: str | None = key(Word(), "name of the parent process")
     vrrp_process_name: str | None = key(Word(), "name of the VRRP process")
@@ -179,11 +176,7 @@ class GlobalDefs(Declared):
     )
     no_email_faults: bool | None = key(Flag(), "no mail when an instance enters FAULT")
     default_interface: str | None = key(Word(15), "interface of static addresses without dev", default="eth0")
-    disable_local_igmp: bool | None = key(
-        Flag(),
-        "no IGMP reports for link-local groups",
-        ignored="the kernel reports its groups as for any other program",
-    )
+    disable_local_igmp: bool | None = key(Flag(), "no IGMP reports for link-local groups")
     v3_checksum_as_v2: bool | None = key(Flag(), "IPv4 VRRPv3 checksum without the pseudo header", since="2.2.8")
     lvs_timeouts: LvsTimeouts | None = key(LvsTimeoutsLine(), "IPVS timeouts: tcp, tcpfin, udp seconds")
     lvs_flush: bool | None = key(Flag(), "at start, remove the IPVS services that the file does not name")
@@ -243,7 +236,7 @@ class GlobalDefs(Declared):
     )
     nftables_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "priority of the nftables chains", default=-1)
     nftables_ifindex: bool | None = key(
-        Flag(), "use interface indexes, not names, in nftables", ignored="the rules name interfaces"
+        Flag(), "use interface indexes, not names, in nftables", ignored="the rules match addresses, not interfaces"
     )
     vrrp_check_unicast_src: bool | None = key(Flag(), "adverts must come from a configured unicast peer", guard=True)
     vrrp_skip_check_adv_addr: bool | None = key(OnOff(), "check the addresses in adverts only once for each master")
@@ -261,13 +254,10 @@ class GlobalDefs(Declared):
         OptionalWord(31),
         "nftables table that marks packets of virtual server groups",
         default="keepalived_ipvs",
-        ignored=_NO_MARKS,
         first=True,
     )
-    nftables_ipvs_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "its priority", ignored=_NO_MARKS)
-    nftables_ipvs_start_fwmark: int | None = key(
-        Int(1, _U32), "first firewall mark it uses", default=1000, ignored=_NO_MARKS
-    )
+    nftables_ipvs_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "its priority")
+    nftables_ipvs_start_fwmark: int | None = key(Int(1, _U32), "lowest firewall mark it uses", default=1000)
     nftables_counters: bool | None = key(Flag(), "counters in the nftables rules")
     notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets all state changes")
     notify_fifo_script: Script | None = key(ScriptLine(), "script that reads the pipe, which is its last argument")
@@ -344,15 +334,10 @@ class GlobalDefs(Declared):
     rs_init_notifies: bool | None = key(OnOff(), "run notify_up for real servers that start up")
     no_checker_emails: bool | None = key(OnOff(), "no mails about checkers, only about quorum and servers")
     vrrp_rx_bufs_policy: tuple[str, ...] | None = key(
-        Words(1, 3),
-        "size of the receive buffers: MTU, ADVERT, or a number of bytes",
-        ignored="the kernel's own size of receive buffers is used",
+        Words(1, 3), "size of the receive buffers: MTU, ADVERT, or a number of bytes"
     )
     vrrp_rx_bufs_multiplier: int | None = key(
-        Int(1, _U32),
-        "number of adverts that the receive buffers can hold",
-        default=3,
-        ignored="the kernel's own size of receive buffers is used",
+        Int(1, _U32), "number of adverts that the receive buffers can hold", default=3
     )
     vrrp_startup_delay: float | None = key(Seconds(0.001, 4294), "wait before VRRP starts")
     vrrp_delay_after_boot: float | None = key(
@@ -366,7 +351,9 @@ class GlobalDefs(Declared):
     vmac_addr_prefix: str | None = key(Word(), "start of the names of VMAC interfaces of single addresses", first=True)
     umask: tuple[str, ...] | None = key(Words(1, 16), "umask of new files: octal, or S_IRUSR | S_IWUSR ...")
     random_seed: int | None = key(
-        _COUNT, "seed of ${_RANDOM}", ignored="${_RANDOM} gives the same numbers at each reading"
+        _COUNT,
+        "seed of ${_RANDOM}",
+        ignored="${_RANDOM} gives the same numbers at each reading; keepalived 2.2.7 ignores the seed too",
     )
     reload_check_config: str | None = key(
         OptionalWord(),
@@ -378,13 +365,9 @@ class GlobalDefs(Declared):
         OptionalWord(), "file that exists while the configuration is read (bare: keepalived.reload in /run)"
     )
     include_check: tuple[str, ...] | None = key(
-        Words(0, 8), "how strictly include is checked", ignored="a missing file is reported and skipped"
+        Words(0, 8), "what later include lines require: read, match, wildcard_match, brace_match (bare: all)"
     )
-    config_save_dir: str | None = key(
-        Word(),
-        "directory that gets a copy of every configuration loaded",
-        ignored="`lvs-agent dump` shows the content of a file",
-    )
+    config_save_dir: str | None = key(Word(), "directory that gets a copy of every configuration loaded")
     tmp_config_directory: str | None = key(
         Word(),
         "directory of the copy the children read",

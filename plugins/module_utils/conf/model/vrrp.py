@@ -188,8 +188,7 @@ class VrrpInstance(Declared):
     notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
     lvs_sync_daemon_interface: str | None = key(
         Word(15),
-        "old form of the global lvs_sync_daemon",
-        ignored="no sync daemon is started: write lvs_sync_daemon in global_defs",
+        "old form of the global lvs_sync_daemon, for this instance and with id 0",
         first=True,
     )
     garp_master_delay: int | None = key(

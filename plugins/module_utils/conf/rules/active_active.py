@@ -28,7 +28,7 @@ def shared_addresses_can_be_served(context: RuleContext) -> None:
         reason = _obstacle(instance)
         if reason:
             context.error("shared-obstacle", f"active_active does not work with {reason}", instance, "active_active")
-        if glob.lvs_sync_daemon is None and context.document.virtual_servers:
+        if effective.sync_daemon(context.document) is None and context.document.virtual_servers:
             message = "without lvs_sync_daemon, connections break when their clients move to another director"
             help_text = f"in global_defs: lvs_sync_daemon {instance.interface or 'eth0'} {instance.name}"
             context.warning("shared-without-sync", message, instance, "active_active", help_text=help_text)

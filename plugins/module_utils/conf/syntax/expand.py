@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ...text import is_utf_16
 from ..findings import WARNING, Finding
+from .include_check import change_checks, choose_variant
 from .tree import MAX_LINE_LENGTH, Builder
 from .variables import RecursiveVariable, Sequences, Variables, WrongSequence
 
@@ -80,6 +81,7 @@ class Expander:
         self.defining = self.agent = False
         self._definition: tuple[str, list[Line]] | None = None
         self._files: list[str] = []
+        self._include_checks = ""
         self._read = 0
         self._size = 0
         self._produced = 0
@@ -122,6 +124,7 @@ class Expander:
             message = f"the line is longer than {MAX_LINE_LENGTH} characters: keepalived ignores it"
             self.places.tolerated(start + number, "line-too-long", message, "make it several lines")
         self._files.append(name)
+        outer_checks = self._include_checks
         self.variables.directory = name.rpartition("/")[0] or "."
         if self.agent:
             for number, raw in enumerate(lines, start + 1):
@@ -130,6 +133,7 @@ class Expander:
             self.builder.simple(lines, start, self)
         self._finish()
         self._files.pop()
+        self._include_checks = outer_checks
 
     def line(self, raw: str, place: int) -> None:
         """Process one original line of the file."""
@@ -359,6 +363,8 @@ class Expander:
             remedy = "give the text as `content`, and the included files as `includes`"
             self.places.error(line.place, "include-not-read", "files cannot be included here", remedy, column=column)
             return
+        if variant in ("", "r", "m"):
+            variant = choose_variant(self._include_checks, pattern) or variant
         try:
             files = self.opener(pattern, self._files[-1], variant)
         except OSError as wrong:
@@ -420,6 +426,10 @@ class Expander:
 
     def _piece(self, line: Line) -> None:
         line = line.strip()
+        if line.text.startswith("include_check"):
+            keyword, *words = line.text.replace('"', "").split()
+            if keyword == "include_check":
+                self._include_checks = change_checks(self._include_checks, words)
         if line.text:
             self.builder.words(line.text, self._origin(line.place, line.columns, line.text))
 
