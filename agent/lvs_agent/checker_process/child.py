@@ -61,7 +61,7 @@ from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
 from .method_changes_io import MethodChanges
-from .notices import CheckChange, Notices, default_user
+from .notices import CheckChange, Notices, default_user, list_left_out
 from .problems import list_problems
 from .runtime_weights import RuntimeWeights
 from .service_rules_io import list_missing_rules
@@ -137,6 +137,7 @@ def run(
     scripts = Scripts(insecure)
     checker = Checker(loop, document, scripts, planned)
     marks = GroupMarks(loop)
+    left_out = list_left_out(document, checker.document)
 
     def send_event(event: StateEvent) -> None:
         channel.send(messages.Event(event))
@@ -145,6 +146,7 @@ def run(
         gc.disable()
         checker.send_event = send_event if has_snmp(document) else None
         checker.reload(document)
+        left_out[:] = list_left_out(document, checker.document)
         marks.configure(document, checker.plan.services.values())
         freeze_heap()
         channel.send(messages.States(checker.handover()))
@@ -177,6 +179,7 @@ def run(
             *list_lost_settings(checker.document, services=checker.plan.services.values()),
             *checker.notices.notifier.list_problems(),
             *marks.list_problems(),
+            *left_out,
         ],
         handlers={
             messages.Journal: lambda message: checker.open_journals(message.path),

@@ -10,11 +10,13 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine
 
 from ..notify.notifier import Notifier
 from ..notify.pipe import PipeSettings
 from ..notify.scripts import DEFAULT_USER, Job
 from ..plan import mail as plan_mail
+from ..plan import runnable
 from ..pool import events
 from ..pool import state as pool_state
 
@@ -23,6 +25,7 @@ if TYPE_CHECKING:
 
     from ..notify.mail import Mail
     from ..plan.checks import Service
+    from ..problem import Finding
 
 SCRIPT_TIMEOUT = 300.0
 """Seconds a notify or quorum script may run."""
@@ -184,6 +187,11 @@ def line_of(service: Service, effect: events.Effect) -> str | None:
     if isinstance(effect, (events.QuorumUp, events.QuorumDown)):
         return f"VS {service.keepalived_name} {'UP' if isinstance(effect, events.QuorumUp) else 'DOWN'}"
     return None
+
+
+def list_left_out(document: model.Document, runnable_document: model.Document) -> list[Finding]:
+    """Return a problem for each notify script that the second document lacks."""
+    return [] if runnable_document is document else runnable.list_unrunnable_notifiers(document, Machine())
 
 
 def default_user(document: model.Document) -> model.UserGroup | None:

@@ -16,19 +16,17 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
 
+from ..problem import Finding, make_finding
+
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import Document, Script
 
     Block = TypeVar("Block")
     Tracker = TypeVar("Tracker", bound=Union[model.VrrpInstance, model.VrrpSyncGroup])
 
-_PROCESS = (
-    "startup_script",
-    "shutdown_script",
-    "notify_fifo_script",
-    "vrrp_notify_fifo_script",
-    "lvs_notify_fifo_script",
-)
+_READERS = ("notify_fifo_script", "vrrp_notify_fifo_script", "lvs_notify_fifo_script")
+_PROCESS = ("startup_script", "shutdown_script", *_READERS)
+_SERVICE = ("quorum_up", "quorum_down", "failover_up", "failover_down")
 _STATES = ("notify", "notify_master", "notify_backup", "notify_fault", "notify_stop")
 _INSTANCE = (*_STATES, "notify_deleted", "notify_master_rx_lower_pri")
 
@@ -64,6 +62,22 @@ def without_unrunnable_scripts(document: Document, log: Callable[[str, str], Non
     for each in refused:
         log("not run: %s", each)
     return document
+
+
+def list_unrunnable_notifiers(document: Document, machine: Machine) -> list[Finding]:
+    """Return a problem for each notify, quorum or FIFO script that is left out because it cannot be run."""
+    checker = _Scripts(document, machine)
+    checker.filter_block(effective.global_defs(document), _READERS)
+    for instance in document.vrrp_instances:
+        checker.filter_block(instance, _INSTANCE)
+    for group in document.vrrp_sync_groups:
+        checker.filter_block(group, _STATES)
+    for service in document.virtual_servers:
+        checker.filter_block(service, _SERVICE)
+        for server in (*service.real_servers, *service.backup_real_servers):
+            checker.filter_block(server, ("notify_up", "notify_down"))
+    texts = dict.fromkeys(checker.refused)
+    return [make_finding("notify-script-left-out", "", f"{text}; it is not run until a reload") for text in texts]
 
 
 def explain_removals(document: Document, remaining: Document, machine: Machine) -> dict[str, str]:
@@ -128,7 +142,7 @@ class _Scripts:
 
     def filter_virtual_server(self, block: model.VirtualServer) -> model.VirtualServer:
         """A virtual server and its real servers with runnable scripts only."""
-        block = self.filter_block(block, ("quorum_up", "quorum_down", "failover_up", "failover_down"))
+        block = self.filter_block(block, _SERVICE)
         backups = tuple(self._server(each) for each in block.backup_real_servers)
         if not _unchanged(backups, block.backup_real_servers):
             block = replace(block, backup_real_servers=backups)

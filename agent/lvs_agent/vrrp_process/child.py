@@ -43,6 +43,7 @@ if TYPE_CHECKING:
     from ..ipc.channel import Channel
     from ..ipc.direct_io import DirectLine
     from ..link import state as link
+    from ..problem import Finding
 
 log = logging.getLogger("lvs-agent")
 
@@ -57,6 +58,7 @@ def run(
     open_files_io.raise_limit()
     gc.disable()  # objects made before it serves live as long as the process
     plan = make_plan(document)
+    left_out = _list_left_out(document)
     loop = Loop()
     scripts = Scripts(insecure)
     if plan.process.name:
@@ -69,6 +71,7 @@ def run(
 
     def reload(document: model.Document) -> None:
         routers.reload(make_plan(document))
+        left_out[:] = _list_left_out(document)
         shared.configure(plan_shares.plan(document))
 
     routers = Routers(loop, send, scripts, time.time)
@@ -116,6 +119,7 @@ def run(
             *problems.find(routers),
             *routers.last_resort.list_problems(),
             *routers.notices.notifier.list_problems(),
+            *left_out,
         ],
         without_parent=handover_file.make_orphan_handler(loop, channel.handover_path),
     )
@@ -145,6 +149,10 @@ def make_plan(document: model.Document) -> plan_vrrp.Plan:
     if not reasons:
         return plan
     return replace(plan, tracking=replace(plan.tracking, left_out=plan_tracking.list_left_out(document, reasons)))
+
+
+def _list_left_out(document: model.Document) -> list[Finding]:
+    return runnable.list_unrunnable_notifiers(replace(document, virtual_servers=()), Machine())
 
 
 def release(document: model.Document, but: model.Document | None = None) -> None:

@@ -173,6 +173,13 @@ CODES = (
         "correct the script and run it by hand; the problem ends at the next change of state or `lvs-agent restart`",
     ),
     Code(
+        "notify-script-left-out",
+        WARNING,
+        Source.AGENT,
+        "A notify, quorum or FIFO script was missing, not executable or insecure when the file was loaded.",
+        "install the script or correct its permissions, and reload",
+    ),
+    Code(
         "notify-fifo-failed",
         WARNING,
         Source.AGENT,

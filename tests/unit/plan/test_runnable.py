@@ -116,3 +116,16 @@ def test_a_backup_server_loses_its_refused_script_too():
     left, (refused,) = runnable.filter_runnable(read(text, "k.conf").document, FakeMachine())
     assert [each.notify_down for each in left.virtual_servers[0].backup_real_servers] == [None]
     assert "notify_down /gone/down: gone" in refused
+
+
+def test_each_notify_script_that_is_left_out_is_a_problem():
+    problems = runnable.list_unrunnable_notifiers(read(TEXT, "k.conf").document, FakeMachine())
+    keywords = {problem.text.partition(" /")[0].split()[-1] for problem in problems}
+    assert keywords == {
+        "notify_fifo_script",
+        "notify_master",
+        "notify_deleted",
+        "notify_fault",
+        "quorum_up",
+        "notify_down",
+    }
