@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # ansible-playbook lvs.cluster.verify
-# Prints who holds each address, how many servers of each service are up, and whether the clients' path works on them. It
+# Sends requests to each VIP, and prints who is master, how many servers are up, and the likely cause of a failure. It
 # changes nothing, and fails if a cluster does not serve or none of its directors can be examined. A host that cannot be
 # reached is no failure as long as the others serve.
 - name: Check the clusters on the controller

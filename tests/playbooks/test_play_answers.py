@@ -203,6 +203,24 @@ def test_a_director_that_is_or_was_a_real_server_gets_settings_too():
     assert play.plan.real_servers() == ["r1", "r2", "d1", "d2"]
 
 
+@pytest.mark.parametrize(("routers", "order"), [(ROUTERS, ["d1", "d2"]), (JOINT, ["d2", "d1"])])
+def test_a_regression_reverts_the_failing_master_first_unless_the_change_is_joint(routers, order):
+    play = Play(target=routers)
+    for host, holds in (("d1", (VIP,)), ("d2", ())):
+        for step in ("turn", "settled"):
+            play.register(host, step, replace(NEW, holds=holds, routers=routers))
+    assert (play.plan.changed(), play.plan.reverts()) == (["d1", "d2"], NOBODY)
+    play.register("d1", "judged", rejection="it fails now")
+    assert play.plan.reverts() == order
+    assert play.plan.report().startswith("d1 rejected the change: it fails now")
+
+
+def test_a_rollback_begins_with_a_master_whose_clients_fail():
+    play = Play(NEW, is_rollback=True)
+    play.hosts["d1"]["health_preflight"] = {"failing": ["d1"]}
+    assert play.plan.turns() == ["d1", "d2"]
+
+
 def test_a_rejection_in_an_earlier_playbook_of_the_run_does_not_count():
     play = Play()
     play.register("d2", "turn", rejection="worse", token="an earlier play")

@@ -25,14 +25,14 @@ all:
       vrrp_sync_groups: "{{ [{'name': 'G', 'group': ['V', 'W']}] if grouped else [] }}"
       vrrp_instances: "{{ [usual_instance | combine(instance)] + ([second_instance] if grouped else []) }}"
       virtual_servers:
-        - address: 192.168.140.140
-          port: 80
+        - address: "{{ service_address | default('192.168.140.140') }}"
+          port: "{{ service_port | default(80) }}"
           protocol: TCP
-          lvs_method: DR
+          lvs_method: "{{ service_method | default('DR') }}"
           lvs_sched: wrr
           weight: "{{ weight }}"
           real_servers: "{{ servers }}"
-          TCP_CHECK: {connect_timeout: 10}
+          TCP_CHECK: "{{ {'connect_timeout': 10} | combine(service_check | default({})) }}"
   children:
     directors:
       hosts:

@@ -99,7 +99,9 @@ def test_the_address_of_a_page_without_services_is_held(cluster, user, page):
 
 @pytest.mark.parametrize("page", SERVED)
 def test_the_cluster_of_a_page_serves(cluster, user, page):
-    play(user, page)
+    output = play(user, page)
+    assert "the cluster serves" in output, output
+    assert ("measured from d" in output) == (page != "nat"), "the NAT servers are on the directors' network too"
     addresses, source = SERVED[page]
     for address in addresses:
         elapsed = wait(lambda a=address: serves(cluster, a, source) == {"r1", "r2"}, SETTLED, 0.5)

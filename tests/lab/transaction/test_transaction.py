@@ -74,6 +74,19 @@ def test_a_script_that_only_the_master_rejects_is_reverted_everywhere(site):
     assert (site.revision(), site.read("/etc/keepalived/check.sh")) == before
 
 
+def test_a_change_that_only_requests_show_to_be_harmful_is_reverted_everywhere(site):
+    """The new port works from the backup's own table, so both guards confirm it."""
+    before = site.revision()
+    site.cluster.ssh("r1", "systemd-run web r1 0.0.0.0 8080")
+    site.cluster.ssh("d1", "iptables-legacy -A OUTPUT -d 192.168.140.140 -p tcp --dport 8080 -j DROP")
+    site.wait_for_holder("d1")
+    play = site.start(service_port=8080)
+    assert not play.good, play.output
+    assert "error[probe-failed]: TCP 192.168.140.140:8080" in " ".join(play.output.split()), play.output
+    assert site.revision() == before
+    assert site.serves()
+
+
 def test_a_rerun_after_an_interruption_ends_on_one_revision(site):
     with site.undisturbed(lost=2 * IN_FLIGHT):
         play = site.start(servers=["r2"])
