@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
 MAX_NETWORKS = 64
 """The widest networks in a firewall's rules that are tried. A list of banned hosts can have thousands."""
+_UNUSED_PORT = 4
 _ANY_SOURCE = {4: "0.0.0.0/0", 6: "::/0"}
 
 
@@ -64,7 +65,33 @@ def describe_admission(tables: Sequence[ruleset.Table], packet: ruleset.Packet) 
     admitted = {}
     for network in networks:
         admitted[network] = not ruleset.find_dropping_table(tables, "input", packet._replace(saddr=network))
-    return {} if all(admitted.values()) else admitted
+    accepted = [network for network in networks if admitted[network]]
+    if accepted == networks:
+        return {}
+    others = [_without_sources(table, accepted) for table in tables]  # these may still admit a named set
+    has_only_trusted = all(_is_trusted_host(tables, packet, network) for network in accepted)
+    return {} if has_only_trusted and ruleset.find_dropping_table(others, "input", packet) else admitted
+
+
+def _without_sources(table: ruleset.Table, networks: Sequence[str]) -> ruleset.Table:
+    """Return a table without the rules that apply only to these networks."""
+    spellings = {*networks, *(network.partition("/")[0] for network in networks)}
+
+    def is_kept(rule: ruleset.Rule) -> bool:
+        sources = [match for match in rule.matches if match.field == "saddr" and not match.negated]
+        return not any(spellings.issuperset(match.values) for match in sources)
+
+    return table._replace(chains={name: list(filter(is_kept, rules)) for name, rules in table.chains.items()})
+
+
+def _is_trusted_host(tables: Sequence[ruleset.Table], packet: ruleset.Packet, source: str) -> bool:
+    """Return whether a source is admitted as an administrator or a peer, on every port. That makes it no client."""
+    network = ipaddress.ip_network(source)
+    if network.is_loopback or network.is_link_local:
+        return True
+    if network.num_addresses > 1:
+        return False
+    return not ruleset.find_dropping_table(tables, "input", packet._replace(saddr=source, dport=_UNUSED_PORT))
 
 
 def is_admitted(source: str, admission: Mapping[str, bool]) -> bool:

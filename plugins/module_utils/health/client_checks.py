@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Chooses the health check of a service that a client could make through the VIP; pure.
 
-The result is shown with `-v` and sent to probe hosts, so a check with a login, a header or a body is never chosen.
+The result is shown with `-v` and sent to probe hosts, so a check with a login, header, query or body is not chosen.
 """
 
 from __future__ import annotations
@@ -70,6 +70,8 @@ def _describe_http(
         return None
     for url in check.urls:
         if url.header or url.username or url.body or (url.method or "GET") not in ("GET", "HEAD"):
+            continue
+        if "?" in (url.path or ""):
             continue
         described: ClientCheck = {
             "protocol": "http",

@@ -110,12 +110,14 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
             "snat": (server.snat_address or MASQUERADE) if server.snat else "",
             "client_check": client_checks.choose_check(document, server, port or 0),
             "weights": _list_weights(server),
+            "is_persistent": bool(effective.persistence_timeout(server)),
             "limits_connections": any(real.uthreshold for real in server.all_servers),
         }
 
 
 def _list_weights(server: model.VirtualServer) -> list[int]:
-    if effective.persistence_timeout(server):
+    hashes_address = server.lvs_sched in ("sh", "mh") and not (server.sh_port or server.mh_port)
+    if hashes_address or effective.persistence_timeout(server):
         return []
     pool = max(server.real_servers, server.backup_real_servers, key=len)
     return [weight for real in pool if (weight := effective.weight(server, real))]

@@ -79,7 +79,7 @@ class Service(TypedDict):
     """A virtual service, named as in the kernel's table. A firewall mark has no port, and an address and a protocol
     only with ports: the first and last of each range. suspended: with ha_suspend, only the holder runs its checks.
     snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's.
-    weights: those of the servers that one client can reach in turn; empty with persistence."""
+    weights: those of the servers that one client can reach in turn; empty if its address decides."""
 
     name: str
     address: str
@@ -93,6 +93,7 @@ class Service(TypedDict):
     snat: str
     client_check: ClientCheck | None
     weights: list[int]
+    is_persistent: bool
     limits_connections: bool
 
 

@@ -12,22 +12,18 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
-    NOT_MEASURED,
-    REFUSED,
     SERVED,
-    TIMEOUT,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint, list_addresses
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.excuses import find_excuse
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import join_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import explain_absence
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Server, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import Paths
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
@@ -39,19 +35,18 @@ class Evidence(NamedTuple):
 
     counted: the measurements that count, each with the host that made it.
     reason: why there are none.
+    grades: NONE_SERVED, SOME_SERVED or ALL_SERVED for each host that sent requests, to compare it with itself after a
+        change. Failures that do not count are included, unless the rules can tell instead.
     """
 
     counted: list[tuple[str, Measurement]]
-    reason: str = ""
+    reason: str
+    grades: dict[str, int]
 
     @property
     def grade(self) -> int | None:
         """NONE_SERVED, SOME_SERVED or ALL_SERVED. None if the service was not measured."""
-        if not self.counted:
-            return None
-        if not self.describe_failures():
-            return ALL_SERVED
-        return SOME_SERVED if any(measurement["served"] for _host, measurement in self.counted) else NONE_SERVED
+        return _grade([measurement for _host, measurement in self.counted]) if self.counted else None
 
     def describe_failures(self) -> str:
         """Say which requests failed and how, or return ''."""
@@ -74,24 +69,32 @@ def weigh_evidence(
     """
     counted = []
     reasons = []
+    comparable: dict[str, list[Measurement]] = {}
     for host, measurement in survey.measurements.get(name, ()):
-        excuse = _find_excuse(survey, measurement, service, masters, paths)
-        if excuse:
-            reasons.append(f"{host} {excuse}")
-        else:
+        excuse = find_excuse(survey, host, measurement, service, masters, paths)
+        if excuse is None:
             counted.append((host, measurement))
+        else:
+            reasons.append(f"{host} {excuse.text}")
+        if excuse is None or excuse.may_hide_outage:
+            comparable.setdefault(host, []).append(measurement)
+    grades = {host: _grade(measurements) for host, measurements in comparable.items()}
+    if "probe-failed" in survey.ignored:
+        grades = {}
     if counted:
-        return Evidence([row for row in counted if row[0] not in survey.expected] or counted)
+        return Evidence([row for row in counted if row[0] not in survey.expected] or counted, "", grades)
     if not survey.is_probed:
-        return Evidence([], "the probe is off")
+        return Evidence([], "the probe is off", grades)
     if not reasons and service:
-        return Evidence([], explain_absence(service))
-    return Evidence([], join_names(list(dict.fromkeys(reasons))))
+        return Evidence([], explain_absence(service), grades)
+    return Evidence([], join_names(list(dict.fromkeys(reasons))), grades)
 
 
 def list_problems(name: str, evidence: Evidence, *, is_explained: bool) -> list[Problem]:
     """Return the findings of the probe about one service. is_explained: a rule has a finding about it."""
     if failures := evidence.describe_failures():
+        if served := [host for host, grade in evidence.grades.items() if grade == ALL_SERVED]:
+            failures += f"; those from {join_names(served)} were served"
         remedy = "the other findings give the likely cause" if is_explained else ""
         return [Problem("", make_finding("probe-failed", "", f"{name}: {failures}", remedy))]
     for host, measurement in evidence.counted:
@@ -129,42 +132,7 @@ def summarize(evidence: Mapping[str, Evidence]) -> list[str]:
     return lines
 
 
-def _find_excuse(
-    survey: Survey, measurement: Measurement, service: Service | None, masters: Sequence[str], paths: Paths
-) -> str:
-    """Say why a measurement tells nothing about clients, in words that follow its host's name, or return ''."""
-    if measurement["result"] == NOT_MEASURED:
-        return measurement["detail"]
-    if measurement["result"] not in (TIMEOUT, REFUSED):
-        return ""
-    name, source = measurement["service"], measurement["source"]
-    servers = service["servers"] if service else []
-    admissions = {host: survey.directors[host].get("admissions", {}).get(name, {}) for host in masters}
-    for server in servers:
-        host, path = paths.get((name, format_endpoint(server["address"], server["port"])), ("", None))
-        if path and service and not service["snat"]:
-            admissions.setdefault(host, path.get("admission", {}))
-    for host, admission in admissions.items():
-        if not is_admitted(source, admission):
-            return f"is not among the sources that the firewall of {host} admits"
-    if measurement["result"] == TIMEOUT and service and not service["snat"]:
-        for server in servers:
-            if server["method"] == "NAT" and _bypasses_master(survey, measurement, server, masters, paths):
-                return "gets the responses of NAT servers directly, not through the master"
-    return ""
-
-
-def _bypasses_master(
-    survey: Survey, measurement: Measurement, server: Server, masters: Sequence[str], paths: Paths
-) -> bool:
-    """Return whether a NAT server's responses to the probe take another path than those to clients, by design."""
-    host, path = paths.get((measurement["service"], format_endpoint(server["address"], server["port"])), ("", None))
-    if path is None:
-        return is_within(server["address"], [measurement["source"]])
-    if host in masters:
-        return False
-    networks = [address for link in survey.reports[host]["links"].values() for address in link["addresses"]]
-    if is_within(measurement["source"].partition("/")[0], networks):
-        return True
-    gateways = {address for master in masters for address in list_addresses(survey.reports[master]["links"])}
-    return path["gateway"] not in gateways and bool(gateways.intersection(path["routes"]))  # routes to some clients
+def _grade(measurements: Sequence[Measurement]) -> int:
+    if all(measurement["result"] == SERVED for measurement in measurements):
+        return ALL_SERVED
+    return SOME_SERVED if any(measurement["served"] for measurement in measurements) else NONE_SERVED

@@ -13,6 +13,7 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, NamedTuple, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import TIMEOUT
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured
@@ -29,7 +30,7 @@ class Before(TypedDict):
     masters: the directors that got its clients.
     servers: the addresses of the real servers in their tables.
     has_server: one of these got clients.
-    grade: see measured.Evidence.
+    grade, grades: see measured.Evidence.
     errors: `HOST CODE` for each error of the rules.
     """
 
@@ -39,6 +40,7 @@ class Before(TypedDict):
     servers: list[str]
     has_server: bool
     grade: int | None
+    grades: dict[str, int]
     errors: list[str]
 
 
@@ -54,7 +56,7 @@ def record_baseline(survey: Survey, verdict: Verdict) -> dict[str, Before]:
     """Return the services that the directors run now. The survey may be of the configuration that is to come."""
     baseline: dict[str, Before] = {}
     for name, health in verdict.services.items():
-        if health.masters:
+        if health.masters or health.evidence.counted:
             baseline[name] = _record_service(survey, name, health)
     for host, report in survey.directors.items():
         for name, running in report.get("running", {}).items():
@@ -78,9 +80,12 @@ def find_regressions(baseline: Mapping[str, Before], verdict: Verdict, changed: 
     regressions = []
     for name, health in verdict.services.items():
         errors = [problem.render() for problem in health.problems if problem.finding.level == ERROR]
-        earlier = _find_better_predecessor(baseline, verdict, name) if errors else ""
+        earlier = _find_better_predecessor(baseline, verdict, name)
         if not earlier:
             continue
+        if not errors:
+            hosts = _list_worse_hosts(baseline[earlier], health)
+            errors = [f"requests from {', '.join(hosts)} are no longer served", *filter(None, [health.evidence.reason])]
         directors = [host for host in health.masters or baseline[earlier]["masters"] if host in changed]
         headline = f"{name} worked before the change, and fails now"
         if earlier != name:
@@ -110,6 +115,7 @@ def _record_service(survey: Survey, name: str, health: ServiceHealth) -> Before:
         "servers": [],
         "has_server": health.service is None,
         "grade": health.evidence.grade,
+        "grades": health.evidence.grades,
         "errors": _list_rule_errors(health),
     }
     for host in health.masters:
@@ -130,8 +136,10 @@ def _record_service(survey: Survey, name: str, health: ServiceHealth) -> Before:
 
 
 def _record_removed(survey: Survey, name: str, running: RunningService) -> Before:
-    grade = measured.weigh_evidence(survey, name, None, [], {}).grade
-    if "NAT" in running["methods"].values() and grade != measured.ALL_SERVED:
+    evidence = measured.weigh_evidence(survey, name, None, [], {})
+    grade = evidence.grade
+    has_timed_out = any(measurement["result"] == TIMEOUT for _host, measurement in evidence.counted)
+    if has_timed_out and "NAT" in running["methods"].values():
         grade = None  # no real server has reported whether its responses to the probe pass the master
     return {
         "address": running["address"],
@@ -140,6 +148,7 @@ def _record_removed(survey: Survey, name: str, running: RunningService) -> Befor
         "servers": list(running["methods"]),
         "has_server": bool(running["active"]),
         "grade": grade,
+        "grades": evidence.grades,
         "errors": [],
     }
 
@@ -163,19 +172,28 @@ def _worked(before: Before, errors: Collection[str]) -> bool:
 
 
 def _find_better_predecessor(baseline: Mapping[str, Before], verdict: Verdict, name: str) -> str:
-    """Return the name under which a failing service was better before the change, or ''."""
+    """Return the name under which a service was better before the change, or ''."""
     health = verdict.services[name]
     candidates = [name] if name in baseline else []
     if not candidates or not baseline[name]["servers"]:
         removed = [earlier for earlier in baseline if earlier not in verdict.services]
         candidates += [earlier for earlier in removed if _replaces(name, health.service, baseline[earlier])]
+    return next((earlier for earlier in candidates if _has_regressed(baseline[earlier], health)), "")
+
+
+def _has_regressed(before: Before, health: ServiceHealth) -> bool:
     grade = health.evidence.grade
-    for earlier in candidates:
-        before = baseline[earlier]
-        is_measurably_worse = grade is not None and before["grade"] is not None and grade < before["grade"]
-        if is_measurably_worse or _worked(before, _list_rule_errors(health)):
-            return earlier
-    return ""
+    if grade != measured.ALL_SERVED and _list_worse_hosts(before, health):
+        return True
+    errors = _list_rule_errors(health)
+    # Failed requests of a host that sent none before count only if no other host can be compared with itself.
+    fails = any(problem.finding.code == "probe-failed" for problem in health.problems)
+    fails = fails and before["grades"].keys().isdisjoint(health.evidence.grades)
+    return (fails or bool(errors)) and _worked(before, errors)
+
+
+def _list_worse_hosts(before: Before, health: ServiceHealth) -> list[str]:
+    return [host for host, grade in health.evidence.grades.items() if grade < before["grades"].get(host, grade)]
 
 
 def _replaces(name: str, service: Service | None, removed: Before) -> bool:

@@ -72,6 +72,8 @@ def estimate_election_time(descriptions: Iterable[Description]) -> float:
     intervals = [1.0]
     for description in descriptions:
         for expected in description["directors"].values():
+            if expected["routed"]:
+                return MAX_ELECTION_TIME  # for BGP
             intervals += [router["advert_int"] for router in expected["routers"]]
     return min(MAX_ELECTION_TIME, 3 * max(intervals))
 

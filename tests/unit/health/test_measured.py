@@ -111,6 +111,7 @@ def test_a_failed_request_is_an_error_that_no_rule_needs_to_explain(served):
         ("DR", {"d2": measurement(6), "c": measurement(0)}, False, "measured from c: 0 of 6"),
         ("DR", {"d2": measurement(0), "c": measurement(0, result="not-measured")}, False, "measured from d2"),
         ("NAT", {"d2": measurement(0)}, True, f"not measured, only inferred: {WEB} (d2 gets the responses of NAT"),
+        ("NAT", {"d2": measurement(3)}, False, "measured from d2: 3 of 6"),
         ("NAT", {"d2": measurement(0, result="refused")}, False, "measured from d2"),
         ("NAT", {"d2": measurement(0, source=FAR)}, False, "measured from d2"),
     ],
@@ -137,6 +138,10 @@ def test_a_port_of_a_floating_ip_is_measured():
         ("ACCEPT", "-s 192.0.2.0/24 -j DROP", True),
         ("DROP", "-s 192.0.2.0/24 -j ACCEPT", False),
         ("DROP", "-s 203.0.113.0/24 -p tcp --dport 22 -j ACCEPT", False),
+        ("DROP", "-s 203.0.113.9/32 -p tcp --dport 80 -j ACCEPT", True),
+        ("DROP", "-s 203.0.113.9/32 -j ACCEPT", False),
+        ("DROP", "-s 203.0.113.9/32 -j ACCEPT\n-A INPUT -m set --match-set customers src -j ACCEPT", True),
+        ("DROP", "-s 127.0.0.0/8 -j ACCEPT", False),
         ("ACCEPT", "-s 203.0.113.9/32 -j DROP", False),
         ("ACCEPT", "-m set --match-set banned src -j DROP", False),
     ],
@@ -149,7 +154,7 @@ def test_a_firewall_that_keeps_only_some_sources_out_is_no_outage(host, policy, 
     if host == "d1":
         cluster.director(host)["admissions"] = {WEB: admitted}
     else:
-        cluster.path(host)["admission"] = admitted
+        cluster.path("r1")["admission"] = cluster.path("r2")["admission"] = admitted
     verdict = judge_cluster(survey_of(cluster, d2=measurement(0)))
     assert (verdict.serves, f"the firewall of {host} admits" in verdict.lines[-1]) == (is_excused, is_excused)
 
@@ -159,15 +164,17 @@ def describe_running(method="DR", active=SERVERS, **more):
     return {WEB: {**place, "methods": dict.fromkeys(SERVERS, method), "active": active, **more}}
 
 
-def find(text, before, after, *, running=None, damage=None, changed=("d1", "d2")):
+def find(text, before, after, *, running=None, damage=None, changed=("d1", "d2"), client=(None, None)):
     """The regressions of a change from a service on port 80 to `text`. damage: changes both sets of reports."""
     old, new = Cluster(text), Cluster(text)
     old.director("d1").update(running=running or describe_running(), table=Cluster().director("d1")["table"])
     for cluster in (old, new) if damage else ():
         damage(cluster)
-    survey = survey_of(old, d2=before)
+    survey = survey_of(old, d2=before, c=client[0])
     baseline = json.loads(json.dumps(regressions.record_baseline(survey, judge_cluster(survey))))
-    return regressions.find_regressions(baseline, judge_cluster(survey_of(new, d2=after), after_change=True), changed)
+    return regressions.find_regressions(
+        baseline, judge_cluster(survey_of(new, d2=after, c=client[1]), after_change=True), changed
+    )
 
 
 @pytest.mark.parametrize(
@@ -186,6 +193,29 @@ def find(text, before, after, *, running=None, damage=None, changed=("d1", "d2")
 def test_only_a_service_that_got_worse_reverts_a_change(before, after, reverts):
     found = find(None, None if before is None else measurement(before), measurement(after))
     assert [regression.directors for regression in found] == [["d1"]] * reverts
+
+
+@pytest.mark.parametrize(("client_before", "after", "reverts"), [(measurement(0), 0, True), (None, 6, False)])
+def test_a_probe_host_that_never_reaches_the_vip_decides_no_revert(client_before, after, reverts):
+    assert len(find(None, measurement(6), measurement(after), client=(client_before, measurement(0)))) == reverts
+
+
+@pytest.mark.parametrize("is_managed", [True, False])
+def test_requests_may_stop_with_nat_only_if_the_return_path_is_checked(is_managed):
+    def forget_servers(cluster):
+        del cluster.reports["r1"], cluster.reports["r2"]
+
+    found = find(
+        router() + service("NAT"), measurement(6), measurement(0), damage=None if is_managed else forget_servers
+    )
+    assert ["from d2 are no longer served" in regression.text for regression in found] == [True] * (not is_managed)
+
+
+@pytest.mark.parametrize(("extra", "serves"), [("persistence_timeout 60", True), ("", False)])
+def test_a_probe_that_persistence_binds_to_a_drained_server_is_no_outage(extra, serves):
+    cluster = Cluster(router() + service(extra=extra))
+    cluster.director("d1")["table"][WEB][f"{ADDRESSES['r1']}:80"] = 0
+    assert judge_cluster(survey_of(cluster, d2=measurement(0))).serves == serves
 
 
 def test_a_change_of_the_backup_alone_is_not_blamed():

@@ -1,0 +1,107 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the reasons for which the probe's requests can fail while clients are served; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
+    BAD_RESPONSE,
+    NO_MASTER,
+    NOT_MEASURED,
+    SERVED,
+    TIMEOUT,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint, list_addresses
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Server, Service
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import Paths
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
+
+_BYPASS = "gets the responses of NAT servers directly, not through the master"
+
+
+class Excuse(NamedTuple):
+    """Why a measurement does not count.
+
+    text: follows the name of the sending host.
+    may_hide_outage: nothing else shows that clients are served, so a change must not bring this about unasked.
+    """
+
+    text: str
+    may_hide_outage: bool = False
+
+
+def find_excuse(
+    survey: Survey, sender: str, measurement: Measurement, service: Service | None, masters: Sequence[str], paths: Paths
+) -> Excuse | None:
+    """Return why a measurement tells nothing about clients, or None. service None: a port of a floating IP."""
+    if measurement["result"] == NOT_MEASURED:
+        return Excuse(measurement["detail"])
+    if measurement["result"] in (SERVED, NO_MASTER):
+        return None
+    if service and _may_be_bound_to_drained_server(survey, service, masters):
+        return Excuse("may be bound by persistence to a server with weight 0")
+    if measurement["result"] == BAD_RESPONSE:
+        return None
+    for master in masters:
+        admission = survey.directors[master].get("admissions", {}).get(measurement["service"], {})
+        if not measurement["served"] and not is_admitted(measurement["source"], admission):
+            return _name_firewall(master)
+    if service is None or service["snat"]:
+        return None
+    excuse = _ask_servers(survey, measurement, service, masters, paths)
+    if excuse and sender not in survey.expected:
+        return excuse._replace(may_hide_outage=True)  # a probe host stands for the clients
+    return excuse
+
+
+def _name_firewall(host: str) -> Excuse:
+    return Excuse(f"is not among the sources that the firewall of {host} admits", may_hide_outage=True)
+
+
+def _may_be_bound_to_drained_server(survey: Survey, service: Service, masters: Sequence[str]) -> bool:
+    weights = [
+        weight for host in masters for weight in survey.directors[host]["table"].get(service["name"], {}).values()
+    ]
+    return service["is_persistent"] and any(weights) and not all(weights)
+
+
+def _ask_servers(
+    survey: Survey, measurement: Measurement, service: Service, masters: Sequence[str], paths: Paths
+) -> Excuse | None:
+    """Return an excuse if the servers that cannot respond to the probe account for its failures."""
+    tables = [survey.directors[master]["table"] for master in masters]
+    excuses = []
+    for server in service["servers"]:
+        if not tables or any(find_weight(table, service, server) for table in tables):
+            excuses.append(_ask_server(survey, measurement, server, masters, paths))
+    reaches_every_server = bool(service["weights"])
+    should_be_served_in_part = not all(excuses)
+    if reaches_every_server and should_be_served_in_part != bool(measurement["served"]):
+        return None
+    return next(filter(None, excuses), None)
+
+
+def _ask_server(
+    survey: Survey, measurement: Measurement, server: Server, masters: Sequence[str], paths: Paths
+) -> Excuse | None:
+    source = measurement["source"]
+    host, path = paths.get((measurement["service"], format_endpoint(server["address"], server["port"])), ("", None))
+    if path and not is_admitted(source, path.get("admission", {})):
+        return _name_firewall(host)
+    if server["method"] != "NAT" or measurement["result"] != TIMEOUT or host in masters:
+        return None
+    if path is None:
+        return Excuse(_BYPASS, may_hide_outage=True) if is_within(server["address"], [source]) else None
+    networks = [address for link in survey.reports[host]["links"].values() for address in link["addresses"]]
+    gateways = {address for master in masters for address in list_addresses(survey.reports[master]["links"])}
+    routes_some_clients = path["gateway"] not in gateways and bool(gateways.intersection(path["routes"]))
+    return Excuse(_BYPASS) if routes_some_clients or is_within(source.partition("/")[0], networks) else None
