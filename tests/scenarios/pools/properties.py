@@ -1,0 +1,196 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs a case on two directors, of which one is disturbed by restarts and reloads, and judges what is seen.
+
+unseen    A restart, a replaced process or a reload with an unrelated edit changes nothing for clients and scripts.
+drain     A drain cuts no connection and fails no check.
+alike     A director that starts now schedules like the one that went through the events.
+service   Clients leave a failed server or director in time, and service returns when all faults end. Otherwise `check`
+          names the combination.
+"""
+
+from __future__ import annotations
+
+import functools
+
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+
+from . import cases
+from .cases import FALL, INTERVAL, PREEMPT_DELAY, PRIMARIES, SCRIPT, SLOW_START, VIP, WEIGHT
+from .director import Director
+
+
+class BrokenPropertyError(AssertionError):
+    """The text before the colon names the property and its part."""
+
+
+def require(condition, name, *details):
+    if not condition:
+        raise BrokenPropertyError(f"{name}: {' '.join(map(str, details))}")
+
+
+def find_violation(case):
+    """Return what is wrong, or an empty text. Call it within `simulated_host`."""
+    try:
+        run(case)
+    except BrokenPropertyError as error:
+        return str(error)
+    return ""
+
+
+def run(case):
+    calm, disturbed = Director(case.features), Director(case.features)
+    for step in case.steps:
+        if step.event == "heal":
+            _judge_newcomer(calm)
+        began, weights = calm.clock.now, calm.weights
+        _run_step(calm, step._replace(disturbance=""))
+        _judge_drain(calm, step, weights)
+        _judge_service(calm, step, began)
+        _run_step(disturbed, step)
+        _judge_twins(calm, disturbed)
+    _judge_newcomer(calm)
+
+
+def _run_step(director, step):
+    director.seen.clear()
+    _apply_event(director, step.event, step.subject)
+    if step.disturbance:
+        director.clock.advance(step.delay)
+        _disturb(director, step.disturbance)
+    _settle(director)
+    if director.faults.get(step.subject) == "blip":  # its check is suspended
+        del director.faults[step.subject]
+
+
+def _apply_event(director, event, subject):
+    """An event that is in force already is taken back."""
+    if event == "start":
+        director.start()
+    elif event == "heal":
+        director.faults.clear()
+        for drain in director.drains:
+            director.toggle_drain(drain.address)
+    elif event == "edit":
+        director.edit(subject)
+    elif event == "drain":
+        director.toggle_drain(subject)
+    elif event == "weight":
+        director.toggle_weight(subject)
+    elif event == "misc_dynamic":
+        director.boosted ^= {subject}
+    elif director.faults.pop(subject, None) is None:
+        director.faults[subject] = event
+
+
+def _settle(director):
+    """Run until nothing was seen for longer than any effect can take."""
+    for _round in range(20):
+        count = len(director.seen)
+        director.clock.advance((FALL + 2) * INTERVAL + 1)
+        if director.vrrp and VIP not in director.addresses:
+            director.clock.advance(4 * INTERVAL + PREEMPT_DELAY * ("preempt_delay" in director.features))
+        if len(director.seen) == count:
+            return
+    require(False, "service, flapping", director.seen[-6:])
+
+
+def _disturb(director, disturbance):
+    before, count = director.weights, len(director.seen)
+    verb, _space, name = disturbance.partition(" ")
+    if verb == "restart":
+        director.start()
+    elif verb == "kill":
+        director.start_process(name)
+    else:
+        director.edit(name)
+    require(len(director.seen) == count, f"unseen, at {disturbance}", director.seen[count:])
+    for address, weight in director.weights.items():
+        step = 2 * WEIGHT / SLOW_START if "slow_start" in director.features else 0
+        require(0 <= weight - before[address] <= step, f"unseen, weight at {disturbance}", before, director.weights)
+
+
+def _group_by_subject(director):
+    subjects = {}
+    for _time, subject, what in director.seen:
+        subjects.setdefault(subject, []).append(what)
+    return subjects
+
+
+def _judge_twins(calm, disturbed):
+    expected, seen = _group_by_subject(calm), _group_by_subject(disturbed)
+    require(seen == expected, "unseen, events", disturbed.seen, "instead of", calm.seen)
+    require(disturbed.weights == calm.weights, "unseen, weights", disturbed.weights, "instead of", calm.weights)
+
+
+def _judge_drain(director, step, weights_before):
+    if step.event != "drain" or not director.is_drained(step.subject):
+        return
+    seen = _group_by_subject(director)
+    for address in cases.list_servers(director.features):
+        if address not in director.faults:
+            require(address not in seen, "drain, failed check", director.seen)
+            is_cut = address in weights_before and address not in director.weights
+            require(not is_cut, "drain, cut connections", director.seen)
+    require(not director.weights.get(step.subject), "drain, new connections", director.weights)
+
+
+def _depends_on_history(director):
+    """Whether the configuration asks for a table that depends on earlier events."""
+    features = director.features
+    failed = sum(address in director.faults for address in PRIMARIES)
+    return ("hysteresis" in features and failed == 1) or ("floor" in features and failed == len(PRIMARIES))
+
+
+def _is_suspended(director):
+    return "ha_suspend" in director.features and VIP not in director.addresses
+
+
+def _judge_newcomer(director):
+    if _depends_on_history(director) or _is_suspended(director):
+        return
+    newcomer = Director(tuple(feature for feature in director.features if not cases.has_vrrp([feature])))
+    for name in ("edits", "faults", "boosted", "drains", "overrides"):
+        setattr(newcomer, name, getattr(director, name))
+    newcomer.start()
+    _settle(newcomer)
+    require(newcomer.weights == director.weights, "alike, weights", newcomer.weights, director.weights)
+    require(newcomer.ipvs.services == director.ipvs.services, "alike, services")
+    if {"mh-fallback", "inhibit_on_failure"} <= set(director.features):
+        new, old = newcomer.ipvs.read_hashing(), director.ipvs.read_hashing()
+        require(new == old or "hash-weight" in _list_findings(director.features), "alike, hashing", new, old)
+
+
+def _judge_service(director, step, began):
+    features, weights, seen = director.features, director.weights, _group_by_subject(director)
+    if step.event == "hang" and step.subject == SCRIPT and "fault" in seen.get("instance", ()):
+        seconds = next(time for time, _subject, what in director.seen if what == "fault") - began
+        require(seconds < (FALL + 1) * INTERVAL + 0.1, "service, late fault", seconds)
+    if "quorum" in seen:
+        (pool,) = director.checker.states.values()
+        require((seen["quorum"][-1] == "up") is pool.quorum_up, "service, last quorum script", director.seen)
+    if not _is_suspended(director):
+        for address in director.faults.keys() & weights.keys():
+            require("floor" in features or not weights[address], "service, failed server", weights)
+            if "persistence_timeout" in features and not weights[address] and "floor" not in features:
+                require("persistent-clients-stay" in _list_findings(features), "service, persistent clients", weights)
+    if not director.faults and not director.drains:
+        serving = sorted(address for address, weight in weights.items() if weight)
+        require(serving == list(PRIMARIES), "service, no return of servers", weights)
+        require(not director.vrrp or VIP in director.addresses, "service, no failback")
+
+
+class _DefaultHost:
+    """For `check`: every file exists, and the sysctls of IPVS have the kernel's default."""
+
+    def __call__(self, _path):
+        return True
+
+    def setting(self, _name):
+        return "0"
+
+
+@functools.lru_cache(maxsize=16)
+def _list_findings(features):
+    reading = conf.read(cases.write_file(features), "keepalived.conf", exists=_DefaultHost())
+    return {finding.code for finding in reading.findings}
