@@ -12,6 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.placing import place
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import lvs as lvs_rules
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.traps import keeps_persistent_clients
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
@@ -31,6 +32,8 @@ if TYPE_CHECKING:
 
 # Without it, a UDP client that keeps its port is sent to a removed server for as long as it sends.
 EXPIRE_SYSCTL = "net.ipv4.vs.expire_nodest_conn"
+# Without it, persistent clients stay with a failed server of weight 0, and never reach the backup servers.
+QUIESCENT_SYSCTL = "net.ipv4.vs.expire_quiescent_template"
 # The value for net.ipv4.vs.conn_reuse_mode. With DR and TUN, the last packet of a connection that the director sees is
 # the client's FIN. With the kernel's default of 1, a client that reuses the port within two minutes gets the same real
 # server, even if that server is drained (kernel documentation: networking/ipvs-sysctl.rst).
@@ -40,7 +43,7 @@ REUSE = "3"
 ANNOUNCED = {
     "net.ipv4.vs.sloppy_tcp": "1",
     EXPIRE_SYSCTL: "0",
-    "net.ipv4.vs.expire_quiescent_template": "0",
+    QUIESCENT_SYSCTL: "0",
 }
 
 
@@ -101,7 +104,7 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
 
 def needs(document: model.Document) -> Needs:
     """The kernel modules and sysctls for the virtual servers: IPVS, schedulers, IP forwarding for NAT,
-    conn_reuse_mode for DR and TUN, and expire_nodest_conn for UDP."""
+    conn_reuse_mode for DR and TUN, expire_nodest_conn for UDP, and expire_quiescent_template for backup pools."""
     if not document.virtual_servers:
         return Needs([], {})
     modules = {"ip_vs"}
@@ -121,6 +124,9 @@ def needs(document: model.Document) -> Needs:
             sysctls[EXPIRE_SYSCTL] = "1"
     if effective.global_defs(document).announce_table is not None:
         sysctls.update(ANNOUNCED)
+    for virtual_server in document.virtual_servers:
+        if virtual_server.backup_real_servers and keeps_persistent_clients(virtual_server, document):
+            sysctls[QUIESCENT_SYSCTL] = "1"
     return Needs(sorted(modules), sysctls)
 
 

@@ -27,12 +27,17 @@ def service(address=V4, lvs_sched=None, lvs_method=None, real_servers=(SERVER,),
 FORWARD = {"net.ipv4.ip_forward": "1"}
 EXPIRE = {"net.ipv4.vs.expire_nodest_conn": "1"}
 REUSE = {"net.ipv4.vs.conn_reuse_mode": "3"}
+QUIESCENT = {"net.ipv4.vs.expire_quiescent_template": "1"}
+CHECKED = (model.RealServer("192.0.2.11", 80, checks=(model.TcpCheck(),)),)
+BACKUP_POOL = {"lvs_method": DR, "inhibit_on_failure": True, "real_servers": CHECKED, "backup_real_servers": CHECKED}
 
 
 @pytest.mark.parametrize(
     ("servers", "modules", "sysctls"),
     [
         ([], [], {}),
+        ([service(**BACKUP_POOL)], ["ip_vs", "ip_vs_wlc"], REUSE),
+        ([service(**BACKUP_POOL, persistence_timeout=5)], ["ip_vs", "ip_vs_wlc"], REUSE | QUIESCENT),
         ([service(lvs_method=DR, protocol="UDP", real_servers=[SERVER] * 2)], ["ip_vs", "ip_vs_wlc"], REUSE | EXPIRE),
         ([service(lvs_method=DR, protocol=None, real_servers=[SERVER] * 2)], ["ip_vs", "ip_vs_wlc"], REUSE | EXPIRE),
         ([service(lvs_method=DR, protocol="UDP", real_servers=[SERVER] * 2, ops=True)], ["ip_vs", "ip_vs_wlc"], REUSE),

@@ -162,6 +162,28 @@ been removed. net.ipv4.vs.expire_nodest_conn=1 prevents that.
 +     }
 + }
 
+@ persistent-clients-stay
+With inhibit_on_failure, a failed server stays in the table with weight 0. IPVS still sends it the clients that
+persistence has bound to it, and each attempt renews that binding, so they reach no other, backup or sorry server.
+net.ipv4.vs.expire_quiescent_template=1 prevents that. It also moves the persistent clients of a drained server.
+- virtual_server 10.0.0.1 80 {
+-     persistence_timeout 300
+-     inhibit_on_failure
+-     sorry_server 10.1.0.9 80
+-     real_server 10.1.0.1 80 {
+-         TCP_CHECK {
+-         }
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     persistence_timeout 300
++     sorry_server 10.1.0.9 80
++     real_server 10.1.0.1 80 {
++         TCP_CHECK {
++         }
++     }
++ }
+
 @ no-such-interface
 The file is in /etc of this host, but the host does not have this interface. An instance whose interface is missing
 stays in FAULT until the interface appears.

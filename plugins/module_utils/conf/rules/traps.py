@@ -165,6 +165,28 @@ def clients_of_udp_can_leave(context: RuleContext) -> None:
             return
 
 
+def keeps_persistent_clients(server: model.VirtualServer, document: model.Document) -> bool:
+    """Whether a failed server stays in the table and keeps its persistent clients, although another could serve."""
+    if not effective.persistence_timeout(server, document.virtual_server_groups):
+        return False
+    has_other = len(server.all_servers) > 1 or server.sorry_server is not None
+    return has_other and any(real.checks and effective.inhibit_on_failure(server, real) for real in server.all_servers)
+
+
+def persistent_clients_can_leave(context: RuleContext) -> None:
+    """A persistent client continues to use a server with weight 0, unless a sysctl prevents that."""
+    read_sysctl: Callable[[str], str | None] | None = getattr(context.exists, "setting", None)
+    for server in context.document.virtual_servers:
+        if read_sysctl is not None and keeps_persistent_clients(server, context.document):
+            if read_sysctl("net/ipv4/vs/expire_quiescent_template") == "0":
+                message = "with inhibit_on_failure, persistent clients stay with a failed server as long as they retry"
+                help_text = (
+                    "sysctl net.ipv4.vs.expire_quiescent_template=1 (director_sysctls), or no inhibit_on_failure"
+                )
+                context.warning("persistent-clients-stay", message, server, help_text=help_text)
+            return
+
+
 RULES = (
     nopreempt_keeps_a_broken_master,
     own_interface_is_tracked_anyway,
@@ -174,4 +196,5 @@ RULES = (
     hashed_clients_find_a_server,
     agents_move_weights_that_can_move,
     clients_of_udp_can_leave,
+    persistent_clients_can_leave,
 )
