@@ -57,13 +57,15 @@ class BfdSessions:
         self._receivers: dict[Key, Receiver] = {}
         self._random = random.Random()  # noqa: S311 - discriminators and jitter, RFC 5880 6.8.1 and 6.8.7
 
-    def configure(self, plans: Mapping[str, BfdPeer], *, presumed: bool) -> None:
-        """Run these sessions from now on; unchanged ones continue."""
+    def configure(
+        self, plans: Mapping[str, BfdPeer], *, presumed: bool, known: Mapping[str, int | None] | None = None
+    ) -> None:
+        """Run these sessions from now on; unchanged ones continue. One that is `known` as down is not presumed up."""
         for name in [name for name, each in self._bfd_states.items() if plans.get(name) != each.plan]:
             self._end(name)
         for name, plan in plans.items():
             if name not in self._bfd_states:
-                self._begin(name, plan, presumed=presumed)
+                self._begin(name, plan, presumed=presumed and bool((known or {}).get(name, 1)))
         keys = {each.key for each in self._bfd_states.values()}
         for key in [key for key in self._receivers if key not in keys]:
             self._loop.forget(self._receivers[key].fileno())

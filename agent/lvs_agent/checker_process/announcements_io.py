@@ -20,6 +20,7 @@ from ..link.netlink_io import Netlink, batch
 from ..link.routes_io import Routes
 from ..plan import announced
 from ..plan.parent import ANNOUNCE_DELAY
+from ..pool.idle import IdleWatch, Packets
 from ..system.namespaces_io import inside
 from . import bird_io, drain_file
 
@@ -32,8 +33,6 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
-IDLE_TIME = 1.0
-"""Seconds without a packet after which the flows have moved to other directors."""
 POLL_INTERVAL = 0.1
 """Seconds between two readings of the packet counter."""
 STATE_NAMES = {0: "withdrawn", announced.PREFERRED: "announced", announced.LAST_RESORT: "last resort"}
@@ -155,7 +154,7 @@ class Announcements:
             self._sync()
         return {"ok": True}
 
-    def withdraw_and_wait(self, packets: Callable[[], int]) -> None:
+    def withdraw_and_wait(self, packets: Callable[[], Packets]) -> None:
         """Withdraw all addresses, and return when no packets come any more, at the latest after `delay` seconds.
         packets: how many have come so far.
         """
@@ -163,12 +162,12 @@ class Announcements:
             return
         present = [entry for entry in self._read() if entry.table == self.table]
         self._apply(announced.entries(self.table, dict.fromkeys(self._metrics, 0)))
-        started_at = last_packet_at = time.monotonic()
-        count = packets()
-        while present and (now := time.monotonic()) < min(started_at + self.delay, last_packet_at + IDLE_TIME):
+        started_at = time.monotonic()
+        watch = IdleWatch(packets(), started_at)
+        while present and time.monotonic() < started_at + self.delay:
             time.sleep(POLL_INTERVAL)
-            if packets() != count:
-                count, last_packet_at = packets(), now
+            if watch.is_idle(packets(), time.monotonic()):
+                break
         if present:
             log.info("withdrawn; served on for %.1f s", time.monotonic() - started_at)
 

@@ -18,7 +18,7 @@ import os
 import random
 import select
 import time
-from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import (
     TYPE_CHECKING,
@@ -34,19 +34,20 @@ from ..checks.protocols.track_file import FileCheck
 from ..checks.runner_io import Runner
 from ..control import events
 from ..ipc import handover_file as handover
-from ..ipc import messages
+from ..ipc import memory_io, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs, load_module
 from ..ipvs.table import ServiceKey
 from ..loop import Loop
+from ..memory import Memory
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..paths import find_weights_journal
 from ..plan import checks as plan_checks
 from ..plan import mail as plan_mail
 from ..plan import process as plan_process
-from ..plan import requested, runnable
+from ..plan import requested, runnable, track_checks
 from ..pool import events as pool_events
 from ..pool import state as pool_state
 from ..system import open_files_io
@@ -54,15 +55,18 @@ from ..system.title_io import rename
 from ..system.watched_files_io import read
 from . import snmp_events
 from . import status as checker_status
+from .adoption import Adoption
 from .drains import Drains, IsRestored
 from .group_marks_io import GroupMarks
-from .host_settings_io import list_lost_settings
+from .host_settings_io import list_lost_settings, list_stuck_clients
 from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
 from .method_changes_io import MethodChanges
 from .notices import CheckChange, Notices, default_user, list_left_out
+from .packets_io import count_packets
 from .problems import list_problems
+from .records import Recorder, parse_pool
 from .runtime_weights import RuntimeWeights
 from .service_rules_io import list_missing_rules
 from .sync_daemons import FLUSH_TIME, SyncDaemons
@@ -78,6 +82,7 @@ if TYPE_CHECKING:
     from ..ipc.events import StateEvent
     from ..ipvs.table import Entry, Table
     from ..plan.checkers import CheckKey
+    from ..pool.idle import Packets
     from .announcements_io import Announcements
     from .ha_suspend import Presence
 
@@ -177,6 +182,7 @@ def run(
             *checker.methods.list_problems(),
             *list_missing_rules(checker.document),
             *list_lost_settings(checker.document, services=checker.plan.services.values()),
+            *list_stuck_clients(checker.document, checker.plan.services, checker.states),
             *checker.notices.notifier.list_problems(),
             *marks.list_problems(),
             *left_out,
@@ -195,7 +201,7 @@ def run(
         without_parent=handover.make_orphan_handler(loop, channel.handover_path, TABLE_LINGER),
     )
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
-    checker.start(resume)
+    checker.start(resume, memory_io.open_memory(channel.handover_path, "checker"))
     Supervision(loop, scripts, checker.notices.notifier)
     marks.configure(document, checker.plan.services.values())
     channel.send(messages.States(checker.handover()))
@@ -244,10 +250,18 @@ class Checker:
         self.sync = SyncDaemons()
         self.timeouts = LvsTimeouts()
         self.presence: Presence | None = None
+        self._tracked: frozenset[str] = frozenset()
+        """Only with ha_suspend: the virtual servers that quorum_of names."""
         self.announcements: Announcements | None = None
         """Only with announce_table."""
         self.process = plan_process.Process()
         """The process's own settings: name, priority, memory."""
+        self._memory = Memory()
+        self._recorder = Recorder(self._has_result)
+        self._inherited: set[CheckKey] = set()
+        """Checks whose verdict was reported before they began, so that a first result which agrees is no news."""
+        self._unsaved: set[str] = set()
+        """Virtual servers whose record in the memory is out of date."""
 
     # -- start, reload, stop ---------------------------------------------------
 
@@ -273,10 +287,11 @@ class Checker:
                 self._verdicts.setdefault(name, [])
         self._apply_verdicts()
 
-    def start(self, resume: Mapping[str, str]) -> None:
-        """Adopt the kernel's table, bring it up to date and start the checks. Services of the previous checker that the
-        document does not name are removed.
+    def start(self, resume: Mapping[str, str], memory: Memory) -> None:
+        """Continue from the previous checker, bring the kernel's table up to date and start the checks. Services of the
+        previous checker that the document does not name are removed.
         """
+        self._memory = memory
         self.loop.watch(self.scripts.fileno(), select.EPOLLIN, self._on_scripts)
         self._set_process()
         self._apply_requests()
@@ -290,41 +305,62 @@ class Checker:
         previous_keys = {ServiceKey(*key) for key in json.loads(resume.get("services", "[]"))}
         self.table.to_remove |= previous_keys & set(current or ()) - self._own_keys()
         self._foreign = self._own_keys() & set(current or ()) - previous_keys - self.table.to_remove
-        before = {} if PREPARED in resume and current is not None else current
-        known_up: dict[tuple[str, str], bool] = {}
-        down = self._down_by_files()
-        reports = []
-        is_expired = partial(self.drains.is_expired, now=self.drains.clock())
-        for name, service in self.plan.services.items():
-            adopted = plan_checks.known_up(service, before, is_expired) if before is not None else None
-            failed = pool_state.alpha_failed(service.pool.servers, down)
-            if adopted is not None:
-                failed = plan_checks.failed_checks(service, adopted)
-                known_up.update({(name, server): up for server, up in adopted.items()})
-            had_quorum = adopted is not None and not plan_checks.is_sorry_active(service, before or {})
-            self.states[name], effects = pool_state.initial_state(service.pool, failed, had_quorum=had_quorum)
-            if service.pool.load_settings is not None:
-                shares = plan_checks.known_shares(service, before or {})
-                self.states[name] = self.loads.resume(service, self.states[name], shares, self.loop.now())
-            reports.append((service, effects))
         self.methods.update(self.plan, current)
-        self._sync_table(current)
-        for service, effects in reports:  # after the table is set: logging may take long
-            self._report(service, effects)
-        self._configure_presence()
-        self.runner.load(
-            self.plan.checks, lambda key: known_up.get((key.service, key.server), False if key in down else None)
-        )
+        self._start_pools(current, is_prepared=PREPARED in resume)
         self._sync_settings(self.sync, self.timeouts)
         self._announce()
         self.loop.wake("reconcile", self.loop.now() + RECONCILE_INTERVAL, self._reconcile)
         log.info("%d virtual servers, %d checks", len(self.plan.services), len(self.plan.checks))
 
+    def _start_pools(self, current: Table | None, *, is_prepared: bool) -> None:
+        """Begin each pool from the previous checker's record, else from the kernel's table."""
+        records = self._memory.recall(parse_pool)
+        adoption = Adoption(records, self.plan.services, self._down_by_files(), self._read_verdict)
+        table = {} if is_prepared or current is None else current
+        is_expired = partial(self.drains.is_expired, now=self.drains.clock())
+        now = self.weights_time = self.loop.now()
+        effects = {}
+        for name, service in self.plan.services.items():
+            if name in records:
+                self.states[name], effects[name] = adoption.begin_pool(service)
+                self.loads.restore(service, self.states[name], now)
+            else:
+                state, effects[name] = adoption.adopt_table(service, table, is_expired)
+                self.states[name] = self.loads.resume(service, state, plan_checks.known_shares(service, table), now)
+        self._sync_table(current)
+        for name, service in self.plan.services.items():  # after the table is set: logging may take long
+            self._report(service, _split_removals(service, effects[name])[1])
+        self._inherited = adoption.reported_down
+        if records:
+            mailed = plan_mail.MAILED_AT_FIRST
+            self._inherited |= {key for key, up in adoption.verdicts.items() if up and key.check.name in mailed}
+        self._load_checks(adoption, continues=bool(records))
+        self._save(self.states)
+        self._resume_slow_starts()
+
+    def _load_checks(self, adoption: Adoption, *, continues: bool) -> None:
+        """Run the plan's checks. continues: servers have clients already, so new checks get all their retries."""
+        self._configure_presence()
+        self.runner.load(self.plan.checks, adoption.verdicts.get, reloaded=continues)
+        if adoption.edited:
+            self.runner.repeat_failed(adoption.edited)
+
+    def _resume_slow_starts(self) -> None:
+        self._slow_starting = {name for name, state in self.states.items() if state.slow_starts}
+        self._update_weights()
+
+    def _save(self, names: Iterable[str] = ()) -> None:
+        """Save the records of these pools, and of all others that have changed."""
+        for name in self._unsaved.union(names):
+            self._memory.keep(name, self._recorder.record_pool(self.plan.services[name], self.states[name]))
+        self._unsaved.clear()
+        self._memory.save()
+
     def reload(self, document: model.Document) -> None:
-        """Apply a new document: unchanged parts keep their verdicts, schedules and table entries."""
+        """Apply a new document. adoption.py has what continues of the pools that it changes."""
         self._apply_verdicts()
         self._update_weights()  # slow starts so far count by the old configuration
-        before, old = self.plan, self.states
+        before = self.plan
         self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self._set_process()
         self.plan = plan_checks.plan(document, default_user(document), before)
@@ -334,48 +370,40 @@ class Checker:
         for line in checker_status.describe_removals(before.services, self.plan.services):
             log.info(*line)
         self.loads.configure(self.plan.services, before.services)
-        self._configure_presence()
-        down = self._down_by_files()
-        self.runner.load(
-            self.plan.checks,
-            lambda key: False if key in down else _known_verdict(old.get(key.service), key.server),
-            reloaded=True,
-        )
-        self.states = {}
-        for name, service in self.plan.services.items():
-            old_state = old.get(name)
-            if old_state is not None and service is before.services[name]:  # unchanged, and all verdicts are applied
-                self.states[name] = old_state
-                continue
-            failed = self._failed_checks(service)
-            if old_state is None:
-                self.states[name], effects = pool_state.initial_state(service.pool, failed)
-            else:
-                old_state = self.loads.without_removed(service, old_state)
-                self.states[name], effects = pool_state.reload(
-                    old_state, service.pool, failed, before.services[name].pool
-                )
-                servers = {*service.real_servers, ""}
-                self._report_removed(
-                    before.services[name], tuple(e for e in effects if getattr(e, "server", "") not in servers)
-                )
-                effects = tuple(e for e in effects if getattr(e, "server", "") in servers)
-            self._report(service, effects)
-        for name in [name for name in old if name not in self.states]:
-            self._report_removed(
-                before.services[name], pool_state.removal_effects(before.services[name].pool, old[name])
-            )
+        changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
+        self._reload_pools(before.services, changed)
         old_keys = {key for service in before.services.values() for key in service.keys}
         self.table.to_remove |= old_keys - self._own_keys()
         self._foreign -= self.table.to_remove
-        changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
         if len(changed) <= len(self.states) // 10:  # comparing the whole table takes much longer
             self._sync_services(changed)
         self._sync_table()
-        self._slow_starting = {name for name, state in self.states.items() if state.slow_starts}
-        self._update_weights()
+        self._resume_slow_starts()
         self._sync_settings(self.sync, self.timeouts)
         self._announce()
+
+    def _reload_pools(self, before: Mapping[str, plan_checks.Service], changed: Sequence[str]) -> None:
+        """Continue the changed pools. Removals are reported first: a new pool's scripts may manage the same address."""
+        services, old = self.plan.services, self.states
+        records = {}
+        for name, service in before.items():
+            if service is not services.get(name):
+                records[name] = self._recorder.record_pool(service, old[name])
+        adoption = Adoption(records, services, self._down_by_files(), self._read_verdict)
+        begun = {name: adoption.begin_pool(services[name]) for name in changed}
+        self.states = {name: begun[name][0] if name in begun else old[name] for name in services}
+        self._inherited = (self._inherited & self.plan.checks.keys()) | adoption.reported_down
+        self._recorder = Recorder(self._has_result)
+        self._load_checks(adoption, continues=True)
+        for name in records:
+            if name in services:
+                self._report_removed(before[name], _split_removals(services[name], begun[name][1])[0])
+            else:
+                self._report_removed(before[name], pool_state.removal_effects(before[name].pool, old[name]))
+                self._memory.forget(name)
+        for name, (_state, effects) in begun.items():
+            self._report(services[name], _split_removals(services[name], effects)[1])
+        self._save(changed)
 
     def _configure_presence(self) -> None:
         pairs = ((name, service.suspend_addresses) for name, service in self.plan.services.items())
@@ -384,10 +412,15 @@ class Checker:
             from .ha_suspend import Presence  # noqa: PLC0415 - importing it takes 0.2 s, and few need it
 
             presence = Presence(self.loop, lambda names: self.runner.resume(lambda key: key.service in names))
-            self.runner.context.suspended = lambda key: key.service in presence.suspended
+            self.runner.context.suspended = lambda key: key.service in presence.suspended and not self._ends_fault(key)
             self.presence = presence
         if self.presence is not None:
             self.presence.configure(awaits)
+            self._tracked = track_checks.list_tracked_services(self.document)
+
+    def _ends_fault(self, key: CheckKey) -> bool:
+        """Whether a check has to run in spite of ha_suspend: with quorum_of, the VIP returns only after its success."""
+        return key.service in self._tracked and self._read_verdict(key) is False
 
     def _report_removed(self, service: plan_checks.Service, effects: tuple[pool_events.Effect, ...]) -> None:
         """Report servers or a whole service that a reload removed, by the notifications of the old configuration."""
@@ -442,6 +475,9 @@ class Checker:
         """
         if self.announcements is not None:
             self.announcements.withdraw_and_wait(self._packets)
+        for name, service in self.plan.services.items():
+            self._memory.keep(name, self._recorder.record_pool(service, self.states[name])._replace(stopped=True))
+        self._memory.save()
         self.runner.stop()
         if self.presence is not None:
             self.presence.close()
@@ -503,14 +539,17 @@ class Checker:
         if self.announcements is None:
             return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
         answer = self.announcements.handle_request(kind)
-        return {**answer, "announced": self.announcements.status(), "packets": self._packets()}
+        packets = self._packets()
+        return {
+            **answer,
+            "announced": self.announcements.status(),
+            "packets": packets.own,
+            "all_packets": packets.total,
+        }
 
-    def _packets(self) -> int:
-        """How many packets have come for the virtual servers."""
-        try:
-            return 0 if self.table.ipvs is None else sum(each.counters.inpkts for each in self.table.ipvs.stats())
-        except OSError:
-            return 0
+    def _packets(self) -> Packets:
+        keys = {place.key for service in self.plan.services.values() for place in service.services}
+        return count_packets(self.table.ipvs, keys, self.document.net_namespace_ipvs)
 
     def drain(self, words: DrainWords) -> dict[str, object]:
         """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
@@ -526,8 +565,8 @@ class Checker:
         return [
             name
             for name, service in self.plan.services.items()
-            if not _takes_connections(self._entries(service))
-            and _takes_connections(plan_checks.entries_of(service, self.states[name], self.weights_time))
+            if not _takes_connections(self._client_entries(service))
+            and _takes_connections(plan_checks.client_entries(service, self.states[name], self.weights_time))
         ]
 
     def _on_weights_changed(self) -> None:
@@ -544,6 +583,7 @@ class Checker:
                 self.states[name] = pool_state.begin_slow_start(self.states[name], keys, now)
                 if self.states[name].slow_starts:
                     self._slow_starting.add(name)
+        self._save(self._slow_starting)
         self._update_weights()
         self._sync_table()
 
@@ -610,11 +650,14 @@ class Checker:
             log.info(events.CHECK, key.check.name, key.server, key.service, word, outcome.text)
         elif not outcome.ok:
             log.info(events.CHECK_FAILED_ONCE, key.check.name, key.server, key.service, outcome.text)
-        if after.up is not before.up or (first and key.check.name in plan_mail.MAILED_AT_FIRST):
+        is_news = first and key not in self._inherited
+        if not after.up and not before.has_run:
+            self._unsaved.add(key.service)
+        if after.up is not before.up or (is_news and key.check.name in plan_mail.MAILED_AT_FIRST):
             change = CheckChange(key.server, key.check.name, outcome.text, after.up)
             self._changes.setdefault(key.service, []).append(change)
         # keepalived notifies of a server that is down from the start once its retries are used up, never for HTTP_GET
-        is_initial = first and not after.failures
+        is_initial = is_news and not after.failures
         verdict = pool_state.Verdict(key.server, key, after.up, is_initial, outcome.weight, outcome.delta)
         self._verdicts.setdefault(key.service, []).append(verdict)
         self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
@@ -627,6 +670,7 @@ class Checker:
         if state is not None:
             self.states[key.service] = state
             self._load_changed.add(key.service)
+            self._unsaved.add(key.service)
             if self.plan.services[key.service].pool.failover_threshold is not None:
                 self._verdicts.setdefault(key.service, [])  # an agent can drain the last server of a pool
             self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
@@ -649,6 +693,9 @@ class Checker:
             self.notices.mail_check_changes(service, changes.get(name, ()), self.states[name], effects)
             if effects and name not in changed:
                 changed.append(name)
+            if self.states[name] != before:
+                self._unsaved.add(name)
+        self._save()  # before the table changes, so that the next process never takes a change back
         if changed:
             self._update_weights(changed)
         if changed or (self.announcements is not None and not self.announcements.checks_settled):
@@ -677,22 +724,22 @@ class Checker:
         )
 
     def _down_by_files(self) -> frozenset[CheckKey]:
-        """The FILE_CHECKs that fail by the file's present content, so that their servers do not start as up."""
+        """The new FILE_CHECKs that fail by the file's present content, so that their servers do not start as up."""
         if not self.document.track_files:
             return frozenset()
         files = [(key, check) for key, (_schedule, check) in self.plan.checks.items() if isinstance(check, FileCheck)]
-        return frozenset(key for key, check in files if not check.evaluate(read(check.path)).ok)
+        return frozenset(
+            key for key, check in files if self.runner.state(key) is None and not check.evaluate(read(check.path)).ok
+        )
 
-    def _failed_checks(self, service: plan_checks.Service) -> dict[Hashable, frozenset[Hashable]]:
-        """By server, its checks that fail now."""
-        return {
-            server.key: frozenset(key for key in server.checks if not self._is_up(key))
-            for server in service.pool.servers
-        }
-
-    def _is_up(self, key: Hashable) -> bool:
+    def _read_verdict(self, key: CheckKey) -> bool | None:
         state = self.runner.state(key)
-        return state is None or state.up
+        return None if state is None else state.up
+
+    def _has_result(self, key: CheckKey) -> bool:
+        """Whether a failed check is known to fail. Otherwise alpha only presumes it."""
+        state = self.runner.state(key)
+        return key in self._inherited or (state is not None and state.has_run)
 
     def _report(
         self, service: plan_checks.Service, effects: tuple[pool_events.Effect, ...], *, stopping: bool = False
@@ -732,12 +779,16 @@ class Checker:
         current = self.table.dump([key for service in services for key in service.keys])
         if current is not None:
             entries = [entry for service in services for entry in self._entries(service)]
-            self.table.apply(diff(current, {entry.service.key: entry for entry in entries}))
+            self.table.update(current, {entry.service.key: entry for entry in entries})
         now = self.loop.now()
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
 
     def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
-        entries = plan_checks.entries_of(service, self.states[service.name], self.weights_time)
+        yield from self._client_entries(service)
+        yield from service.paths  # a drained server is still checked
+
+    def _client_entries(self, service: plan_checks.Service) -> Iterator[Entry]:
+        entries = plan_checks.client_entries(service, self.states[service.name], self.weights_time)
         return self.drains.apply(entries, [place.key for place in service.services] if service.has_group_mark else ())
 
     def _sync_table(self, current: Table | None = None) -> int:
@@ -748,7 +799,7 @@ class Checker:
         if current is not None:
             desired = {e.service.key: e for name in self.states for e in self._entries(self.plan.services[name])}
             owned = {key: entry for key, entry in current.items() if key in desired or key in self.table.to_remove}
-            change_count = self.table.apply(diff(owned, desired))
+            change_count = self.table.update(owned, desired)
         now = self.loop.now()
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
         return change_count
@@ -763,7 +814,14 @@ def _takes_connections(entries: Iterable[Entry]) -> bool:
     return any(destination.weight for entry in entries for destination in entry.destinations)
 
 
-def _known_verdict(state: pool_state.State | None, server: str) -> bool | None:
-    """The first state of a new check after a reload: True if its server was up, so that alpha does not take it down."""
-    server_state = state.server_states.get(server) if state is not None else None
-    return True if server_state is not None and server_state.up else None
+def _split_removals(
+    service: plan_checks.Service, effects: Iterable[pool_events.Effect]
+) -> tuple[tuple[pool_events.Effect, ...], tuple[pool_events.Effect, ...]]:
+    """Return the effects about servers that the service no longer has, and the other effects."""
+    removals, others = [], []
+    for effect in effects:
+        if isinstance(effect, pool_events.ServerDown) and effect.server not in service.real_servers:
+            removals.append(effect)
+        else:
+            others.append(effect)
+    return tuple(removals), tuple(others)

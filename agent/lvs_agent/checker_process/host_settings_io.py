@@ -6,7 +6,7 @@ they go on succeeding. The role's files say what this host needs; `lvs-agent doc
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..plan.checks import Service
+    from ..pool.state import State
 
 _INET = 1  # NFPROTO_INET
 _UNTRACKED = "lvs_untracked"
@@ -65,6 +66,24 @@ def _check_forwarding(services: Iterable[Service], root: Path) -> Iterator[Findi
             reported.add(name)
             text = f"{name} is 0, so no response of the NAT server {address} reaches its client"
             yield make_finding("forwarding-off", name, f"{text}; run sysctl -w {name}=1")
+
+
+def list_stuck_clients(
+    document: model.Document, services: Mapping[str, Service], states: Mapping[str, State], root: Path = Path("/")
+) -> Iterator[Finding]:
+    """Report each service whose persistent clients IPVS keeps sending to a failed server of weight 0."""
+    if document.net_namespace_ipvs or _read(root, "/proc/sys/net/ipv4/vs/expire_quiescent_template") != ["0"]:
+        return
+    for name, service in services.items():
+        if not any(place.timeout for place in service.services):
+            continue
+        state = states[name]
+        for server in service.pool.servers:
+            if server.inhibit and not state.server_states[server.key].up and server.key not in state.held:
+                text = f"{name}: the persistent clients of the failed server {server.key} reach no other server"
+                remedy = "run sysctl -w net.ipv4.vs.expire_quiescent_template=1"
+                yield make_finding("persistent-clients-stuck", name, f"{text}; {remedy}")
+                break
 
 
 def _read(root: Path, path: str) -> list[str]:

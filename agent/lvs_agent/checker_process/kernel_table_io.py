@@ -8,13 +8,13 @@ import logging
 from typing import TYPE_CHECKING, Callable
 
 from ..control import events
-from ..ipvs.diff import Verb
+from ..ipvs.diff import Verb, diff, diff_hash_weights, with_hash_weights
 from ..ipvs.netlink_io import Ipvs
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
     from ..ipvs.diff import Change
-    from ..ipvs.table import ServiceKey, Table
+    from ..ipvs.table import Entry, ServiceKey, Table
 
 log = logging.getLogger("checker")
 
@@ -39,6 +39,20 @@ class KernelTable:
         self._reported: str | None = None
         self.to_remove: set[ServiceKey] = set()
         """Services that only an earlier configuration has, until the kernel has removed them."""
+        self._hashed: dict[ServiceKey, Entry] = {}
+        """The services with mh as they were last desired, because a dump lacks their hash weights."""
+
+    def update(self, current: Table, desired: Table) -> int:
+        """Change the services in `current` into those in `desired`; return how many changes the kernel accepted."""
+        changes = list(diff(current, desired))
+        for key, entry in current.items():
+            before = self._hashed.pop(key, None)
+            if key in desired and entry.service.scheduler != desired[key].service.scheduler:
+                before = entry
+            if key in desired and before is not None:
+                changes += diff_hash_weights(before, desired[key])
+        self._hashed.update({key: entry for key, entry in desired.items() if entry.service.scheduler == "mh"})
+        return self.apply(tuple(with_hash_weights(changes)))
 
     def apply(self, changes: tuple[Change, ...]) -> int:
         """Send these changes; return how many the kernel accepted. A refusal is logged once."""

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Mapping
-from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ..control import events
@@ -55,10 +54,10 @@ class Loads:
             and _is_dry_run(services[key[0]]) is _is_dry_run(before[key[0]])
         }
 
-    def without_removed(self, service: Service, state: pool_state.State) -> pool_state.State:
-        """The pool without the effects of agents that `configure` dropped."""
-        loads = {server: effect for server, effect in state.loads.items() if (service.name, server) in self._loads}
-        return state if len(loads) == len(state.loads) else replace(state, loads=loads)
+    def restore(self, service: Service, state: pool_state.State, now: float) -> None:
+        """Continue from the loads of a pool that the previous process recorded."""
+        for server, (share, drain, max_connections) in state.loads.items():
+            self._loads[service.name, str(server)] = weights.Load(share, share, drain, max_connections, now)
 
     def apply_answer(
         self, service: Service, state: pool_state.State, server: str, answer: AgentAnswer | tuple[()], now: float

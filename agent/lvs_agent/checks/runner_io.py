@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Callable, Union, get_args
 
 from .agent_io import AgentTask
@@ -119,10 +119,10 @@ class Runner:
             if is_selected(key):
                 task.resume()
 
-    def repeat_failed(self) -> None:
-        """Run the checks that have failed again now, because this host may have been cut off from the servers."""
+    def repeat_failed(self, keys: Iterable[Key] | None = None) -> None:
+        """Run the failed checks among `keys`, or among all, again now, because their verdicts may be out of date."""
         now, repeating = self.loop.now(), self.context.repeating
-        for task in dict.fromkeys(self._tasks.values()):
+        for task in dict.fromkeys(self._tasks[key] for key in (self._tasks if keys is None else keys)):
             if task.state.up or task in repeating or isinstance(task, (FileTask, BfdTask)):
                 continue
             if task.started is None or not isinstance(task, ScriptTask):  # a user's script is not killed for this

@@ -75,7 +75,7 @@ def initial_state(
     return State(
         verdict,
         False,
-        0 if schedule.always_retry or reloaded else schedule.retry,
+        0 if schedule.always_retry or (reloaded and up is not False) else schedule.retry,
         0,
         None,
         now + schedule.warmup * share,

@@ -19,6 +19,7 @@ from ..control import unix
 from ..control.client import DEFAULT_SECONDS
 from ..network import parse_server
 from ..paths import CONFIG_FILE
+from ..pool.idle import IdleWatch, Packets
 from ..text import printable_within
 from .parser import parser
 
@@ -306,10 +307,6 @@ def drain(kind: str, arguments: list[str]) -> int:
     return LEFT if getattr(options, "wait", 0.0) and _count_remaining(answer, options.server) else DONE
 
 
-IDLE_TIME = 1.0
-"""Seconds without a packet after which the flows count as moved to other directors."""
-
-
 def announcement(kind: str, arguments: list[str]) -> int:
     """Run withdraw or announce; exit status 2 if it was refused, 1 if packets still came after --wait."""
     text = {
@@ -332,15 +329,13 @@ def announcement(kind: str, arguments: list[str]) -> int:
     if not answer["ok"]:
         return REFUSED
     ends, quiet = time.monotonic() + getattr(options, "wait", 0.0), False
-    last_packet_at = time.monotonic()
+    watch = IdleWatch(Packets(answer["packets"], answer.get("all_packets")), time.monotonic())
     while time.monotonic() < ends and not quiet:
         time.sleep(0.2)
-        before, answer = answer["packets"], send_request({"command": "announced"}, options.socket)
+        answer = send_request({"command": "announced"}, options.socket)
         if answer is None:
             return UNREADABLE
-        if answer["packets"] != before:
-            last_packet_at = time.monotonic()
-        quiet = time.monotonic() - last_packet_at >= IDLE_TIME
+        quiet = watch.is_idle(Packets(answer["packets"], answer.get("all_packets")), time.monotonic())
     for address, word in answer["announced"]["addresses"].items():
         print(f"{address}  {word}")
     return LEFT if getattr(options, "wait", 0.0) and not quiet else DONE

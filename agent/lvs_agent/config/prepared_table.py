@@ -98,7 +98,7 @@ def prepare(
     """
     import json  # noqa: PLC0415 - see above
 
-    from ..ipvs.diff import diff  # noqa: PLC0415
+    from ..ipvs.diff import diff, with_hash_weights  # noqa: PLC0415
     from ..ipvs.netlink_io import batches  # noqa: PLC0415
     from ..plan.checks import build_table, starting_states  # noqa: PLC0415
 
@@ -109,7 +109,8 @@ def prepare(
     keys = [tuple(vars(key).values()) for service in planned.services.values() for key in service.keys]
     states = {"services": json.dumps(keys), "prepared": "yes"}
     report = json.dumps({"parent": 0, "born": 0, "sha256": "", "children": {"checker": [0, -1, states]}})
-    return all_inputs, report, batches(diff({}, build_table(planned, starting_states(planned))))
+    changes = diff({}, build_table(planned, starting_states(planned)))
+    return all_inputs, report, batches(tuple(with_hash_weights(changes)))
 
 
 def _depends_on_more(document: model.Document, planned: Plan, inputs: Mapping[str, str]) -> bool:

@@ -9,7 +9,8 @@ in both tables are not changed, so they keep their connections and counters.
 from __future__ import annotations
 
 import enum
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
 
 from lvs_agent.ipvs import save
 from lvs_agent.ipvs.table import Destination, Entry, Service, Table
@@ -96,6 +97,31 @@ def diff(current: Table, desired: Table) -> tuple[Change, ...]:
             # The kernel removes a service's destinations with it.
             changes[Verb.DEL_SERVICE].append(Change(Verb.DEL_SERVICE, entry.service))
     return tuple(change for verb in Verb for change in changes[verb])
+
+
+def with_hash_weights(changes: Iterable[Change]) -> Iterator[Change]:
+    """Set a destination's hash_weight directly before each weight of 0, unless that was its last weight anyway.
+
+    mh then maps clients to servers alike on every director, whenever each of them has started.
+    """
+    for change in changes:
+        wanted, before = change.destination, change.before
+        last_weight = (before.weight or before.hash_weight) if isinstance(before, Destination) else 0
+        if wanted is None or change.verb is Verb.DEL_DEST or wanted.weight or wanted.hash_weight in (0, last_weight):
+            yield change
+        else:
+            weighted = replace(wanted, weight=wanted.hash_weight)
+            yield replace(change, destination=weighted)
+            yield Change(Verb.SET_DEST, change.service, wanted, weighted)
+
+
+def diff_hash_weights(before: Entry, desired: Entry) -> Iterator[Change]:
+    """The changes for destinations that keep weight 0 and get another hash_weight. before: as it was last desired."""
+    idle = {destination.key: destination for destination in before.destinations if not destination.weight}
+    for wanted in desired.destinations:
+        old = idle.get(wanted.key)
+        if old is not None and not wanted.weight and old.hash_weight != wanted.hash_weight:
+            yield Change(Verb.SET_DEST, desired.service, wanted, old)
 
 
 def _entry(current: Entry, desired: Entry, changes: dict[Verb, list[Change]]) -> None:

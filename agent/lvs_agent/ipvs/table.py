@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
 from typing import NamedTuple
 
@@ -84,6 +84,9 @@ class Destination:
     Fields that the kernel ignores are set to their defaults, so that equal behaviour gives equal values: the tunnel
     fields apply only to Forward.TUN, ``tunnel_port`` to GUE, ``tunnel_flags`` to GUE and GRE. With Forward.TUN the
     address may be of another family than the service's.
+
+    ``hash_weight``: the weight by which mh is to build its lookup table while ``weight`` is 0; 0 for any. The kernel
+    uses the last weight other than 0 for that, and no dump shows it (last_weight in ip_vs_ctl.c and ip_vs_mh.c).
     """
 
     address: str
@@ -95,6 +98,7 @@ class Destination:
     tunnel_type: Tunnel = Tunnel.IPIP
     tunnel_port: int = 0
     tunnel_flags: int = TUNNEL_NOCSUM
+    hash_weight: int = field(default=0, compare=False, repr=False)
 
     def __post_init__(self) -> None:
         if ":" in self.address:

@@ -11,7 +11,7 @@ import logging
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Callable
 
-from ..ipc import handover_file
+from ..ipc import handover_file, memory_io
 from ..ipc.messages import Begin
 
 if TYPE_CHECKING:
@@ -63,6 +63,7 @@ class Handover:
         serves until ours is ready.
         """
         orphan = self._orphans.pop(kind.name, None)
+        memory_io.discard(self.path, kind.name, unless_of=None if orphan is None else orphan.pid)
         if orphan is None and kind.fills_table:
             left, self._left = self._left, {key: text for key, text in self._left.items() if key != "prepared"}
             return left
@@ -104,6 +105,8 @@ class Handover:
     def write_kept(self, keep: Collection[str]) -> None:
         """Write what a stop leaves in the kernel (-I, -V), so that the next agent recognises it as its own."""
         children = self._children
+        for name in children:
+            memory_io.discard(self.path, name)
         if keep:
             self._write({name: handover_file.Orphan(0, -1, children[name].states) for name in keep if name in children})
 

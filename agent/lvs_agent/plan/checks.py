@@ -30,7 +30,7 @@ from . import services as plan_paths
 from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
 from .group_marks import plan_mark_services
 from .real_servers import with_shared
-from .services import forwarding, kernel_services, mark_family
+from .services import forwarding, hashes_by_fixed_weight, kernel_services, mark_family
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -167,10 +167,15 @@ def build_table(planned: Plan, states: Mapping[str, pool_state.State], now: floa
 
 def entries_of(service: Service, state: pool_state.State, now: float = 0.0) -> Iterator[ipvs.Entry]:
     """The wanted kernel services of one virtual_server."""
+    yield from client_entries(service, state, now)
+    yield from service.paths
+
+
+def client_entries(service: Service, state: pool_state.State, now: float = 0.0) -> Iterator[ipvs.Entry]:
+    """As `entries_of`, without the private services of checks."""
     pool_entries = pool_state.table_entries(service.pool, state, now)
     for place in service.services:
         yield ipvs.Entry(place, tuple(_destination(service, place.key, entry) for entry in pool_entries))
-    yield from service.paths
 
 
 def starting_states(planned: Plan) -> dict[str, pool_state.State]:
@@ -293,7 +298,10 @@ def _service(
             continue
         real_servers[key] = real_server
         weight = effective.weight(outer, real_server)
-        destinations[key] = ipvs.Destination(real_server.address, shared.port, weight=weight, **shared.destination)
+        hash_weight = weight if hashes_by_fixed_weight(block, real_server) else 0
+        destinations[key] = ipvs.Destination(
+            real_server.address, shared.port, weight=weight, hash_weight=hash_weight, **shared.destination
+        )
         if checks is None:
             servers.append(pool_state.Server(key, weight, shared.inhibit, backup=shared.backup))
             continue
@@ -353,7 +361,9 @@ def _sorry(block: model.VirtualServer, destinations: dict[str, ipvs.Destination]
     port = effective.sorry_server_port(block)
     key = server_name(block, block.sorry_server.address, port)
     method = forwarding(effective.sorry_forwarding(block))
-    destinations[f"sorry {key}"] = ipvs.Destination(block.sorry_server.address, port, weight=1, **method)
+    destinations[f"sorry {key}"] = ipvs.Destination(
+        block.sorry_server.address, port, weight=1, hash_weight=int(block.lvs_sched == "mh"), **method
+    )
     return key
 
 

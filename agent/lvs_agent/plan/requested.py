@@ -46,6 +46,8 @@ def _with_weights(service: Service, overrides: Overrides) -> Service:
         return service
     destinations = dict(service.destinations)
     for key, server in changed.items():
-        destinations[str(key)] = replace(destinations[str(key)], weight=server.full_weight)
+        before = destinations[str(key)]
+        hash_weight = server.full_weight if before.hash_weight else 0
+        destinations[str(key)] = replace(before, weight=server.full_weight, hash_weight=hash_weight)
     servers = tuple(changed.get(server.key, server) for server in service.pool.servers)
     return replace(service, pool=replace(service.pool, servers=servers), destinations=destinations)

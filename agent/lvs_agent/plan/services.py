@@ -122,6 +122,11 @@ def _flags(block: model.VirtualServer, key: ipvs.ServiceKey) -> int:
     return flags | (ipvs.F_SCHED3 if block.flag_3 else 0)
 
 
+def hashes_by_fixed_weight(block: model.VirtualServer, server: model.RealServer) -> bool:
+    """Whether a server needs a Destination.hash_weight. A weight that a script sets has to stay the last one."""
+    return block.lvs_sched == "mh" and not any(getattr(check, "misc_dynamic", False) for check in server.checks)
+
+
 def _netmask(block: model.VirtualServer, key: ipvs.ServiceKey) -> int:
     granularity = block.persistence_granularity
     if granularity is None:

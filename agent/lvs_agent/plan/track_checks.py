@@ -81,6 +81,15 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
     }
 
 
+def list_tracked_services(document: model.Document) -> frozenset[str]:
+    """Return the names of the virtual servers whose quorum an instance tracks."""
+    names: set[str] = set()
+    for block in track_check.list_tracked_checks(document):
+        if block.quorum_of is not None:
+            names.update(_service_names(document, block.quorum_of))
+    return frozenset(names)
+
+
 def unsupported(document: model.Document) -> Iterator[str]:
     """The reasons why tracked checks cannot run as written."""
     for block in track_check.list_tracked_checks(document):

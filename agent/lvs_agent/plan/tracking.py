@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, NamedTuple
@@ -71,6 +71,8 @@ class Tracks:
     """The names of vrrp_track_checks, which the tracker process runs."""
     left_out: Mapping[str, tuple[LeftOut, ...]] = field(default_factory=dict)
     """By instance. They are only shown in the status."""
+    traits: Mapping[tuple[str, str], Hashable] = field(default_factory=dict)
+    """By kind and name: what an object examines, by which it is recognised under another name."""
 
 
 def plan(document: model.Document, used: AbstractSet[tuple[str, str]]) -> Tracks:
@@ -79,12 +81,18 @@ def plan(document: model.Document, used: AbstractSet[tuple[str, str]]) -> Tracks
     files = {each.name: _track_file(each) for each in document.track_files if each.file}
     processes = {each.name: _track_process(each) for each in document.vrrp_track_processes if each.process}
     sessions = {name for kind, name in used if kind == "bfd"}
+    traits: dict[tuple[str, str], Hashable] = {("script", name): script.argv for name, script in scripts.items()}
+    traits.update({("process", name): process.pattern for name, process in processes.items()})
+    traits.update({("bfd", block.name): block.neighbor_ip for block in document.bfd_instances})
+    for block in document.vrrp_track_checks:
+        traits["check", block.name] = (block.checks, block.unit, block.quorum_of)
     return Tracks(
         {name: each for name, each in scripts.items() if ("script", name) in used},
         {name: each for name, each in files.items() if ("file", name) in used},
         {name: each for name, each in processes.items() if ("process", name) in used},
         plan_bfd.bfd_sessions(document, sessions | plan_bfd.list_checked_sessions(document) if sessions else sessions),
         frozenset(name for kind, name in used if kind == "check"),
+        traits={key: (key[0], trait) for key, trait in traits.items() if key in used},
     )
 
 

@@ -274,7 +274,7 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry
             pool_entries.append(
                 PoolEntry(server.key, weight, max_connections=None if load is None else load.max_connections)
             )
-        elif server.inhibit:
+        elif server.inhibit or (pool.failover_threshold is not None and _is_draining(server, state)):
             pool_entries.append(PoolEntry(server.key, 0))
     present = {entry.server for entry in pool_entries}
     if pool.sorry is not None and pool.sorry not in present:
@@ -283,6 +283,12 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry
         elif pool.sorry_inhibit:
             pool_entries.append(PoolEntry(pool.sorry, 0, sorry=True))
     return tuple(pool_entries)
+
+
+def _is_draining(server: Server, state: State) -> bool:
+    """Whether a server has to keep its connections, although its drain may have made the other pool take over."""
+    load = state.loads.get(server.key)
+    return state.server_states[server.key].up and (server.drained or (load is not None and load.drain))
 
 
 def alpha_failed(
@@ -377,7 +383,7 @@ class _Update:
         elif not verdict.up and verdict.first and verdict.check in server.alpha_checks:
             # keepalived notifies of a server that fails its first check, although its state did not change.
             self.effects.append(ServerDown(key))
-        if after.up and before.weight(server) != after.weight(server):
+        if self.counts_as_up(key) and before.weight(server) != after.weight(server):
             self.effects.append(WeightChanged(key, after.weight(server)))
         self.release_held()
         self.update_quorum()

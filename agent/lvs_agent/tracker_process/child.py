@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ..checks.outcome import NO_ROW
 from ..checks.runner_io import Runner
-from ..ipc import handover_file, messages
+from ..ipc import handover_file, memory_io, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..loop import Loop
+from ..memory import Memory
 from ..plan import track_checks
 from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
@@ -41,7 +42,8 @@ class CheckKey(NamedTuple):
 def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
     """Run until Stop, SIGTERM or the parent's end."""
     loop = Loop()
-    tracker = Tracker(loop, channel.send, {name: state == "up" for name, state in resume.items()})
+    memory = memory_io.open_memory(channel.handover_path, "tracker")
+    tracker = Tracker(loop, channel.send, {name: state == "up" for name, state in resume.items()}, memory)
     follow_parent(
         channel,
         loop,
@@ -60,9 +62,13 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
 class Tracker:
     """Network checks run on their own schedule; units and quorums are asked for at each interval."""
 
-    def __init__(self, loop: Loop, send: messages.Send, carried: Mapping[str, bool]) -> None:
+    def __init__(
+        self, loop: Loop, send: messages.Send, carried: Mapping[str, bool], memory: Memory | None = None
+    ) -> None:
+        """carried: the verdicts that the previous process last reported to its parent. Its memory may be newer."""
+        self._memory = memory or Memory()
         self._loop, self._send = loop, send
-        self._verdicts = Verdicts(carried)
+        self._verdicts = Verdicts({**carried, **self._memory.recall(bool)})
         self._runner = Runner(loop, lambda *_change: None, lambda: 0.0)
         self._runner.context.on_attempt = self._on_attempt
         self._runner.context.on_postponed = self._on_postponed
@@ -75,6 +81,8 @@ class Tracker:
         """Run the checks that the document tracks."""
         before, self._plans = self._plans, track_checks.plan(document)
         self._verdicts.configure(self._plans, self._loop.now())
+        for name in before.keys() - self._plans.keys():
+            self._memory.forget(name)
         self._unanswered.clear()
         wanted = {
             CheckKey(name, each): (each.schedule, each.check)
@@ -145,4 +153,7 @@ class Tracker:
             self._send(report)
             if self._reported is None or report.verdicts != self._reported.verdicts:
                 self._send(messages.States({name: "up" if up else "down" for name, up in report.verdicts.items()}))
+                for name, up in report.verdicts.items():
+                    self._memory.keep(name, up)
+                self._memory.save()
             self._reported = report

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..checks.outcome import NO_ROW
+from ..memory import match_predecessors
 from ..vrrp import track
 
 if TYPE_CHECKING:
@@ -42,15 +43,21 @@ class Verdicts:
         self._results: dict[tuple[str, Condition], Result] = {}
 
     def configure(self, plans: Mapping[str, TrackCheck], now: float) -> None:
-        """Use these plans. A new or changed check starts from the verdict that its name had."""
-        self.verdicts = {name: up for name, up in self.verdicts.items() if name in plans}
-        self._results = {
-            (name, condition): self._results[name, condition]
-            if self._plans.get(name) == plan
-            else Result(_first_score(plan, self.verdicts.get(name)), "", now)
-            for name, plan in plans.items()
-            for condition in plan.conditions
-        }
+        """Use these plans. An edited or renamed check keeps its verdict, and the results of unchanged conditions."""
+        old_names = match_predecessors(_list_traits(self._plans), _list_traits(plans))
+        verdicts, self.verdicts = self.verdicts, {}
+        results, self._results = self._results, {}
+        for name, plan in plans.items():
+            old_name = old_names.get(name, name)
+            if old_name in verdicts:
+                self.verdicts[name] = verdicts[old_name]
+            for condition in plan.conditions:
+                result = results.get((old_name, condition)) or Result(
+                    _first_score(plan, verdicts.get(old_name)), "", now
+                )
+                self._results[name, condition] = result._replace(
+                    score=track.carry_over(result.score, plan.rise, plan.fall)
+                )
         self._plans = plans
 
     def record(
@@ -99,6 +106,10 @@ class Verdicts:
         """The last result of each condition."""
         texts = ((each.label, self._results[name, each].text) for each in self._plans[name].conditions)
         return "; ".join(f"{label}: {text}" for label, text in texts if text)
+
+
+def _list_traits(plans: Mapping[str, TrackCheck]) -> dict[str, tuple[Condition, ...]]:
+    return {name: plan.conditions for name, plan in plans.items()}
 
 
 def _first_score(plan: TrackCheck, carried: bool | None) -> track.Hysteresis:

@@ -103,12 +103,22 @@ class Hysteresis:
 def begin(rise: int, fall: int, *, init_fail: bool, presumed: bool = False) -> Hysteresis:
     """The state before the first run: not known, or with init_fail down until `rise` successes.
 
-    presumed: count it as up while the routers already run. A script that is new at a reload, or has not run since a
-    crash, must not put a master in FAULT before its first result.
+    presumed: count it as up while the routers already run. A script that is new at a reload must not put a master in
+    FAULT before its first result.
     """
     if presumed:
         return Hysteresis(rise, fall, rise - 1, verdict=True)
     return Hysteresis(rise, fall, 0, verdict=False) if init_fail else Hysteresis(rise, fall, rise - 1)
+
+
+def carry_over(before: Hysteresis, rise: int, fall: int) -> Hysteresis:
+    """The state under new settings. The verdict stays, and the results in a row against it still count."""
+    if before.verdict is None:
+        return Hysteresis(rise, fall, rise - 1)
+    if not before.verdict:
+        return Hysteresis(rise, fall, min(before.score, rise - 1), verdict=False)
+    failures = before.rise + before.fall - 1 - before.score
+    return Hysteresis(rise, fall, max(rise, rise + fall - 1 - failures), verdict=True)
 
 
 def after_result(before: Hysteresis, *, success: bool) -> Hysteresis:

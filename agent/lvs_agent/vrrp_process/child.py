@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, insecure
 
-from ..ipc import handover_file, messages
+from ..ipc import handover_file, memory_io, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..loop import Loop
 from ..notify.scripts import Scripts
@@ -74,7 +74,7 @@ def run(
         left_out[:] = _list_left_out(document)
         shared.configure(plan_shares.plan(document))
 
-    routers = Routers(loop, send, scripts, time.time)
+    routers = Routers(loop, send, scripts, time.time, memory_io.open_memory(channel.handover_path, "vrrp"))
     shared = SharedAddresses(loop, routers.routers, line, PlainService(routers.netlink, routers.pacer.announcer))
 
     stays = [keep]

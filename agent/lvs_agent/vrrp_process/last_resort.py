@@ -102,7 +102,8 @@ class LastResort:
             return
         longest = max(router.settings.advert_int for router in group)
         if now >= self._due.setdefault(one, now + FIRST_OFFER * longest):
-            self._offering.add(one)
+            # All members, because a reload may remove or regroup any of them before the offer ends.
+            self._offering.update(self._routers[member] for member in self._members(name))
             self._deliver(name, PlannedStandBy())
 
     def _finish_offer(self, name: str, one: VirtualRouter, now: float) -> None:

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 log = logging.getLogger("lvs-agent")
 
 _KIND, _NAME = "packet filter", "no_accept"
+TRACKED_AS = (_KIND, _NAME)
 _MARK = "\0filter\0"
 _TIMEOUT = 10.0
 _SBIN = "/usr/sbin:/sbin"

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
@@ -46,6 +47,8 @@ class Returning:
         self._loop, self._routers, self._give, self._send = loop, routers, give, send
         self.wait = 0.0
         """The longest delay in seconds; 0: the file names no other director."""
+        self.on_change: Callable[[], None] = lambda: None
+        """Called when a delay has begun, changed or ended."""
         self._holds: dict[str, Hold] = {}
         self._gives_way = self._stopping = False
 
@@ -118,13 +121,36 @@ class Returning:
         for name in names:
             self._give(name, PlannedStandBy())
 
-    def rename(self, names: Mapping[str, str]) -> None:
-        """After a reload, forget removed routers and rename the others. names: new name by old name."""
-        before = dict(self._holds)
-        for name in before:
+    def list_holds(self, members: Mapping[str, tuple[str, ...]]) -> dict[str, Hold]:
+        """Return the delay of each router. That of a sync group is kept for one member, and applies to all."""
+        return {member: hold for name, hold in self._holds.items() for member in members[name]}
+
+    def replace_holds(self, holds: Mapping[str, Hold]) -> None:
+        """Keep exactly these delays: those of the routers that a reload continues, by their new names."""
+        for name in list(self._holds):
             self._store(name, Hold())
-        for name in before.keys() & names.keys():
-            self._store(names[name], before[name])
+        for name, hold in holds.items():
+            self._store(name, hold)
+
+    def regroup(self, members: Mapping[str, tuple[str, ...]]) -> None:
+        """After a reload, keep one delay for each sync group. New members wait too, unless one of them serves."""
+        for names in dict.fromkeys(members[name] for name in self._holds):
+            first, *others = (name for name in names if name in self._holds)
+            for name in others:
+                self._store(name, Hold())
+            routers = [self._routers[name].router for name in names]
+            has_new_member = {router.planned for router in routers} == {None, STANDBY}
+            if has_new_member and all(router.state is not State.MASTER for router in routers):
+                self._give(first, PlannedStandBy())
+
+    def list_delays(self) -> dict[str, float]:
+        """Return when the preempt_delay of each returning router ends."""
+        return {name: hold.not_before for name, hold in self._holds.items() if hold.is_delayed}
+
+    def resume_delay(self, name: str, not_before: float) -> None:
+        """Let a returning router's preempt_delay end when it would have in the previous process."""
+        if name in self._holds:
+            self._store(name, replace(self._holds[name], not_before=not_before))
 
     def asked(self, names: Collection[str]) -> None:
         """An operator's request for these routers replaces their delay."""
@@ -162,6 +188,8 @@ class Returning:
                 self._give(name, _EVENTS[effect])
 
     def _store(self, name: str, value: Hold) -> None:
+        if value != self._holds.get(name, Hold()):
+            self.on_change()
         self._holds[name] = value
         if value.state is machine.State.FREE:
             del self._holds[name]

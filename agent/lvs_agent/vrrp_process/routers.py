@@ -44,12 +44,13 @@ from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
 from . import carry_over
 from .address_log import log_addresses
+from .continuity import Continuity
 from .instance import VirtualRouter
 from .kernel_view import KernelView
 from .last_resort import LastResort
 from .mastership import Mastership, Ports
 from .notices import Notices
-from .packet_filter import Filter
+from .packet_filter import TRACKED_AS, Filter
 from .refresh import Refresh
 from .repairs import Repairs
 from .returning import Returning
@@ -61,6 +62,7 @@ from .tracking import Tracking
 if TYPE_CHECKING:
     from ..link import state as link
     from ..loop import Loop
+    from ..memory import Memory
     from ..notify.scripts import Job, Scripts
     from ..vrrp import packet
 
@@ -80,7 +82,9 @@ _READ, _WRITE = 0x001, 0x004  # EPOLLIN, EPOLLOUT
 class Routers:
     """All virtual routers of this host. `send_to_parent` sends to the parent, `clock` gives seconds since the epoch."""
 
-    def __init__(self, loop: Loop, send_to_parent: messages.Send, scripts: Scripts, clock: Callable[[], float]) -> None:
+    def __init__(
+        self, loop: Loop, send_to_parent: messages.Send, scripts: Scripts, clock: Callable[[], float], memory: Memory
+    ) -> None:
         self.loop, self.send_to_parent, self.scripts, self.clock = loop, send_to_parent, scripts, clock
         self.netlink, self.view = Netlink(), KernelView(loop, self._on_link_messages)
         self.static_objects = StaticObjects(self.netlink, self.view.read_all)
@@ -100,6 +104,8 @@ class Routers:
         self.sockets = AdvertSockets(loop, self._on_advert)
         self.members: dict[str, tuple[str, ...]] = {}
         self.returning = Returning(loop, self.routers, self._deliver, send_to_parent)
+        self.continuity = Continuity(loop, memory, self.routers, self.tracking, self.returning)
+        self.tracking.on_score = self.returning.on_change = self.continuity.save_soon
         asked = self.returning.asked
         self.mastership = Mastership(
             loop,
@@ -147,6 +153,7 @@ class Routers:
         self.view.configure(plan.delays, routes=plan.has_routes)
         self.notices.configure(plan)
         self._configure_host()
+        self.continuity.recall(plan.instances, states)
         self._configure_tracking(presumed=bool(states))
         self._add_routers(plan, tuple(plan.instances))
         self._resumed = states
@@ -159,6 +166,7 @@ class Routers:
         new = tuple(name for name, each in self.routers.items() if each.router.state is State.INIT)
         resumed, self._resumed = self._resumed, {}
         self._start(new, carry_over.resumed_masters(self.routers, resumed, self.links) if handed else resumed)
+        self.continuity.begin()
         self._audit(self.loop.now())
 
     def stop(self, *, keep: bool) -> None:
@@ -184,6 +192,7 @@ class Routers:
         """Apply a new plan: changed instances get a ConfigChanged, removed ones stop, new ones start."""
         self.reloads += 1
         names = carry_over.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
+        holds = self.returning.list_holds(self.members)
         self._removed = {name: router.router.state for name, router in self.routers.items() if name not in names}
         for name in self._removed:
             self._deliver(name, Shutdown())
@@ -191,6 +200,7 @@ class Routers:
         self._removed = {}
         groups = self._group_states()
         self._rename(names)
+        self.returning.replace_holds({names[name]: hold for name, hold in holds.items() if name in names})
         self.plan, self.members = plan, plan.members
         self._configure_host()
         self._configure_tracking(presumed=True)
@@ -214,6 +224,7 @@ class Routers:
         self._regroup(groups)
         self._add_routers(plan, new)
         self._start(new, {})
+        self.returning.regroup(self.members)
         self._apply_verdicts()
         self.static_objects.restore_routes(self.view.read_all())
         self._on_link_messages()
@@ -234,7 +245,7 @@ class Routers:
             self.routers[names[name]] = router
             self._wake(names[name])
         self.mastership.configure(names)
-        self.returning.rename(names)
+        self.continuity.rename(names)
 
     def _group_states(self) -> dict[str, State]:
         """The states of sync groups whose members all run."""
@@ -297,7 +308,7 @@ class Routers:
         """
         self._gathering = True
         self.tracking.configure(self.plan.tracking, presumed=presumed)
-        self.filter.configure(self.plan.guard, presumed=presumed)
+        self.filter.configure(self.plan.guard, presumed=presumed and bool(self.tracking.verdicts.get(TRACKED_AS, 1)))
         self._track_interfaces()
         self._gathering = False
 
@@ -421,6 +432,7 @@ class Routers:
 
     def _verdicts_changed(self) -> None:
         """Apply changed verdicts at once or, with many tracked objects, collect them for up to a second."""
+        self.continuity.save_soon()
         if self._gathering:
             return
         many = sum(len(router.plan.tracked) for router in self.routers.values())
@@ -466,7 +478,10 @@ class Routers:
         self.returning.check_pause(name, now)
         if router.router.state is State.FAULT:
             self.overheard[name] = overheard.Overheard(event, now)
+        preempt_at = router.router.preempt_at
         self._deliver(name, event, now)
+        if router.router.preempt_at != preempt_at:
+            self.continuity.save_soon()
         if advert.priority < router.router.priority:
             self.returning.heard_lower(name)
 
@@ -579,7 +594,8 @@ class Routers:
         for each in self.plan.groups:
             if name in each.members:
                 log.info(events.VRRP_GROUP, each.name, before.value, after.value)
-                self.notices.group(each, notice)
+                if self.continuity.record_notice(f"group {each.name}", name, notice):
+                    self.notices.group(each, notice)
 
     def _notify(self, name: str, notify: Notify) -> None:
         router = self.routers[name]
@@ -588,6 +604,8 @@ class Routers:
             notice = Notice.DELETED if router.plan.notify_deleted else Notice.FAULT
             if notice is Notice.FAULT and self._removed[name] is State.FAULT:
                 return
+        if not self.continuity.record_notice(f"instance {name}", name, notice):
+            return
         reason = router.reasons.became_master(router.router.own) if notice is Notice.MASTER else ""
         state, source = router.router.state.value, router.place.source
         self.notices.instance(router.plan, notice, state, notify.priority, source, reason)

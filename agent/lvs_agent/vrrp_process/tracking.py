@@ -3,20 +3,21 @@
 """The present state of everything that virtual routers track: interfaces, scripts, files, processes, BFD, checks.
 
 Scripts run in the helper of notify.scripts, each at its interval and never twice at a time. A script changed by a
-reload starts at once, and the result of its old version is ignored. vrrp.track computes the effect of a verdict on a
-router.
+reload keeps its verdict and starts at once; a run of its old version is ignored. vrrp.track computes the effect of a
+verdict on a router.
 """
 
 from __future__ import annotations
 
 import logging
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
 
 from ..bfd_process.sessions import BfdSessions
 from ..link import state as link
+from ..memory import match_predecessors
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
 from ..vrrp import track
 from .watching import Files, Processes
@@ -46,8 +47,11 @@ class Tracking:
         self.verdicts: dict[tuple[str, str], track.Verdict] = {}
         self.standbys: frozenset[str] = frozenset()  # checks that are down because their database is a standby
         self._loop, self._start, self._changed = loop, start, changed
+        self.on_score: Callable[[], None] = lambda: None
+        """Called when a script's result has changed its score."""
+        self._traits: Mapping[tuple[str, str], Hashable] = {}
         self._plans: dict[str, TrackScript] = {}
-        self._scores: dict[str, track.Hysteresis] = {}
+        self.scores: dict[str, track.Hysteresis] = {}
         self._generations: dict[str, int] = {}  # of plans; name and generation identify a run
         self._generation = 0
         self._running: set[str] = set()
@@ -63,8 +67,15 @@ class Tracking:
         self._bfd_states = BfdSessions(loop, lambda name, verdict: self.set_verdict("bfd", name, verdict), settled)
 
     def configure(self, plan: Tracks, *, presumed: bool) -> None:
-        """Track these from now on. Unchanged ones keep their verdict; presumed: the others count as good at first."""
+        """Track these from now on. Known ones keep their verdict; presumed: the others count as good at first."""
+        for new, old in match_predecessors(self._traits, plan.traits).items():
+            if new != old and old in self.verdicts:
+                self.verdicts[new] = self.verdicts[old]
+                if new[0] == "script":
+                    self.scores[new[1]] = self.scores[old[1]]
+        self._traits = plan.traits
         for kind, names in (
+            ("script", plan.scripts),
             ("file", plan.files),
             ("process", plan.processes),
             ("bfd", plan.bfd_sessions),
@@ -78,8 +89,11 @@ class Tracking:
             self.verdicts.setdefault(("check", name), 1 if presumed else None)
         self._apply_checks()
         self._files.configure(plan.files, initialise=not presumed)
-        self._processes.configure(plan.processes, presumed=presumed)
-        self._bfd_states.configure(plan.bfd_sessions, presumed=presumed)
+        self._processes.configure(plan.processes, presumed=presumed, known=self._list_verdicts("process"))
+        self._bfd_states.configure(plan.bfd_sessions, presumed=presumed, known=self._list_verdicts("bfd"))
+
+    def _list_verdicts(self, kind: str) -> dict[str, track.Verdict]:
+        return {key[1]: verdict for key, verdict in self.verdicts.items() if key[0] == kind}
 
     def on_checks(self, message: TrackedChecks) -> None:
         """Take the tracker process's report, which may come before or after the plan that names its checks."""
@@ -109,17 +123,21 @@ class Tracking:
     def _scripts(self, plans: Mapping[str, TrackScript], *, presumed: bool) -> None:
         for name in [name for name, plan in self._plans.items() if plans.get(name) != plan]:
             self._loop.cancel(("script", name))
-            del self._plans[name], self._scores[name], self._generations[name]
+            del self._plans[name], self._generations[name]
             self._running.discard(name)
             self._exit_statuses.pop(name, None)
             self._outputs.pop(name, None)
-            self.verdicts.pop(("script", name), None)
+            self._late.discard(name)
+        self.scores = {name: score for name, score in self.scores.items() if name in plans}
         for name, plan in plans.items():
             if name not in self._plans:
                 self._plans[name] = plan
                 self._generation += 1
                 self._generations[name] = self._generation
-                self._scores[name] = track.begin(plan.rise, plan.fall, init_fail=plan.init_fail, presumed=presumed)
+                if name in self.scores:
+                    self.scores[name] = track.carry_over(self.scores[name], plan.rise, plan.fall)
+                else:
+                    self.scores[name] = track.begin(plan.rise, plan.fall, init_fail=plan.init_fail, presumed=presumed)
                 self._publish(name)
                 self._run(name)
 
@@ -143,12 +161,17 @@ class Tracking:
             if self._generations.get(name) != int(generation):
                 continue  # a reload changed or removed the script during this run
             self._running.discard(name)
+            if status == TIMED_OUT and name in self._late:
+                self._run(name)  # with a timeout as long as the interval, every second turn would be left out
             self._late.discard(name)
             self._outputs[name] = (outputs or {}).get(ident, "")
             if status != self._exit_statuses.get(name):
                 log.info("script %s %s", name, _how(status))
                 self._exit_statuses[name] = status
-            self._scores[name] = track.after_result(self._scores[name], success=status in (0, NOT_STARTED))
+            score = track.after_result(self.scores[name], success=status in (0, NOT_STARTED))
+            if score != self.scores[name]:
+                self.scores[name] = score
+                self.on_score()
             before = self.verdicts.get(("script", name))
             self._publish(name)
             changed = changed or self.verdicts["script", name] != before
@@ -214,7 +237,7 @@ class Tracking:
         return {**fields, "running": True} if name in self._running else fields
 
     def _publish(self, name: str) -> None:
-        verdict = self._scores[name].verdict
+        verdict = self.scores[name].verdict
         self.verdicts["script", name] = None if verdict is None else int(verdict)
 
     def _run(self, name: str) -> None:

@@ -97,12 +97,17 @@ class Processes:
         self._is_second_scan = False
         self._ends = processes.Ends()
 
-    def configure(self, plans: Mapping[str, TrackProcess], *, presumed: bool) -> None:
+    def configure(
+        self, plans: Mapping[str, TrackProcess], *, presumed: bool, known: Mapping[str, int | None] | None = None
+    ) -> None:
         """Track these from now on. A tracker keeps its verdict and a running delay, whatever is edited.
 
         presumed: a new tracker counts as up until its first scan ends.
+        known: verdicts from the previous process, or from before a tracker was renamed.
         """
         has_new = not plans.keys() <= self._plans.keys()
+        for name, verdict in (known or {}).items():
+            self._states.setdefault(name, process.ProcessState(None if verdict is None else bool(verdict)))
         self._states = {name: self._states.get(name, process.ProcessState()) for name in plans}
         self._plans = plans
         self._start_scan(self._loop.now(), AT_LOAD if has_new else PER_TURN)

@@ -100,6 +100,13 @@ CODES = (
         "repair the primary servers",
     ),
     Code(
+        "persistent-clients-stuck",
+        WARNING,
+        Source.AGENT,
+        "A failed server stays in the table (inhibit_on_failure), and IPVS still sends it its persistent clients.",
+        "set the sysctl net.ipv4.vs.expire_quiescent_template to 1, or remove inhibit_on_failure",
+    ),
+    Code(
         "backup-pool-down",
         WARNING,
         Source.AGENT,

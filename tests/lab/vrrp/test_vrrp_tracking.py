@@ -230,3 +230,23 @@ def test_the_pipe_carries_keepalived_s_lines(pair) -> None:
     assert read[:2] == ['INSTANCE "VI_1" BACKUP 110', 'INSTANCE "VI_1" MASTER 110']
     assert 'INSTANCE "VI_1" MASTER_PRIORITY 90' in read
     assert 'INSTANCE "VI_1" FAULT 110' in read
+
+
+def test_a_new_vrrp_process_keeps_a_fault_and_repeats_no_notice(pair) -> None:
+    folder = pair.folder(pair.ours)
+
+    def list_states() -> list[str]:
+        return [line.split()[2] for line in (folder / "told").read_text().splitlines() if line.startswith("INSTANCE")]
+
+    pair.flag("vital", False)
+    assert wait(lambda: pair.settled(False) and list_states()[-1] == "FAULT", 10, 0.05) is not None
+    count, first = len(list_states()), pair.pid()
+    assert first
+    os.kill(first, signal.SIGKILL)
+    assert wait(lambda: pair.pid() not in (0, first), 10) is not None
+    second = pair.pid()
+    pair.ours.run(*pair.agent, "restart", "--socket", f"{folder}/control.sock")
+    assert wait(lambda: pair.pid() not in (0, second), 10) is not None
+    pair.flag("vital", True)
+    assert wait(lambda: list_states()[-1] == "MASTER", 10, 0.05) is not None
+    assert list_states()[count:] == ["BACKUP", "MASTER"]

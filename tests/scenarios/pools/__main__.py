@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import argparse
+import gc
 import sys
 import time
 from collections import Counter
@@ -25,6 +26,7 @@ def main() -> int:
     parser.add_argument("--stride", type=int, default=1, help="the distance between two seeds (1)")
     parser.add_argument("--examples", type=int, default=1, help="the cases to print for each kind of failure (1)")
     options = parser.parse_args()
+    gc.freeze()  # the imported modules
     failures = Counter()
     with simulated_host():
         for seed in range(options.first, options.first + options.count * options.stride, options.stride):

@@ -37,8 +37,8 @@ FEATURES = (*POOL_FEATURES, *VRRP_FEATURES, *REQUESTS)
 """Keywords, and the operator's commands."""
 PAIRS = tuple(itertools.combinations(FEATURES, 2))
 NEEDS = {"hysteresis": "quorum", "failover_threshold": "backup_real_server"}
-SEEDS_PER_FILE = 8
-"""Consecutive seeds with the same features, because reading a file takes longer than running a case."""
+SEEDS_PER_FILE, SEEDS_PER_HISTORY = 32, 8
+"""Consecutive seeds with the same features, and with the same events too. They share the undisturbed run."""
 
 
 class Step(NamedTuple):
@@ -84,6 +84,7 @@ def draw(seed):
     for feature in ("drain", "drain", "weight", "misc_dynamic"):
         if feature in features:
             events += [(feature, server) for server in servers]
+    events.append(("edit", "weight"))
     if "quorum_of" not in features:
         events.append(("edit", "port"))
     if has_vrrp(features):
@@ -97,10 +98,13 @@ def draw(seed):
         events += [("fail", TRACKED), ("hang", TRACKED), ("blip", TRACKED)]
     if "track_check" in features or "quorum_of" in features:
         disturbances += ["kill tracker", "edit tracking"]
+    history = random.Random(f"events {seed // SEEDS_PER_HISTORY}")
     steps = []
-    for event, subject in [("start", ""), *rng.choices(events, k=rng.randint(2, 4)), ("heal", "")]:
-        disturbance = rng.choice(disturbances) if rng.random() < 0.5 else ""
-        steps.append(Step(event, subject, disturbance, round(rng.uniform(0, rng.choice((2, 8, 20))), 2)))
+    for event, subject in [("start", ""), *history.choices(events, k=history.randint(2, 4)), ("heal", "")]:
+        steps.append(Step(event, subject))
+    for index in rng.sample(range(len(steps)), 2):
+        delay = round(rng.uniform(0, rng.choice((2, 8, 20))), 3)
+        steps[index] = steps[index]._replace(disturbance=rng.choice(disturbances), delay=delay)
     return Case(features, tuple(steps))
 
 
@@ -114,9 +118,9 @@ def shrink(case, fails):
         if step.disturbance:
             smaller.append(case._replace(steps=(*before, Step(step.event, step.subject), *after)))
     needed = {NEEDS.get(feature) for feature in case.features}
-    for feature in case.features:
-        if feature not in needed:
-            smaller.append(case._replace(features=tuple(other for other in case.features if other != feature)))
+    for feature in sorted(set(case.features) - needed):
+        others = tuple(other for other in case.features if other != feature)
+        smaller.append(case._replace(features=others))
     failing = next(filter(fails, smaller), None)
     return case if failing is None else shrink(failing, fails)
 
@@ -165,7 +169,11 @@ def _write_service(features, edits):
 
 def _write_server(address, features, edits):
     timeout = 2 if "check" in edits else 3
-    lines = [f"weight {WEIGHT}", f'notify_up "/bin/true {address} up"', f'notify_down "/bin/true {address} down"']
+    lines = [
+        f"weight {WEIGHT + ('weight' in edits)}",
+        f'notify_up "/bin/true {address} up"',
+        f'notify_down "/bin/true {address} down"',
+    ]
     options = [f"connect_timeout {timeout}"]
     if "data_path" in features:
         options += _prefix(["data_path"])
@@ -181,17 +189,17 @@ def _write_server(address, features, edits):
 def _write_vrrp(features, edits):
     timing = [f"interval {INTERVAL}", f"fall {FALL + ('tracking' in edits)}", f"rise {1 + ('rise' in features)}"]
     lines, tracked, conditions = [], [], []
+    tracked_name = "renamed" if "name" in edits else "web"
     if "track_script" in features:
-        name = "renamed" if "name" in edits else "S"
-        lines += _block(f"vrrp_script {name}", "script /bin/true", *timing)
-        tracked += _block("track_script", f"{name} weight {-60 if 'track weight' in edits else 0}")
+        lines += _block(f"vrrp_script {tracked_name}", "script /bin/true", *timing)
+        tracked += _block("track_script", f"{tracked_name} weight {-60 if 'track weight' in edits else 0}")
     if "track_check" in features:
         conditions += _block("TCP_CHECK", "connect_port 8080")
     if "quorum_of" in features:
         conditions.append(f"quorum_of {VIP} 80")
     if conditions:
-        lines += _prefix(_block("vrrp_track_check C", *timing, *conditions))
-        tracked += _prefix(_block("track_check", "C"))
+        lines += _prefix(_block(f"vrrp_track_check {tracked_name}", *timing, *conditions))
+        tracked += _prefix(_block("track_check", tracked_name))
     shared = ["interface eth0", "priority 150", f"advert_int {INTERVAL}"]
     if "preempt_delay" in features:
         shared.append(f"preempt_delay {PREEMPT_DELAY}")

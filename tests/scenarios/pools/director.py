@@ -14,6 +14,8 @@ from lvs_agent.checker_process import child as checker_child
 from lvs_agent.checker_process import drain_file, ha_suspend
 from lvs_agent.checks import runner_io
 from lvs_agent.ipc import messages
+from lvs_agent.memory import Memory
+from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan import runnable
 from lvs_agent.plan import vrrp as plan_vrrp
 from lvs_agent.tracker_process.child import Tracker
@@ -51,7 +53,8 @@ def simulated_host():
         mock.patch.multiple(
             checker_child, default_user=lambda _document: None, random=SimpleNamespace(random=lambda: 0.5)
         ),
-        mock.patch.object(checker_child.Checker, "_sync_settings", lambda *_arguments: 0),
+        mock.patch.object(checker_child.Checker, "_sync_settings", host.ignore),
+        mock.patch.object(checker_child, "MethodChanges", host.Unused),
         mock.patch.object(runnable, "without_unrunnable_scripts", lambda document, _log: document),
         mock.patch.object(drain_file, "write", host.ignore),
         mock.patch.object(ha_suspend, "Presence", host.Presence),
@@ -70,6 +73,11 @@ def _plan_vrrp(features, edits):
     return plan_vrrp.plan(cases.read_document(features, edits))
 
 
+@functools.lru_cache(maxsize=128)
+def _plan_checks(features, edits):
+    return plan_checks.plan(cases.read_document(features, edits))
+
+
 class Director:
     """`seen` has what clients and scripts have seen, as (time, subject, what)."""
 
@@ -80,6 +88,8 @@ class Director:
         self.addresses, self.weights, self.seen = set(), {}, []
         self.checker = self.tracker = self.vrrp = None
         self._loops, self._reports, self._tracked_checks = {}, {}, None
+        self.memories = {}
+        self.has_rival = True
         self._outside = host.Loop(self)
 
     @property
@@ -134,21 +144,30 @@ class Director:
         elif name == "vrrp" and self.document.vrrp_instances:
             self._start_vrrp(loop)
 
+    def _open_memory(self, name):
+        return Memory(self.memories.get(name, ""), functools.partial(self.memories.__setitem__, name))
+
     def _start_checker(self, loop):
-        report, plan = (self.checker.handover(), self.checker.plan) if self.checker else ({}, None)
-        checker = self.checker = checker_child.Checker(loop, self.document, host.Scripts(loop), plan)
+        report = self.checker.handover() if self.checker else {}
+        checker = self.checker = checker_child.Checker(
+            loop, self.document, host.Scripts(loop), _plan_checks(self.features, self.edits)
+        )
         checker.table.ipvs, checker.drains.clock = self.ipvs, loop.now
         checker.drains.drains, checker.weights.overrides = self.drains, self.overrides
-        checker.start(report)
+        checker.start(report, self._open_memory("checker"))
 
     def _start_tracker(self, loop):
         carried = {name: state == "up" for name, state in self._reports.get("tracker", {}).items()}
-        self.tracker = Tracker(loop, functools.partial(self._on_message, "tracker"), carried)
+        self.tracker = Tracker(
+            loop, functools.partial(self._on_message, "tracker"), carried, self._open_memory("tracker")
+        )
         self.tracker.configure(self.document)
 
     def _start_vrrp(self, loop):
         is_first, scripts = self.vrrp is None, host.Scripts(loop)
-        self.vrrp = routers.Routers(loop, functools.partial(self._on_message, "vrrp"), scripts, loop.now)
+        self.vrrp = routers.Routers(
+            loop, functools.partial(self._on_message, "vrrp"), scripts, loop.now, self._open_memory("vrrp")
+        )
         self.vrrp.netlink, scripts.on_results = self, self.vrrp.tracking.ended
         if self._tracked_checks is not None:
             self.vrrp.tracking.on_checks(self._tracked_checks)
@@ -184,6 +203,8 @@ class Director:
     def _send_rival_adverts(self):
         """The other director is healthy, and master unless this one advertises a higher priority."""
         self._outside.call_later(INTERVAL, self._send_rival_adverts)
+        if not self.has_rival:
+            return
         for router in self.vrrp.routers.values():
             if router.router.state is not State.MASTER or router.router.priority < RIVAL_PRIORITY:
                 self.vrrp._on_advert(router, _RIVAL_ADVERT, self.clock.now)

@@ -162,7 +162,9 @@ class Scripts(Unused):
 
     def start(self, job):
         director = self._loop.director
-        if job.argv[1:]:
+        if not job.argv:  # it only orders other jobs
+            return
+        if not job.ident:
             director.record(*job.argv[1:3])
             return
         fault = director.probe(SCRIPT)

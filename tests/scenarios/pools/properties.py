@@ -12,8 +12,11 @@ service   Clients leave a failed server or director in time, and service returns
 from __future__ import annotations
 
 import functools
+from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+
+from lvs_agent.vrrp.router import State
 
 from . import cases
 from .cases import FALL, INTERVAL, PREEMPT_DELAY, PRIMARIES, SCRIPT, SLOW_START, VIP, WEIGHT
@@ -38,18 +41,56 @@ def find_violation(case):
     return ""
 
 
+class Outcome(NamedTuple):
+    """What an event has led to on the undisturbed director.
+
+    position: that of its step in the case.
+    seen: by subject; None if suspended checks may have found several changes at once, whose order is chance.
+    """
+
+    position: int
+    event: str
+    subject: str
+    seen: dict[str, list[str]] | None
+    weights: dict[str, int]
+    has_vip: bool
+
+
 def run(case):
-    calm, disturbed = Director(case.features), Director(case.features)
-    for step in case.steps:
-        if step.event == "heal":
-            _judge_newcomer(calm)
-        began, weights = calm.clock.now, calm.weights
-        _run_step(calm, step._replace(disturbance=""))
-        _judge_drain(calm, step, weights)
-        _judge_service(calm, step, began)
-        _run_step(disturbed, step)
-        _judge_twins(calm, disturbed)
-    _judge_newcomer(calm)
+    director = Director(case.features)
+    for expected in _run_undisturbed(case.features, tuple(step[:2] for step in case.steps)):
+        _run_step(director, case.steps[expected.position]._replace(event=expected.event, subject=expected.subject))
+        require(expected.seen in (None, _group_by_subject(director)), "unseen, events", director.seen, expected)
+        require(director.weights == expected.weights, "unseen, weights", director.weights, expected)
+        require((VIP in director.addresses) is expected.has_vip, "unseen, VIP", director.seen, expected)
+
+
+@functools.lru_cache(maxsize=1)
+def _run_undisturbed(features, events):
+    director, outcomes, unnoticed = Director(features), [], 0
+    for position, event, subject in _expand_events(events, director):
+        step, began, weights = cases.Step(event, subject), director.clock.now, director.weights
+        unnoticed = unnoticed + 1 if _is_suspended(director) else 0
+        _run_step(director, step)
+        _judge_drain(director, step, weights)
+        _judge_service(director, step, began)
+        seen = _group_by_subject(director) if unnoticed < 2 else None
+        outcomes.append(Outcome(position, event, subject, seen, director.weights, VIP in director.addresses))
+    _judge_newcomer(director)
+    return outcomes
+
+
+def _expand_events(events, director):
+    """`heal` ends the faults and drains one at a time: which of two simultaneous changes is seen first is chance."""
+    for position, (event, subject) in enumerate(events):
+        if event != "heal":
+            yield position, event, subject
+            continue
+        _judge_newcomer(director)
+        for faulty, fault in list(director.faults.items()):
+            yield position, fault, faulty
+        for drain in director.drains:
+            yield position, "drain", drain.address
 
 
 def _run_step(director, step):
@@ -67,10 +108,6 @@ def _apply_event(director, event, subject):
     """An event that is in force already is taken back."""
     if event == "start":
         director.start()
-    elif event == "heal":
-        director.faults.clear()
-        for drain in director.drains:
-            director.toggle_drain(drain.address)
     elif event == "edit":
         director.edit(subject)
     elif event == "drain":
@@ -85,14 +122,23 @@ def _apply_event(director, event, subject):
 
 def _settle(director):
     """Run until nothing was seen for longer than any effect can take."""
-    for _round in range(20):
-        count = len(director.seen)
-        director.clock.advance((FALL + 2) * INTERVAL + 1)
-        if director.vrrp and VIP not in director.addresses:
-            director.clock.advance(4 * INTERVAL + PREEMPT_DELAY * ("preempt_delay" in director.features))
-        if len(director.seen) == count:
+    clock, began = director.clock, director.clock.now
+    for _round in range(50):
+        latest = max(began, director.seen[-1][0]) if director.seen else began
+        remaining = latest + _estimate_longest_delay(director) - clock.now
+        if remaining < 0.001:
             return
+        clock.advance(min(remaining, 3 * INTERVAL))
     require(False, "service, flapping", director.seen[-6:])
+
+
+def _estimate_longest_delay(director):
+    features = director.features
+    if director.vrrp and any(router.router.state is State.BACKUP for router in director.vrrp.routers.values()):
+        return 8 * INTERVAL + PREEMPT_DELAY * ("preempt_delay" in features)
+    if director.tracker or "track_script" in features:
+        return (FALL + 3) * INTERVAL + 0.5
+    return 2 * INTERVAL + 0.5
 
 
 def _disturb(director, disturbance):
@@ -115,12 +161,6 @@ def _group_by_subject(director):
     for _time, subject, what in director.seen:
         subjects.setdefault(subject, []).append(what)
     return subjects
-
-
-def _judge_twins(calm, disturbed):
-    expected, seen = _group_by_subject(calm), _group_by_subject(disturbed)
-    require(seen == expected, "unseen, events", disturbed.seen, "instead of", calm.seen)
-    require(disturbed.weights == calm.weights, "unseen, weights", disturbed.weights, "instead of", calm.weights)
 
 
 def _judge_drain(director, step, weights_before):

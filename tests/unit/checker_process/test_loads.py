@@ -9,7 +9,9 @@ from dataclasses import replace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
+from lvs_agent.checker_process.adoption import Adoption
 from lvs_agent.checker_process.loads import Loads
+from lvs_agent.checker_process.records import Recorder
 from lvs_agent.checks.outcome import AgentAnswer
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.pool import state as pool_state
@@ -86,8 +88,18 @@ def test_a_reload_keeps_the_loads_of_those_who_still_have_an_agent(after, left):
     assert weights(service, state) == [50, 0, 100]
     services, new = planned(after)
     loads.configure(services, {service.name: service})
-    state, _effects = pool_state.reload(loads.without_removed(new, state), new.pool, {}, service.pool)
+    records = {service.name: Recorder(bool).record_pool(service, state)}
+    state, _effects = Adoption(records, services, frozenset(), lambda _key: None).begin_pool(new)
     assert weights(new, state) == left
+
+
+def test_the_next_process_continues_from_the_recorded_loads():
+    loads, service, state = started(TEXT, 100, 100, 100)
+    state = loads.apply_answer(service, state, ONE, AgentAnswer(drain=True), 1.0)
+    successor = Loads()
+    successor.restore(service, state, 2.0)
+    state = successor.apply_answer(service, state, ONE, AgentAnswer(share=100), 3.0)
+    assert weights(service, state) == [100, 100, 100]
 
 
 def test_a_dry_run_shows_the_weight_that_a_server_would_have():

@@ -190,7 +190,7 @@ def test_the_time_limit_holds_for_a_renamed_router() -> None:
     host = Host().start()
     host.run(2.5)
     host.returning._routers = {"W": host.one}
-    host.returning.rename({"V": "W"})
+    host.returning.replace_holds({"W": host.returning.list_holds({"V": ("V",)})["V"]})
     assert host.run(19.9) is State.BACKUP
     assert host.run(20.1) is State.MASTER
 

@@ -1,0 +1,144 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the VRRP process leaves to its successor: verdicts, failbacks in progress, and the states that were notified."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ..vrrp import track
+from ..vrrp.events import Notice
+from ..vrrp.router import State
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+    from ..memory import Memory
+    from ..plan.vrrp import Instance
+    from .instance import VirtualRouter
+    from .returning import Returning
+    from .tracking import Tracking
+
+SAVE_DELAY = 0.0005
+"""Seconds for each router and tracked object from a change until it is saved, so that a failover comes first."""
+_SUBJECT = "routers"
+_KEPT_KINDS = ("script", "process", "bfd", "check", "packet filter")
+"""The others, interfaces and files, are read at once."""
+
+
+class Record(NamedTuple):
+    """The record of a VRRP process. Times are those of the monotonic clock, which all processes of a host share.
+
+    verdicts: kind, name and verdict of each tracked object.
+    scores: by script.
+    notified: the last notified state, by "instance NAME" or "group NAME".
+    failbacks: by instance, when its preempt_delay ends.
+    """
+
+    verdicts: list[tuple[str, str, track.Verdict]]
+    scores: dict[str, tuple[int, int, int]]
+    notified: dict[str, str]
+    failbacks: dict[str, float]
+
+
+def parse_record(value: Any) -> Record:
+    """Read a record from its JSON value. Raises ValueError, TypeError or AttributeError if it has another form."""
+    raw = Record(*value)
+    return Record(
+        [(str(kind), str(name), None if up is None else int(bool(up))) for kind, name, up in raw.verdicts],
+        {name: (int(rise), int(fall), int(score)) for name, (rise, fall, score) in raw.scores.items()},
+        dict(raw.notified.items()),
+        {name: float(moment) for name, moment in raw.failbacks.items()},
+    )
+
+
+def infer_record(instances: Mapping[str, Instance], states: Mapping[str, str]) -> Record:
+    """Return a record for a process that left only its states: what may have caused a FAULT is not presumed up."""
+    suspects: set[tuple[str, str]] = set()
+    cleared: set[tuple[str, str]] = set()
+    for name, instance in instances.items():
+        keys = {(line.kind, line.name) for line in instance.tracked if line.kind in _KEPT_KINDS and not line.weight}
+        if states.get(name) == State.FAULT.value:
+            suspects |= keys
+        else:
+            cleared |= keys
+    return Record([(kind, name, None) for kind, name in sorted(suspects - cleared)], {}, {}, {})
+
+
+class Continuity:
+    """Restores the previous process's record, and keeps that of this process."""
+
+    def __init__(
+        self, loop: Loop, memory: Memory, routers: Mapping[str, VirtualRouter], tracking: Tracking, returning: Returning
+    ) -> None:
+        self._loop, self._memory, self._routers = loop, memory, routers
+        self._tracking, self._returning = tracking, returning
+        self._notified: dict[str, str] = {}
+        self._failbacks: dict[str, float] = {}
+        self._last_states: Mapping[str, str] = {}
+        self._has_begun = False
+        self._is_save_due = False
+
+    def recall(self, instances: Mapping[str, Instance], states: Mapping[str, str]) -> None:
+        """Continue from the previous process, before anything is tracked. states: its last report, if there was one."""
+        if not states:
+            return
+        record = self._memory.recall(parse_record).get(_SUBJECT) or infer_record(instances, states)
+        self._notified, self._failbacks, self._last_states = record.notified, record.failbacks, states
+        for kind, name, verdict in record.verdicts:
+            self._tracking.verdicts[kind, name] = verdict
+            if kind == "script":
+                rise, fall, score = record.scores.get(name, (1, 1, 0))
+                self._tracking.scores[name] = track.Hysteresis(
+                    rise, fall, score, None if verdict is None else bool(verdict)
+                )
+
+    def begin(self) -> None:
+        """Continue the failbacks after the routers have started. The previous process saves nothing from now on."""
+        for name, moment in self._failbacks.items():
+            router = self._routers.get(name)
+            if router is not None and router.router.state is State.BACKUP:
+                router.router = replace(router.router, preempt_at=moment)
+                self._returning.resume_delay(name, moment)
+        self._last_states = {}
+        self._has_begun = True
+        self.save_soon()
+
+    def record_notice(self, subject: str, instance: str, notice: Notice) -> bool:
+        """Record a notice, and return whether it is news. It is not if a new process only finds the notified state.
+
+        instance: the subject, or a member of the group that is the subject.
+        """
+        if notice in (Notice.PRIORITY, Notice.MASTER_RX_LOWER_PRI):
+            return True
+        is_repeated = self._notified.get(subject) == notice.value == self._last_states.get(instance)
+        self._notified[subject] = notice.value
+        self.save_soon()
+        return not is_repeated
+
+    def rename(self, names: Mapping[str, str]) -> None:
+        """Follow a reload. names: new name by old name, of the instances that continue."""
+        before = self._notified
+        self._notified = {subject: state for subject, state in before.items() if subject.startswith("group ")}
+        for old, new in names.items():
+            self._notified[f"instance {new}"] = before.get(f"instance {old}", "")
+        self.save_soon()
+
+    def save_soon(self) -> None:
+        """Save the record after the present work."""
+        if self._has_begun and not self._is_save_due:
+            self._is_save_due = True
+            delay = min(1.0, SAVE_DELAY * (len(self._routers) + len(self._tracking.verdicts)))
+            self._loop.wake("memory", self._loop.now() + delay, self._save)
+
+    def _save(self, _now: float) -> None:
+        self._is_save_due = False
+        verdicts = [(kind, name, up) for (kind, name), up in self._tracking.verdicts.items() if kind in _KEPT_KINDS]
+        scores = {name: (score.rise, score.fall, score.score) for name, score in self._tracking.scores.items()}
+        failbacks = self._returning.list_delays()
+        for name, router in self._routers.items():
+            if router.router.state is State.BACKUP and router.router.preempt_at is not None:
+                failbacks[name] = router.router.preempt_at
+        self._memory.keep(_SUBJECT, Record(verdicts, scores, self._notified, failbacks))
+        self._memory.save()

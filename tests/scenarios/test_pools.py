@@ -1,0 +1,190 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fixed seeds of the property test of pools and tracking, and cases that revealed faults.
+
+`tools/simulate-pools --first N --count 1` replays a seed.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import itertools
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+from lvs_agent.checker_process.host_settings_io import list_stuck_clients
+from lvs_agent.memory import Memory
+
+from .pools import cases, properties
+from .pools.cases import BACKUP, PRIMARIES, SCRIPT, SECOND_VIP, TRACKED, VIP, Case, Step
+from .pools.director import Director, simulated_host
+
+ONE, TWO = PRIMARIES
+MH = "mh-fallback inhibit_on_failure"
+# The fields of a virtual server that no case sets.
+LEFT_OUT = """
+agent_check agent_damping agent_dry_run agent_floor agent_interval agent_send agent_step agent_threshold
+connect_timeout flag_1 flag_2 flag_3 fwmark group hashed ip_family mh_port ops persistence_engine
+persistence_granularity ports ports_address ports_protocol sh_fallback sh_port smtp_alert snat snat_address
+snmp_name sorry_server_inhibit sorry_server_lvs_method virtualhost warmup weight
+"""
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _host():
+    with simulated_host():
+        yield
+
+
+def make_case(features, *steps, start=()):
+    return Case(tuple(features.split()), (Step("start", "", *start), *itertools.starmap(Step, steps), Step("heal")))
+
+
+REGRESSIONS = {
+    **{
+        f"a hung script and {action}": make_case("track_script", ("hang", SCRIPT, action, 19))
+        for action in ("edit tracking", "edit name", "restart", "kill vrrp")
+    },
+    **{
+        f"a hung tracked check and {action}": make_case("track_check", ("hang", TRACKED, action, 19))
+        for action in ("edit name", "restart")
+    },
+    **{
+        f"a dead server and {action}": make_case("quorum sorry_server", ("fail", ONE, action, 9))
+        for action in ("edit check", "restart")
+    },
+    **{
+        f"a failback and {action}": make_case("peer vrrp_sync_group", start=(action, 2))
+        for action in ("edit member", "edit group", "restart")
+    },
+    "a hung script runs at every interval": make_case("track_script", ("hang", SCRIPT)),
+    "quorum_down of the old port comes first": make_case("", ("edit", "port")),
+    "a drain with data_path": make_case("data_path", ("drain", ONE)),
+    "a drain lets the backup pool take over": make_case("backup_real_server", ("drain", ONE), ("drain", TWO)),
+    "mh starts during a drain": make_case(MH, ("drain", ONE)),
+    "mh with a new weight during a drain": make_case(MH, ("drain", ONE), ("weight", ONE)),
+    "mh with a backup pool that has served": make_case(f"{MH} backup_real_server quorum", ("fail", ONE)),
+    "persistent clients": make_case("backup_real_server inhibit_on_failure persistence_timeout quorum", ("fail", ONE)),
+    "quorum_of with ha_suspend": make_case("ha_suspend quorum quorum_of", ("fail", ONE)),
+    "a restart during a slow start": make_case("slow_start", ("drain", ONE), ("drain", ONE, "restart", 0.5)),
+    "a restart with a dead backup server": make_case("backup_real_server", ("fail", BACKUP, "restart", 9)),
+    "a restart before one failed attempt": make_case("", ("blip", ONE, "restart", 0.1)),
+    "a restart at the floor": make_case("floor", ("fail", ONE), ("fail", TWO, "restart", 9)),
+    "an edit of a dynamic check": make_case("misc_dynamic", ("misc_dynamic", ONE, "edit check", 9)),
+    "a dynamic weight at the floor": make_case(
+        "floor misc_dynamic", ("fail", ONE), ("fail", TWO), ("misc_dynamic", TWO, "edit other", 9)
+    ),
+}
+
+
+@pytest.mark.parametrize("name", REGRESSIONS)
+def test_a_case_that_revealed_a_fault(name):
+    properties.run(REGRESSIONS[name])
+
+
+@pytest.mark.parametrize("seed", range(0, len(cases.PAIRS) * cases.SEEDS_PER_FILE, 3 * cases.SEEDS_PER_FILE))
+def test_no_property_is_broken(seed):
+    properties.run(cases.draw(seed))
+
+
+def test_the_seeds_cover_every_pair_of_features():
+    for number, pair in enumerate(cases.PAIRS):
+        case = cases.draw(number * cases.SEEDS_PER_FILE)
+        text = cases.write_file(case.features)
+        assert all(feature in (case.features if feature in cases.REQUESTS else text.split()) for feature in pair)
+
+
+def test_a_new_keyword_of_pools_is_generated_or_left_out_on_purpose():
+    declared = {field.name for field in dataclasses.fields(model.VirtualServer)}
+    (block,) = cases.read_document(cases.FEATURES, frozenset()).virtual_servers
+    assert {name for name in declared if not getattr(block, name)} == set(LEFT_OUT.split())
+
+
+def test_a_failure_replays_and_shrinks(monkeypatch):
+    monkeypatch.setattr(Memory, "save", lambda _memory: None)
+    case = make_case("omega", ("fail", ONE), start=("restart", 1))
+    assert properties.find_violation(case) == properties.find_violation(case) != ""
+    assert cases.shrink(case, properties.find_violation) == Case((), case.steps[:1])
+
+
+def start(features, seconds=30, **faults):
+    director = Director(tuple(features.split()))
+    director.faults = {subject: fault for fault, subject in faults.items()}
+    director.start()
+    director.clock.advance(seconds)
+    director.seen.clear()
+    return director
+
+
+@pytest.mark.parametrize("features", ["preempt_delay", "preempt_delay peer"])
+def test_a_restart_does_not_begin_preempt_delay_anew(features):
+    calm, restarted = start(features, 10), start(features, 10)
+    restarted.start()
+    for director in (calm, restarted):
+        director.clock.advance(60)
+    assert restarted.seen == calm.seen != []
+
+
+def test_a_member_that_joins_during_a_failback_takes_over_with_its_group():
+    director = Director(("peer", "preempt_delay", "vrrp_sync_group"))
+    director.edits = frozenset({"member"})
+    director.start()
+    director.clock.advance(10)
+    director.edit("member")
+    director.clock.advance(11)
+    assert director.addresses == {VIP, SECOND_VIP}
+
+
+def test_a_reload_during_the_offer_of_an_impaired_group_leaves_no_member_standing_by():
+    director = start("vrrp_sync_group")
+    director.has_rival = False
+    director.vrrp.last_resort.report("checker", "no table")
+    director.clock.advance(8)
+    director.edit("member")
+    director.has_rival = True
+    director.clock.advance(8)
+    assert not director.addresses
+    director.vrrp.last_resort.report("checker", "")
+    director.clock.advance(30)
+    assert director.addresses == {VIP}
+
+
+@pytest.mark.parametrize("text", ["", "no JSON", '["routers",[1,2]]'], ids=["older version", "damaged", "other form"])
+def test_what_is_down_stays_down_without_usable_records(text):
+    director = start("track_script", hang=SCRIPT, fail=ONE)
+    director.memories.update(checker=text, vrrp=text)
+    director.start()
+    director.clock.advance(30)
+    assert [event[1:] for event in director.seen] == [("quorum", "up"), ("instance", "fault")]
+
+
+def test_an_edit_that_repairs_a_check_brings_the_server_back_at_once():
+    director = start("HTTP_GET rise", fail=ONE)
+    director.faults.clear()
+    director.edit("check")
+    assert ONE not in director.weights
+    director.clock.advance(0.1)
+    assert ONE in director.weights
+
+
+def test_a_dead_server_stays_out_when_the_port_of_its_service_changes():
+    director = start("", fail=ONE)
+    director.edit("port")
+    assert [list(servers) for servers in director.ipvs.destinations.values()] == [[(TWO, 80)]]
+
+
+def test_the_services_of_data_path_do_not_hide_that_all_servers_are_drained():
+    director = start("data_path")
+    for address in PRIMARIES:
+        director.toggle_drain(address)
+    assert director.checker.list_drained() == [f"[{VIP}]:tcp:80"]
+
+
+@pytest.mark.parametrize(("sysctl", "failed", "count"), [("0", ONE, 1), ("1", ONE, 0), ("0", "", 0)])
+def test_persistent_clients_of_a_failed_server_are_a_problem(tmp_path, sysctl, failed, count):
+    checker = start("inhibit_on_failure persistence_timeout", fail=failed).checker
+    path = tmp_path / "proc/sys/net/ipv4/vs/expire_quiescent_template"
+    path.parent.mkdir(parents=True)
+    path.write_text(sysctl)
+    assert len(list(list_stuck_clients(checker.document, checker.plan.services, checker.states, tmp_path))) == count
