@@ -15,6 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 from lvs_agent.checker_process.host_settings_io import list_stuck_clients
 from lvs_agent.memory import Memory
+from lvs_agent.pool.weights import slow_start_share
 
 from .pools import cases, properties
 from .pools.cases import BACKUP, PRIMARIES, SCRIPT, SECOND_VIP, TRACKED, VIP, Case, Step
@@ -188,3 +189,7 @@ def test_persistent_clients_of_a_failed_server_are_a_problem(tmp_path, sysctl, f
     path.parent.mkdir(parents=True)
     path.write_text(sysctl)
     assert len(list(list_stuck_clients(checker.document, checker.plan.services, checker.states, tmp_path))) == count
+
+
+def test_a_slow_start_reaches_the_full_weight_however_its_end_is_rounded():
+    assert {slow_start_share(4, 10, since / 7, since / 7 + 4) for since in range(500)} == {10}

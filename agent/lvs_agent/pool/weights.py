@@ -107,6 +107,6 @@ def slow_start_pause(slow_start: float) -> float:
 
 def slow_start_share(slow_start: float, weight: int, since: float | None, now: float) -> int:
     """The weight of a server whose slow start began at `since`: at least 1, so that it gets connections."""
-    if since is None or weight <= 1 or now - since >= slow_start:
+    if since is None or weight <= 1 or now >= since + slow_start:  # rounds as the timer of the last step does
         return weight
     return max(1, int(weight * (now - since) / slow_start))
