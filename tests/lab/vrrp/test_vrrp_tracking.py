@@ -27,6 +27,7 @@ global_defs {{
 vrrp_script weighted {{
     script "/usr/bin/test -e {folder}/weighted"
     interval 0.2
+    timeout 5
     fall 2
     rise 2
     weight -20
@@ -34,6 +35,7 @@ vrrp_script weighted {{
 vrrp_script vital {{
     script "/usr/bin/test -e {folder}/vital"
     interval 0.2
+    timeout 5
 }}
 vrrp_instance VI_1 {{
     version 3
