@@ -8,3 +8,7 @@ bugfixes:
     clients from any director.
   - A real server that changes from NAT or TUN to DR under traffic no longer loses its new clients. The director gets a host
     route to it, with protocol number 77.
+  - The guard of a change runs new and changed health checks itself, with either engine. A wrong check with retries or a long
+    ``delay_loop`` is reverted on the first director, and the rejection has its result.
+minor_changes:
+  - The variable ``lvs_accept_regressions`` names services and real servers that a change may take out of service.

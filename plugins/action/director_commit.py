@@ -15,11 +15,12 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH, without_texts
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
-from ansible_collections.lvs.cluster.plugins.module_utils.change import state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, state_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import guard, old_python, steps
@@ -45,6 +46,11 @@ class ActionModule(KeepalivedConfig):
         change = args["change"] = dict(args.get("change") or {})
         earlier = inventory.plain(change.pop("preview", None))
         state = args.get("state", "present")
+        self._accepted = inventory.plain(self._templar.template(self._variables.get(acceptance.VARIABLE) or []))
+        if error_message := acceptance.find_error(self._accepted):
+            if state == "present":
+                return {**result, "failed": True, "msg": error_message}
+            self._accepted = []  # a wrong value must not prevent a revert
         try:
             if state == "present":
                 answer = self._install(args, earlier)
@@ -140,8 +146,18 @@ class ActionModule(KeepalivedConfig):
         if preview["orders"] or preview["_diffs"] or args["change"].get("hold"):
             args = {**args, **self._plan_watch(args, old, wanted, preview)}
             preview["watched"] = float(args["watch"])
+            # With its secrets, so that a check counts as new if its password may have changed.
+            unmasked = None if text is None or self._task.check_mode else guard.document(text, path, config_id)
+            if unmasked and guard.has_checks_to_try(old, unmasked, others=bool(preview["_diffs"])):
+                args["_expected"]["trial_code"] = self._provide_agent_code(args)
         answer = {} if self._task.check_mode else self._apply(args, text, preview)
         return {**preview, **answer, **({"revision": ""} if answer.get("failed") else {})}
+
+    def _provide_agent_code(self, args: Values) -> str:
+        """Return the path of this version's code on the director. Without the agent, send it for this task only."""
+        if args.get("_version"):
+            return layout.version_directory(args["_version"])
+        return self._send(archive.build().compress(), "checks.zip.gz")
 
     def _plan_watch(self, args: Values, old: Any, wanted: Any, preview: Values) -> Values:
         """The options that say what to watch, and for how long."""
@@ -154,7 +170,10 @@ class ActionModule(KeepalivedConfig):
         expected = guard.build_expected_state(wanted, engine)
         if not preview["_anew"] and not others and guard.changes_only_services(old, wanted):
             expected = replace(expected, routers=())
-        listen = guard.build_expected_state(old, engine).interfaces if old else ()
+        previous = guard.build_expected_state(old, engine) if old else ExpectedState()
+        removed = guard.list_removed_servers(previous, expected)
+        expected = replace(expected, removed=removed, accepted=tuple(self._accepted))
+        listen = previous.interfaces
         return {"watch": int(seconds + 0.999), "_expected": {**expected.as_json(), "listen": list(listen)}}
 
     def _apply(self, args: Values, text: str | None, preview: Values) -> Values:

@@ -62,7 +62,7 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
     services = bridge.checks.plan(new).services.values()
     servers = {
         place.key: frozenset(
-            format_endpoint(*destination.key)
+            format_endpoint(*bridge.checks.destination_in(service, place.key, name).key)
             for name, destination in service.destinations.items()
             if destination.weight and not name.startswith("sorry ")
         )
@@ -88,6 +88,18 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
     )
 
 
+def list_removed_servers(old: ExpectedState, new: ExpectedState) -> dict[ServiceKey, frozenset[str]]:
+    """Return `ExpectedState.removed`."""
+    return {key: servers - new.servers[key] for key, servers in old.servers.items() if key in new.servers}
+
+
+def has_checks_to_try(old: model.Document | None, new: model.Document, *, others: bool) -> bool:
+    """Return whether the guard may find new or changed checks. others: scripts or settings change too."""
+    if old is None:
+        return False
+    return bool(bridge.changed_checks.select(bridge.checks.plan(old), bridge.checks.plan(new), has_new_scripts=others))
+
+
 def changes_only_services(old: model.Document | None, new: model.Document) -> bool:
     """Whether the files differ in nothing that can disturb VRRP: only inside of virtual servers that both have."""
     if old is None or replace(old, virtual_servers=new.virtual_servers) != new:
@@ -103,6 +115,7 @@ def watch_time(
     The time is long enough for every new check to run once, but at most `limit`. restarts: the engine is restarted, so
     every check is new. Checks of a new service do not count, because no client uses that service yet. others:
     scripts or settings of the host change too, so tracked scripts and checks get the time to fail.
+    A changed check that the guard tries by itself needs no warning. Any other gets the time for its retries.
     """
     before = None if old is None else bridge.checks.plan(old)
     old_checks = {} if before is None or restarts else before.checks
@@ -120,11 +133,18 @@ def watch_time(
     longest = 0.0
     for key, (schedule, check) in bridge.checks.plan(new).checks.items():
         is_new = old_checks.get(key) != (schedule, check) or (others and isinstance(check, bridge.MiscCheck))
-        if before is not None and key.service in before.services and is_new:
-            longest = max(longest, schedule.warmup + _attempt_time(check) + 1.0)
-    needed = max(*needs, longest)
+        if before is None or key.service not in before.services or not is_new:
+            continue
+        seconds = schedule.warmup + _attempt_time(check) + 1.0
+        if key in before.checks:
+            needs.append(seconds)
+        elif bridge.changed_checks.can_try(check):
+            longest = max(longest, seconds)
+        else:
+            needs.append(seconds + schedule.retry * (schedule.delay_before_retry + _attempt_time(check)))
+    needed = max(needs)
     if needed <= limit:
-        return needed, ""
+        return min(max(needed, longest), limit), ""
     return limit, f"a new check may take {needed:.0f} s to fail; the change is watched for {limit:.0f} s only"
 
 

@@ -26,11 +26,12 @@ from ..paths import UNIT_FOLDER
 from ..text import from_octets, octets
 from . import addresses_io, adverts, history_io, install_io, methods_io, present_io, state_io, undo, watch
 from .history_io import STORE
-from .judge import SELF, describe_instance, holders
+from .judge import SELF, describe_instance, describe_results, holders
 from .observer import Observer
 from .revision import push
 from .standing import compare_routers
 from .state_io import STATE, ChangeError
+from .trial_io import Trial
 
 if TYPE_CHECKING:
     from .judge import ExpectedState, View
@@ -41,6 +42,8 @@ HANG_TIMEOUT = 120
 """If the guard takes this many seconds longer than planned, the kernel's alarm makes it revert the change."""
 PROMPT_CONFIRMATION_TIME = 0.8
 """The time in seconds that a good change waits for its confirmation before the next observation begins."""
+LATE_RESULT_TIMEOUT = 10.0
+"""The time in seconds that the report of a revert waits for the results of the new checks."""
 BRIDGE_MARGIN = 15.0
 """The time in seconds beyond the master down interval in which an engine must add the addresses again."""
 
@@ -54,6 +57,7 @@ class Change:
     """A change of this director from one revision to another.
 
     token: names the change in orders. restart: restart the engine in any case. discard: forget `before` afterwards.
+    trial_code: the agent's code for a Trial, or '' if no check is new.
     """
 
     before: Revision
@@ -63,6 +67,7 @@ class Change:
     hold: Hold | None = None
     restart: bool = False
     discard: bool = False
+    trial_code: str = ""
 
     @property
     def next_history(self) -> tuple[Revision, ...]:
@@ -87,6 +92,10 @@ class Director:
         self.observer = Observer(expected, interfaces)
         self.warnings: list[str] = []
         self._is_armed = False
+        self._trial: Trial | None = None
+        self._is_trying = False
+        self._late_trial: Trial | None = None
+        """The trial, if the change was reverted before its result."""
         self._prompt_until = 0.0
         old, new = change.before.routers, change.wanted.routers
         changed = compare_routers(old, new)
@@ -104,9 +113,24 @@ class Director:
         """Observe the director, see Observer.observe."""
         view = self.observer.observe(seconds)
         self._has_held.update(place.split()[0] for place, who in view.holders.items() if SELF in who)
-        return view
+        if self._trial is None:
+            return view
+        result = self._trial.poll()
+        if result is None:
+            return replace(view, is_trying=True)
+        if self._is_trying and result.warning:
+            self.warnings.append(self._mask(result.warning))
+        self._is_trying = False
+        return replace(view, failing=result.failing)
 
     def apply(self) -> None:
+        """Install the new revision, and start the trial of its new checks."""
+        self._install_wanted()
+        if self.change.trial_code:
+            self._trial = Trial(self.change.trial_code, self.change.before, self.change.wanted)
+            self._is_trying = True
+
+    def _install_wanted(self) -> None:
         """Install the new revision. With a hold, its instances stay in FAULT."""
         change = self.change
         try:
@@ -186,6 +210,8 @@ class Director:
     def revert(self, reasons: tuple[str, ...]) -> list[str]:
         """Install the old revision again. Returns the errors."""
         alarm(0)
+        if self._is_trying:
+            self._late_trial = self._trial
         undo.log_revert(self._mask("; ".join(reasons)))
         try:
             self._install(self.change.before)
@@ -233,6 +259,9 @@ class Director:
         change = self.change
         if state == watch.CONFIRMED and change.hold is None:
             self._commit()
+        if state == watch.BACK and self._late_trial is not None:
+            for service, results in self._late_trial.finish(LATE_RESULT_TIMEOUT).failing.items():
+                reasons += (f"new checks of {service} fail: {describe_results(results)}",)
         document = {
             "state": state,
             "reasons": [self._mask(reason) for reason in reasons],

@@ -19,6 +19,7 @@ from ..problems.declaration import FOREVER, Source
 from ..problems.finding import Finding, drop_covered, make_finding
 from ..segment.frames import SHARED_MAC
 from ..service_key import ServiceKey
+from . import acceptance
 
 NOBODY: frozenset[str] = frozenset()
 SELF = "this host"
@@ -71,6 +72,12 @@ class View:
     """The interface and the reasons of each instance in FAULT, if the engine reports any besides a hold."""
     problems: tuple[Finding, ...] | None = None
     """The agent's list of problems. None if there is no complete one."""
+    failing: Mapping[ServiceKey, Mapping[str, str]] = field(default_factory=dict)
+    """The servers that fail a new check in the guard's own trial, with the result. The engine may still use them."""
+    is_trying: bool = False
+    """That trial still runs."""
+    reasons: Mapping[str, str] = field(default_factory=dict)
+    """Why the agent has taken servers out, by `ADDRESS:PORT`, or `ADDRESS` for the port 0."""
 
 
 @dataclass(frozen=True)
@@ -80,6 +87,8 @@ class ExpectedState:
     direct: the probes of services whose real servers use DR or TUN and therefore answer the client without the
     director. held: the instances that are kept in FAULT on purpose; their sync groups follow them.
     pools: the agent's name of the virtual server, for each service with backup servers.
+    removed: the servers that only the previous configuration has.
+    accepted: the value of lvs_accept_regressions.
     """
 
     engine: str = ""
@@ -92,6 +101,8 @@ class ExpectedState:
     direct: tuple[ServiceKey, ...] = ()
     held: tuple[str, ...] = ()
     pools: Mapping[ServiceKey, str] = field(default_factory=dict)
+    removed: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
+    accepted: tuple[str, ...] = ()
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> ExpectedState:
@@ -105,6 +116,8 @@ class ExpectedState:
             probes=tuple(map(ServiceKey.parse, data.get("probes", ()))),
             advert_int=data.get("advert_int", 1.0),
             direct=tuple(map(ServiceKey.parse, data.get("direct", ()))),
+            removed={ServiceKey.parse(name): frozenset(servers) for name, servers in data.get("removed", {}).items()},
+            accepted=tuple(data.get("accepted", ())),
             pools={ServiceKey.parse(name): pool for name, pool in data.get("pools", {}).items()},
         )
 
@@ -119,6 +132,8 @@ class ExpectedState:
             "probes": list(map(str, self.probes)),
             "advert_int": self.advert_int,
             "direct": list(map(str, self.direct)),
+            "removed": {str(key): sorted(servers) for key, servers in self.removed.items()},
+            "accepted": list(self.accepted),
             "pools": {str(key): pool for key, pool in self.pools.items()},
         }
 
@@ -126,7 +141,23 @@ class ExpectedState:
 def complaints(before: View, started: View, after: View, expected: ExpectedState) -> tuple[Finding, ...]:
     """Everything that is worse in `after` than in `before`. started: the first view after the change."""
     basic = [*_engine(before, started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
-    return (*basic, *_services(before, after, expected))
+    return (*basic, *(complaint for complaint, _names in _services(before, after, expected)))
+
+
+def suggest_remedies(before: View, after: View, expected: ExpectedState) -> list[str]:
+    """Say how to proceed if services have become worse, with the value that accepts all of that."""
+    names = [name for _complaint, names in _services(before, after, expected) for name in names]
+    if not names:
+        return []
+    return [f"correct the configuration or repair the servers; {acceptance.format_remedy(names, expected.accepted)}"]
+
+
+def describe_results(results: Mapping[str, str]) -> str:
+    """Format the first different results of failed checks, each with one of its servers."""
+    servers: dict[str, str] = {}
+    for server, result in sorted(results.items()):
+        servers.setdefault(result, server)
+    return "; ".join([f"{server}: {result}" for result, server in servers.items()][:3])
 
 
 def find_patience(complaint: Finding, expected: ExpectedState) -> float:
@@ -214,16 +245,51 @@ def holders(view: View, address: str) -> frozenset[str]:
     return NOBODY.union(*(who for place, who in view.holders.items() if place.split()[0] == address))
 
 
-def _services(before: View, after: View, expected: ExpectedState) -> Iterator[Finding]:
-    for service, servers in expected.servers.items():
-        had, have = before.up.get(service, NOBODY) & servers, after.up.get(service, NOBODY) & servers
-        waiting = after.waiting.get(expected.pools.get(service, ""), NOBODY)
-        if had and not have:
-            yield make_finding(
-                "no-server", str(service), f"{service} has no server any more, it had {_format_servers(had)}"
-            )
-        elif lost := frozenset(server for server in had - have if not _is_waiting(server, waiting)):
-            yield make_finding("server-lost", str(service), f"{service} lost {_format_servers(lost)}")
+def _services(before: View, after: View, expected: ExpectedState) -> Iterator[tuple[Finding, list[str]]]:
+    """List the regressions of services that the operator has not accepted, each with the names that would accept it."""
+    found = [loss for service in expected.servers for loss in _find_lost_servers(before, after, expected, service)]
+    found += [(complaint, [complaint.subject]) for complaint in _find_silent_services(before, after, expected)]
+    for complaint, names in found:
+        if not acceptance.is_accepted([complaint.subject], expected.accepted):
+            yield complaint, names
+
+
+def _find_lost_servers(
+    before: View, after: View, expected: ExpectedState, service: ServiceKey
+) -> Iterator[tuple[Finding, list[str]]]:
+    """Compare the servers of one service. The name of a server does not accept the loss of the whole service."""
+    servers = expected.servers[service]
+    failing = after.failing.get(service, {})
+    had = before.up.get(service, NOBODY) & servers
+    have = (after.up.get(service, NOBODY) & servers).difference(failing)
+    waiting = after.waiting.get(expected.pools.get(service, ""), NOBODY).difference(failing)
+    if failing and not have and not waiting:  # also if failing servers have replaced the working ones
+        had |= before.up.get(service, NOBODY) & expected.removed.get(service, NOBODY)
+    if had and not have and not (failing and waiting):
+        text = f"{service} has no server any more, it had {_format_servers(had)}"
+        yield make_finding("no-server", str(service), text + _explain_loss(after, service, servers)), [str(service)]
+        return
+    lost = frozenset(
+        server
+        for server in had - have
+        if not _is_waiting(server, waiting) and not acceptance.is_accepted([server], expected.accepted)
+    )
+    if lost:
+        text = f"{service} lost {_format_servers(lost)}{_explain_loss(after, service, lost)}"
+        yield make_finding("server-lost", str(service), text), sorted(lost)
+
+
+def _explain_loss(view: View, service: ServiceKey, servers: frozenset[str]) -> str:
+    """Return the known results of these servers' checks in parentheses, or ''."""
+    results = {}
+    for server in servers:
+        by_engine = view.reasons.get(server) or view.reasons.get(server.rpartition(":")[0].strip("[]"))
+        if result := view.failing.get(service, {}).get(server, by_engine):
+            results[server] = result
+    return f" ({describe_results(results)})" if results else ""
+
+
+def _find_silent_services(before: View, after: View, expected: ExpectedState) -> Iterator[Finding]:
     local = before.local | after.local
     for probe in expected.probes:
         address = probe.address

@@ -138,6 +138,7 @@ class Observer:
             engine.waiting,
             engine.faults,
             engine.problems,
+            reasons=engine.reasons,
         )
 
     def _refresh_unit(self) -> None:
@@ -254,6 +255,7 @@ def parse_status(status: Status | None, restarts: int = 0) -> View:
         scripts=_verdicts(tracking, "script"),
         checks=_verdicts(tracking, "check"),
         waiting=list_waiting(checker.get("services", ()) if checker else ()),
+        reasons=engine_state.explain_servers(status),
         faults=_describe_faults(instances),
         problems=tuple(engine_state.list_problems(status)) if is_complete else None,
     )

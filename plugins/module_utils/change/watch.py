@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Protocol
 
 from ..problems.declaration import FOREVER
-from .judge import ABANDONED, RIVALS, SELF, ExpectedState, View, complaints, find_patience
+from .judge import ABANDONED, RIVALS, SELF, ExpectedState, View, complaints, find_patience, suggest_remedies
 
 if TYPE_CHECKING:
     from ..problems.finding import Finding
@@ -177,7 +177,10 @@ def _watch(world: World, before: View, expected: ExpectedState, times: Times, *,
         if had_rivals and not has_rivals:
             world.announce()
         since, had_rivals = _record_complaints(since, current, now), has_rivals
-        _check_patience(current, since, expected, now, over=now >= ends)
+        if after.is_trying:
+            ends = max(ends, now + OBSERVATION_TIME)
+        if overdue := _list_overdue(current, since, expected, now, over=now >= ends):
+            raise Regression(*overdue, *suggest_remedies(before, after, expected))
         if current and not good and now >= ends + GRACE_TIME:
             raise Regression(*(f"{complaint.text}, on and off" for complaint in current))
         if not current and now >= ends and not good:
@@ -201,17 +204,16 @@ def _record_complaints(since: Sightings, current: tuple[Finding, ...], now: floa
     return {key: [*since.get(key, ()), now][:MIN_OBSERVATIONS] for key in keys}
 
 
-def _check_patience(
+def _list_overdue(
     current: tuple[Finding, ...], since: Sightings, expected: ExpectedState, now: float, *, over: bool
-) -> None:
-    """Raises Regression with all complaints that have lasted longer than their patience."""
+) -> list[str]:
+    """List the texts of all complaints that have lasted longer than their patience."""
     overdue = []
     for complaint in current:
         patience = find_patience(complaint, expected)
         if over if patience == FOREVER else _has_lasted(since[complaint.code, complaint.subject], now, patience):
             overdue.append(complaint.text)
-    if overdue:
-        raise Regression(*overdue)
+    return overdue
 
 
 def _has_lasted(times: list[float], now: float, patience: float) -> bool:

@@ -189,6 +189,7 @@ def apply_step(task: Task) -> Values:
         expected = ExpectedState.of(options["_expected"])
         confirm = change.hold.seconds if change.hold else max(8.0, float(options["confirm_within"] - options["watch"]))
         interfaces = tuple(dict.fromkeys((*expected.interfaces, *options["_expected"]["listen"])))
+        change = replace(change, trial_code=options["_expected"].get("trial_code", ""))
         director_io.begin(change, expected, interfaces, watch.Times(float(options["watch"]), confirm))
         state = state_io.follow(options["watch"] + 6 * expected.advert_int + GUARD_TIMEOUT, (watch.GOOD, watch.BACK))
         for warning in state.get("warnings", ()):

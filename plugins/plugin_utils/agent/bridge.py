@@ -41,12 +41,13 @@ from lvs_agent.config.load import unsupported
 from lvs_agent.convert import conversion, names
 from lvs_agent.ipvs import restore
 from lvs_agent.ipvs.diff import Verb
-from lvs_agent.plan import checks, devices, table_diff, vrrp
+from lvs_agent.plan import changed_checks, checks, devices, table_diff, vrrp
 
 __all__ = [
     "Endpoint",
     "MiscCheck",
     "Verb",
+    "changed_checks",
     "checks",
     "conversion",
     "devices",

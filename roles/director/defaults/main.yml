@@ -6,6 +6,7 @@ director_sysctls: {}
 director_service_manager: systemd
 director_state: present
 director_watch: 20
+lvs_accept_regressions: []  # noqa: var-naming[no-role-prefix]
 director_confirm_within: 28
 director_force: false
 director_scripts: []

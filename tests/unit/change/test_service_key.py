@@ -78,3 +78,35 @@ def test_the_remedy_keeps_what_is_accepted_already():
     assert acceptance.format_remedy(["FWM 5"], [V4]).endswith(
         """-e '{"lvs_accept_regressions": ["10.0.0.1", "FWM 5"]}'"""
     )
+
+
+WEB = ServiceKey.parse("TCP 192.0.2.1:80")
+R1, R2, R3 = (f"10.0.0.{number}:80" for number in (1, 2, 3))
+
+
+@pytest.mark.parametrize(
+    ("servers", "failing", "accepted", "needed"),
+    [
+        ([R1, R2], [R1], [], [R1]),
+        ([R1, R2], [R1], [V4], []),
+        ([R1, R2], [R1], ["192.0.2.1"], []),
+        ([R1, R2], [R2], [R1], [R1, R2]),
+        ([R1, R2], [R1, R2], [R1, R2], [R1, R2, str(WEB)]),
+        ([R1, R2, R3], [R3], [], []),
+        ([R3], [R3], [], [str(WEB)]),
+    ],
+)
+def test_the_guard_names_the_value_that_accepts_a_loss(servers, failing, accepted, needed):
+    def expect(names):
+        removed = {WEB: frozenset({R1, R2}.difference(servers))}
+        expected = judge.ExpectedState(servers={WEB: frozenset(servers)}, removed=removed, accepted=names)
+        return judge.ExpectedState.of(expected.as_json())
+
+    before = judge.View(up={WEB: frozenset({R1, R2})})
+    after = judge.View(up={WEB: frozenset(servers)}, failing={WEB: dict.fromkeys(failing, "status 404")})
+    if needed:
+        (complaint,) = judge.complaints(before, after, after, expect(accepted))
+        assert "status 404" in complaint.text
+        assert judge.suggest_remedies(before, after, expect(accepted))[0].endswith(acceptance.format_remedy(needed))
+    assert judge.complaints(before, after, after, expect(needed or accepted)) == ()
+    assert judge.complaints(judge.View(), after, after, expect(())) == (), "a service that was down cannot get worse"

@@ -99,6 +99,10 @@ GONE = "the change was not confirmed within 5 s after its watch: whoever made it
         (Fake(refuses="no such word"), BACK, 0, "no such word"),
         (Fake({3: EMPTY}), BACK, 3.5, f"{WEB} has no server any more, it had a:80, b:80"),
         (Fake({3: FEWER}), BACK, 10, f"{WEB} lost b:80"),
+        # The trial of new checks decides, although the engine still uses the servers, and prolongs the watch.
+        (Fake({3: replace(GOOD_VIEW, failing={WEB: dict.fromkeys(ALL, "404")})}), BACK, 3.5, f"{WEB} has no server any more, it had a:80, b:80 (a:80: 404)"),
+        (Fake({0: replace(GOOD_VIEW, is_trying=True), 40: replace(GOOD_VIEW, failing={WEB: {"b:80": "404"}})}), BACK, 40, f"{WEB} lost b:80 (b:80: 404)"),
+        (Fake({0: replace(GOOD_VIEW, is_trying=True), 40: GOOD_VIEW}), CONFIRMED, -1, ""),
         (Fake({3: FEWER, 8: GOOD_VIEW}), CONFIRMED, -1, ""),
         (Fake({3: NO_ENGINE, 3.5: GOOD_VIEW}), CONFIRMED, -1, ""),
         (Fake({3: NO_ENGINE}), BACK, 3.5, "the engine agent does not run"),
@@ -114,7 +118,11 @@ def test_a_change_ends(world: Fake, state: str, back: float, reason: str) -> Non
     assert guard(world, GOOD_VIEW, WANTED, TIMES) == state
     assert world.back == world.announced == back
     assert world.states[0] == (WATCHING, ())
-    assert world.states[-1] == (state, (reason,) if reason else ())
+    last_state, reasons = world.states[-1]
+    if reason.startswith(str(WEB)):
+        *reasons, remedy = reasons
+        assert "lvs_accept_regressions" in remedy
+    assert (last_state, list(reasons)) == (state, [reason] if reason else [])
 
 
 PLACE = "192.0.2.80 eth0"
@@ -148,7 +156,9 @@ WITH_ADDRESS = replace(WANTED, addresses=("192.0.2.80",))
 def test_a_held_director_follows_the_holder(world: Fake, state: str, back: float, released: float, reason: str) -> None:
     assert guard_held(world, SERVED, WITH_ADDRESS, ("V",), TIMES) == state
     assert (world.back, world.released) == (back, released)
-    assert [reason in text for text in world.states[-1][1]] == ([True] if reason else [])
+    assert [reason in text for text in world.states[-1][1] if "lvs_accept_regressions" not in text] == (
+        [True] if reason else []
+    )
 
 
 def test_the_holder_is_announced_after_a_moment_with_two() -> None:
