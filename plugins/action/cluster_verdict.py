@@ -97,6 +97,8 @@ def _judge_change(
         found = regressions.find_regressions(baseline.get(survey.name, {}), after, changed)
         if found:
             accepted = plain(hostvars[found[0].directors[0]].get(acceptance.VARIABLE) or [])
+            if acceptance.find_error(accepted):  # a wrong value must not prevent a revert
+                accepted = []
             rejections.update(regressions.format_rejections(found, accepted))
         if rejections.keys() & survey.directors.keys():
             to_revert += survey.directors

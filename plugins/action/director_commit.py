@@ -173,6 +173,8 @@ class ActionModule(KeepalivedConfig):
         previous = guard.build_expected_state(old, engine) if old else ExpectedState()
         removed = guard.list_removed_servers(previous, expected)
         expected = replace(expected, removed=removed, accepted=tuple(self._accepted))
+        if not args["change"].get("discard"):  # a revert has nothing better to return to
+            expected = guard.add_replacements(expected, previous, wanted)
         listen = previous.interfaces
         return {"watch": int(seconds + 0.999), "_expected": {**expected.as_json(), "listen": list(listen)}}
 

@@ -93,6 +93,33 @@ def list_removed_servers(old: ExpectedState, new: ExpectedState) -> dict[Service
     return {key: servers - new.servers[key] for key, servers in old.servers.items() if key in new.servers}
 
 
+def add_replacements(expected: ExpectedState, previous: ExpectedState, new: model.Document) -> ExpectedState:
+    """Add the new services that take the place of removed ones, as far as one director can judge them.
+
+    It cannot judge a service whose servers start as down, nor one on another VIP, which the master may not have yet.
+    """
+    vips = {item.address for router in new.vrrp_instances for item in router.virtual_ipaddress}
+    vips.update(item.address for router in new.vrrp_instances for item in router.virtual_ipaddress_excluded)
+    starts_down = {server.find_address() for server in new.virtual_servers if _starts_down(server)}
+    removed = [key for key in previous.servers if key.address and key not in expected.servers]
+    replaces = {}
+    for key, servers in expected.servers.items():
+        if key in previous.servers or not key.address or {key.address, None} & starts_down:
+            continue
+        for old in removed:
+            leaves_vip = old.address in vips and key.address not in vips and servers & previous.servers[old]
+            if key.address == old.address or leaves_vip:
+                replaces[key] = old
+    probes = tuple(key for key in previous.probes if key in replaces.values())
+    direct = tuple(key for key in probes if key in previous.direct)
+    return replace(expected, replaces=replaces, probes=expected.probes + probes, direct=expected.direct + direct)
+
+
+def _starts_down(server: model.VirtualServer) -> bool:
+    blocks = [server, *server.all_servers, *(check for real in server.all_servers for check in real.checks)]
+    return bool(server.ha_suspend) or any(getattr(block, "alpha", False) for block in blocks)
+
+
 def has_checks_to_try(old: model.Document | None, new: model.Document, *, others: bool) -> bool:
     """Return whether the guard may find new or changed checks. others: scripts or settings change too."""
     if old is None:

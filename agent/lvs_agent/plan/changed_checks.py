@@ -24,9 +24,11 @@ def can_try(check: Check) -> bool:
 
 
 def select(old: Plan, new: Plan, *, has_new_scripts: bool) -> Checks:
-    """Return the new and changed checks of the services that both plans have."""
+    """Return the new and changed checks of the services that both plans have, or that may replace another."""
     known = {key for service in old.services.values() for key in service.keys}
     kept = {name for name, service in new.services.items() if known.intersection(service.keys)}
+    if known.difference(key for service in new.services.values() for key in service.keys):
+        kept = set(new.services)
     selected = {}
     for key, (schedule, check) in new.checks.items():
         is_new = key not in old.checks or (has_new_scripts and isinstance(check, MiscCheck))

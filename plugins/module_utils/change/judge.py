@@ -88,6 +88,7 @@ class ExpectedState:
     director. held: the instances that are kept in FAULT on purpose; their sync groups follow them.
     pools: the agent's name of the virtual server, for each service with backup servers.
     removed: the servers that only the previous configuration has.
+    replaces: for a new service, the one whose place it takes. That is among the probes too.
     accepted: the value of lvs_accept_regressions.
     """
 
@@ -103,6 +104,7 @@ class ExpectedState:
     pools: Mapping[ServiceKey, str] = field(default_factory=dict)
     removed: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
     accepted: tuple[str, ...] = ()
+    replaces: Mapping[ServiceKey, ServiceKey] = field(default_factory=dict)
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> ExpectedState:
@@ -117,6 +119,7 @@ class ExpectedState:
             advert_int=data.get("advert_int", 1.0),
             direct=tuple(map(ServiceKey.parse, data.get("direct", ()))),
             removed={ServiceKey.parse(name): frozenset(servers) for name, servers in data.get("removed", {}).items()},
+            replaces={ServiceKey.parse(new): ServiceKey.parse(old) for new, old in data.get("replaces", {}).items()},
             accepted=tuple(data.get("accepted", ())),
             pools={ServiceKey.parse(name): pool for name, pool in data.get("pools", {}).items()},
         )
@@ -133,6 +136,7 @@ class ExpectedState:
             "advert_int": self.advert_int,
             "direct": list(map(str, self.direct)),
             "removed": {str(key): sorted(servers) for key, servers in self.removed.items()},
+            "replaces": {str(new): str(old) for new, old in self.replaces.items()},
             "accepted": list(self.accepted),
             "pools": {str(key): pool for key, pool in self.pools.items()},
         }
@@ -249,9 +253,33 @@ def _services(before: View, after: View, expected: ExpectedState) -> Iterator[tu
     """List the regressions of services that the operator has not accepted, each with the names that would accept it."""
     found = [loss for service in expected.servers for loss in _find_lost_servers(before, after, expected, service)]
     found += [(complaint, [complaint.subject]) for complaint in _find_silent_services(before, after, expected)]
+    for new, old in expected.replaces.items():
+        fault = _compare_replacement(before, after, expected, new)
+        if fault and not acceptance.is_accepted([str(old)], expected.accepted):
+            text = f"{old} worked, and {new}, which replaces it, {fault}"
+            found.append((make_finding("service-lost", str(new), text), [str(new)]))
     for complaint, names in found:
         if not acceptance.is_accepted([complaint.subject], expected.accepted):
             yield complaint, names
+
+
+def _compare_replacement(before: View, after: View, expected: ExpectedState, new: ServiceKey) -> str:
+    """Say how a new service is worse than the one that it replaces, or return ''.
+
+    A backup's own connections go through its own table, so it can try the service before any client gets there.
+    """
+    old = expected.replaces[new]
+    if not before.up.get(old):
+        return ""
+    if not after.up.get(new, NOBODY).difference(after.failing.get(new, {})):
+        return f"has no server{_explain_loss(after, new, expected.servers[new])}"
+    if new.address != old.address:
+        is_unowned = holders(before, old.address) and not holders(after, new.address)
+        return "is on an address that no host has" if is_unowned else ""
+    is_comparable = (new in expected.direct) == (old in expected.direct) and old not in before.local
+    if is_comparable and before.reached.get(old) and after.reached.get(new) is False:
+        return "accepts no connection"
+    return ""
 
 
 def _find_lost_servers(
@@ -294,7 +322,7 @@ def _find_silent_services(before: View, after: View, expected: ExpectedState) ->
     for probe in expected.probes:
         address = probe.address
         # A director that is also a real server may have answered the probe itself.
-        if probe in local:
+        if probe in local or probe in expected.replaces.values():
             continue
         has_it = SELF in holders(after, address)
         moved = (SELF in holders(before, address)) != has_it

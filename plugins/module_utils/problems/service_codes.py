@@ -81,7 +81,7 @@ CODES = (
         "service-lost",
         ERROR,
         Source.GUARD,
-        "A service accepted the director's own connections before a change, and does not after it.",
+        "A service worked on this director before a change. Now it does not, or its replacement does not.",
         "correct the ports and the forwarding method of its servers",
         patience=2.5,
     ),

@@ -9,6 +9,7 @@ import functools
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     director_needs,
@@ -125,6 +126,8 @@ def check_all(inventory: Inventory) -> Outcome:
                     inventory.marks(host)
                     inventory.opens_ports(host)
                     inventory.list_probe_hosts(host)
+                    if mistake := acceptance.find_error(inventory.variables(host).get(acceptance.VARIABLE) or []):
+                        raise ValueError(mistake)
                 total.errors.extend(real_server_findings.mark_errors(served, inventory.marks(directors[0])))
                 total.cluster_warnings.extend(real_server_findings.warnings(served, inventory, directors[0]))
             except ValueError as error:

@@ -143,6 +143,8 @@ def cluster(tmp_path_factory):
     cluster = boot(tmp_path_factory.mktemp("sabotage") / "lab")
     first = play(cluster, "site", director_confirm_within=30 * SLOWER)
     assert first.good, first.output
+    for name in plays.SERVERS:  # these services would repair some of the damage
+        cluster.ssh(name, "systemctl stop lvs-addresses@default lvs-way-back@default")
     yield cluster
     cluster.down()
 
