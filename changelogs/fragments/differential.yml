@@ -5,5 +5,5 @@ bugfixes:
   - lvs-agent - ``full_command`` and ``param_match initial`` without parameters match a process that has arguments.
   - lvs-agent - ``track_process`` does not count zombies, does not fail over when a process is replaced without a gap, and keeps its verdict when its block is edited.
   - lvs-agent - a reload sets missing addresses, routes and rules that have ``no_track``.
-  - lvs-agent - an instance that a reload removes while it is in FAULT is not notified of FAULT again.
+  - lvs-agent - an instance that a reload removes while it is in FAULT is not notified of FAULT again, and a sync group whose state a reload changes is notified once.
   - lvs-agent - commands and IPVS work on 32-bit systems with a 64-bit ``time_t``, and announced routes are read correctly on big-endian systems.

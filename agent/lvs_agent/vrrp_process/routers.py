@@ -130,6 +130,7 @@ class Routers:
         )
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
+        self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
         self.reloads = 0
         self._resumed: Mapping[str, str] = {}
         self._routes_audit_at = 0.0
@@ -198,7 +199,7 @@ class Routers:
             self._deliver(name, Shutdown())
             del self.routers[name]
         self._removed = {}
-        groups = self._group_states()
+        self._notified_groups = self._group_states()
         self._rename(names)
         self.returning.replace_holds({names[name]: hold for name, hold in holds.items() if name in names})
         self.plan, self.members = plan, plan.members
@@ -221,7 +222,7 @@ class Routers:
             if router.settings() != router.router.settings:
                 self._deliver(name, ConfigChanged(router.settings(), self._effective(router)[0]))
             self._settle(router)
-        self._regroup(groups)
+        self._regroup()
         self._add_routers(plan, new)
         self._start(new, {})
         self.returning.regroup(self.members)
@@ -256,14 +257,14 @@ class Routers:
                 states[each.name] = group.state({name: self.routers[name].router for name in members})
         return states
 
-    def _regroup(self, before: Mapping[str, State]) -> None:
+    def _regroup(self) -> None:
         """Align the members of changed sync groups. As in keepalived, there is no MASTER notice for a new group."""
         for name in list(self.routers):
             self._deliver(name, group.Regrouped())
         after = self._group_states()
         for each in self.plan.groups:
             state = after.get(each.name)
-            if state in (State.BACKUP, State.FAULT) and state is not before.get(each.name):
+            if state in (State.BACKUP, State.FAULT) and state is not self._notified_groups.get(each.name):
                 self.notices.group(each, _GROUP_NOTICES[state])
 
     def _configure_host(self) -> None:
@@ -596,6 +597,7 @@ class Routers:
                 log.info(events.VRRP_GROUP, each.name, before.value, after.value)
                 if self.continuity.record_notice(f"group {each.name}", name, notice):
                     self.notices.group(each, notice)
+                self._notified_groups[each.name] = after
 
     def _notify(self, name: str, notify: Notify) -> None:
         router = self.routers[name]

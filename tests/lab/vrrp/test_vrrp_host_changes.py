@@ -65,3 +65,14 @@ def test_an_instance_that_is_removed_in_fault_is_not_notified_again(start):
     stage.step("become less.conf; stop")
     assert wait(lambda: '"V" STOP' in stage.director.read("states"), 5, 0.1) is not None, "the last notice"
     assert stage.director.read("states").count('"W"') == 1
+
+
+def test_a_group_whose_fault_ends_by_a_reload_is_notified_once(start):
+    rest = (
+        vrrp() + vrrp(name="X", vrid=53, addresses="10.0.0.103") + block("vrrp_sync_group G", block("group", "W", "X"))
+    )
+    faulty, sound = (vrrp(lines, "W", 52, "10.0.0.102") for lines in (tracked("interface", "eth1"), ""))
+    stage = start(faulty + rest, sound=sound + rest)
+    stage.step("become sound.conf")
+    assert wait(lambda: '"G" MASTER' in stage.director.read("states"), 5, 0.1) is not None
+    assert stage.director.read("states").count('"G" BACKUP') == 1
