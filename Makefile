@@ -7,7 +7,7 @@ PACKAGES = -p lvs_agent -p testrun -p ansible_collections.lvs.cluster.plugins
 SCRIPTS = tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
 KERNEL_TESTS = $(patsubst %,tests/lab/%.py,ipvs/test_ipvs_kernel ipvs/test_ipvs_sync vrrp/test_vrrp_features vrrp/test_vrrp_vmac vrrp/test_vrrp_devices)
 
-.PHONY: help demo probe test test-all unit coverage lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo probe test test-all unit coverage lint mypy sanity conformance parity differential interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
 
 help:                  # this list
 	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
@@ -56,6 +56,9 @@ conformance: setup     # VRRP row by row: the agent, Debian's keepalived and FRR
 parity: setup          # what happens to a director, on Debian 12's and 13's keepalived and on the agent (docs/parity.md)
 	@tools/setup trixie
 	@cd tests && python -m parity --page ../docs/parity.md $(ROWS)
+
+differential: setup    # generated files and events, on keepalived and on the agent (docs/differential.md)
+	@cd tests && python -m parity.search $(or $(SEEDS),0-199)
 
 interop: setup         # our agent on one segment with keepalived, and with FRR (docs/interop*.md)
 	@tools/setup frr

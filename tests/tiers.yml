@@ -176,6 +176,7 @@ tiers:
   tests/lab/agent/test_repeated_signals.py: all
   tests/lab/agent/test_restart_adverts.py: all
 
+  tests/lab/beside_keepalived/test_differential.py: {test_table: all}
   tests/lab/beside_keepalived/test_parity.py: all
 
   tests/lab/checks/test_checker_follows.py: all

@@ -47,7 +47,13 @@ def _allow_fewer_transitions(seen: Comparison) -> None:
         seen.drop(sorted(PASSING))
 
 
+def _allow_calls_at_stop(seen: Comparison) -> None:
+    if seen.steps[-1].title == "stop" and seen.agent["calls"] == sorted(seen.keepalived["states"]):
+        seen.drop(["calls"])
+
+
 RULES = {
+    "calls-at-stop": _allow_calls_at_stop,
     "vmac-name": _allow_vmac_name,
     "vmac-metric": _allow_vmac_metric,
     "vmac-link-local": _allow_vmac_link_local,

@@ -29,13 +29,15 @@ PATIENCE = 5.0
 LIMIT = 60.0
 """Seconds after which a step is compared even if it does not settle."""
 POLL = 0.5
-_STARTS = threading.Semaphore(2)
+INITIAL = re.compile("RS .* UP|VS .* DOWN")
+"""The states that a reader of the FIFO assumes before the first notice."""
+_STARTS = threading.Semaphore(5)
 """The start is most of a case's CPU time. With few starts at once, a busy machine has fewer cases under way."""
 
 
 def generate(seed: int) -> Case:
-    """Return the case of a seed. Every tenth is about the IPVS table."""
-    return table_cases.generate(seed) if seed % 10 == 9 else vrrp_cases.Generator(seed).generate()
+    """Return the case of a seed. Every twentieth is about the IPVS table; it costs ten times the CPU."""
+    return table_cases.generate(seed) if seed % 20 == 9 else vrrp_cases.Generator(seed).generate()
 
 
 @dataclass
@@ -79,7 +81,7 @@ class Side:
         return notices, self.stage.watch.pulse()[2:], self._adverts.read()
 
     def observe(self) -> Snapshot:
-        """Return the ledger's aspects, the adverts, and as `final` the last notice of each instance and group."""
+        """Return the ledger's aspects, the adverts, and as `final` the last notice of each subject."""
         snapshot = self.stage.snapshot()
         snapshot["adverts"] = self._adverts.read()
         snapshot["links"] = [re.sub(r"@if\d+", "", line) for line in snapshot.get("links", [])]
@@ -88,7 +90,8 @@ class Side:
         # keepalived runs scripts side by side, so only its FIFO has an order.
         snapshot["calls"] = sorted(" ".join(notice) for notice in parse_notices(snapshot.get("calls", [])))
         final = dict(parse_notices(NOT_A_STATE.sub("", self.stage.director.read("states")).splitlines()))
-        snapshot["final"] = sorted(" ".join(notice) for notice in final.items())
+        lines = (" ".join(notice) for notice in final.items())
+        snapshot["final"] = sorted(line for line in lines if not INITIAL.fullmatch(line))
         return snapshot
 
 

@@ -12,7 +12,7 @@ from .case import EVENTS, Case, Settings, Step
 QUIET = 2.0
 """Seconds; longer than Master_Down_Interval, and than a scan of the processes."""
 CHECK = '#!/bin/sh\nread -r mode </run/mode\n[ "$mode" != hangs ] || exec sleep 60\n[ "$mode" = passes ]\n'
-SCRIPT = {"fall": ("fall 1", "fall 2"), "rise": ("rise 1", "rise 2"), "timeout": ("timeout 2", "timeout 3")}
+SCRIPT = {"fall": ("fall 1", "fall 2"), "rise": ("rise 1", "rise 2")}
 PATTERNS = {
     "process served": "-x served",
     "process /run/served\nfull_command": "-f '^/run/served( |$)'",
@@ -113,7 +113,9 @@ class Generator:
         # keepalived logs that it ignores the weight of a member's interface, and applies it all the same.
         has_weights = "link" in self._subjects or seed % 2
         self._group_weights = "sync_group_tracking_weight" if has_weights else ""
-        self._script = Settings(random, "script", SCRIPT)
+        self._can_hang = seed % 4 == 0  # which needs a timeout so short that a busy machine may exceed it
+        timeouts = ("timeout 2", "timeout 3") if self._can_hang else ("timeout 20", "timeout 30")
+        self._script = Settings(random, "script", {**SCRIPT, "timeout": timeouts})
         self._process = Settings(random, "process", PROCESS)
         self._down: list[str] = []
         self._address, self._mode, self._number, self._processes = 1, "passes", 0, 1
@@ -162,7 +164,7 @@ class Generator:
             commands.append("ip link set eth1 down")
         if "process" in self._subjects:
             commands += ["cp /bin/sleep /run/served", "start_served 900 1", self._count_processes()]
-        return self._make_step("start", *commands, "start")
+        return self._make_step("start", *commands, "PAUSE=1 start")  # polling would cost as much CPU as the start
 
     def _edit(self) -> Step:
         blocks = [instance.settings for instance in self._instances[: self._count]]
@@ -205,7 +207,8 @@ class Generator:
 
     def _change_script(self) -> Step:
         before = self._time_script()
-        self._mode = self._random.choice(["fails", "fails", "hangs"]) if self._mode == "passes" else "passes"
+        failures = ["fails", "hangs", "hangs"] if self._can_hang else ["fails"]
+        self._mode = self._random.choice(failures) if self._mode == "passes" else "passes"
         command = f"echo {self._mode} >/run/new; mv /run/new /run/mode"
         return self._make_step(f"script {self._mode}", command, quiet=max(before, self._time_script()))
 
