@@ -7,3 +7,4 @@ bugfixes:
   - lvs-agent - a reload sets missing addresses, routes and rules that have ``no_track``.
   - lvs-agent - an instance that a reload removes while it is in FAULT is not notified of FAULT again, and a sync group whose state a reload changes is notified once.
   - lvs-agent - commands and IPVS work on 32-bit systems with a 64-bit ``time_t``, and announced routes are read correctly on big-endian systems.
+  - lvs-agent - a sync group that a reload forms of a master and a backup no longer stays split between two directors.

@@ -40,7 +40,7 @@ CAUSE = "sync group"
 
 @dataclass(frozen=True)
 class Regrouped:
-    """A reload changed the members of sync groups. As in keepalived a MASTER stays MASTER."""
+    """A reload changed the members of sync groups. A MASTER stays MASTER for now: see `_follow_backup`."""
 
 
 Members = Mapping[str, Router]
@@ -77,6 +77,8 @@ def step(members: Members, name: str, event: Event | Regrouped, now: float) -> t
         progress.each(others, StandBy(), now)
     elif isinstance(event, AdvertReceived):
         _announce_again(progress, others, effects)
+        if after is State.BACKUP and event.priority and progress.members[name].deadline != members[name].deadline:
+            _follow_backup(progress, others, now)
     if isinstance(event, (FaultRaised, FaultCleared)):
         _share_faults(progress, now)
     return progress.members, tuple(progress.effects)
@@ -137,6 +139,17 @@ def _share_faults(progress: _Progress, now: float) -> None:
         for cause in sorted(held):
             if not held[cause] and cause in router.faults:
                 progress.apply_event(name, FaultCleared(cause), now)
+
+
+def _follow_backup(progress: _Progress, others: Iterable[str], now: float) -> None:
+    """Make masters yield after a BACKUP member has accepted another router as its master.
+
+    A reload can put both into one group. A master that is already yielding finishes its planned switch.
+    """
+    for name in others:
+        router = progress.members[name]
+        if router.state is State.MASTER and router.farewells is None:
+            progress.apply_event(name, StandBy(), now)
 
 
 def _announce_again(progress: _Progress, others: Iterable[str], effects: Iterable[Effect]) -> None:

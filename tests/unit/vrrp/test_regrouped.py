@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from lvs_agent.vrrp import group, machine
-from lvs_agent.vrrp.events import FaultRaised, Startup, TakeOver
+from lvs_agent.vrrp.events import AdvertReceived, FaultRaised, Startup, TakeOver
 from lvs_agent.vrrp.router import Router, Settings, State, create
 
 SETTINGS = Settings("a", 2, 51, 100, 1.0, b"\n\0\0\1", ("192.0.2.100",), sync=True)
@@ -38,6 +38,17 @@ def regrouped(members: dict[str, Router]) -> dict[str, str]:
 def test_put_together(before: tuple[State, State], after: tuple[str, str]) -> None:
     states = regrouped({name: router(name, state) for name, state in zip("ab", before)})
     assert tuple(states.values()) == after
+
+
+@pytest.mark.parametrize(
+    ("priority", "preempt", "state"),
+    [(150, True, State.BACKUP), (50, False, State.BACKUP), (50, True, State.MASTER), (0, True, State.MASTER)],
+)
+def test_a_master_yields_if_another_router_keeps_a_member_backup(priority: int, preempt: bool, state: State) -> None:
+    backup, _ = machine.step(create(replace(SETTINGS, name="b", preempt=preempt)), Startup(), 0.0)
+    members = {"a": router("a", State.MASTER), "b": backup}
+    after, _ = group.step(members, "b", AdvertReceived(priority, 1.0, b"\n\0\0\2"), 1.0)
+    assert after["a"].state is state
 
 
 def test_a_member_that_leaves_is_held_by_no_one_s_fault() -> None:
