@@ -52,11 +52,18 @@ def _allow_calls_at_stop(seen: Comparison) -> None:
         seen.drop(["calls"])
 
 
+def _allow_other_family_on_vmac(seen: Comparison) -> None:
+    for vrid in re.findall(r"fe80::10(\d)/64", " ".join(step.conf for step in seen.steps)):
+        seen.rewrite(rf"vrrp\.{vrid} (inet .*) vrrp\.{vrid}", r"eth0 \1 eth0")
+        seen.rewrite(rf"^([\d.]+/32) vrrp\.{vrid}", r"\1 eth0")
+
+
 RULES = {
     "calls-at-stop": _allow_calls_at_stop,
     "vmac-name": _allow_vmac_name,
     "vmac-metric": _allow_vmac_metric,
     "vmac-link-local": _allow_vmac_link_local,
+    "vmac-other-family": _allow_other_family_on_vmac,
     "idle-vmac": _allow_idle_vmac,
     "fewer-transitions": _allow_fewer_transitions,
 }
@@ -81,7 +88,16 @@ def _has_stale_table(seen: Comparison) -> bool:
     return seen.list_differences() - PASSING == {"ipvs"} and vips <= set(edited) and _has_no_extra_transition(seen)
 
 
+def _has_stale_quorum(seen: Comparison) -> bool:
+    shrunk = re.findall(r"edit (\S+) servers: 1", seen.steps[-1].title)
+    extra = set(seen.keepalived["states"]) - set(seen.agent["states"])
+    if not extra or not extra <= {f"VS [{vip}]:tcp:80 DOWN" for vip in shrunk}:
+        return False
+    return _has_no_extra_transition(seen)
+
+
 KEEPALIVED_FAULTS = {
+    "stale-quorum": _has_stale_quorum,
     "stale-table": _has_stale_table,
 }
 """Faults that leave keepalived in a wrong state. A restarted keepalived has to show what the agent shows."""

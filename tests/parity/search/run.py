@@ -85,6 +85,8 @@ class Side:
         snapshot = self.stage.snapshot()
         snapshot["adverts"] = self._adverts.read()
         snapshot["links"] = [re.sub(r"@if\d+", "", line) for line in snapshot.get("links", [])]
+        # Which VIP the kernel promotes depends on which instance was a moment earlier.
+        snapshot["addresses"] = sorted(line.replace(" secondary", "") for line in snapshot.get("addresses", []))
         by_subject = sorted(parse_notices(snapshot.get("states", [])), key=lambda notice: notice[0])
         snapshot["states"] = [" ".join(notice) for notice in by_subject]
         # keepalived runs scripts side by side, so only its FIFO has an order.
