@@ -90,13 +90,23 @@ def _has_stale_table(seen: Comparison) -> bool:
 
 def _has_stale_quorum(seen: Comparison) -> bool:
     shrunk = re.findall(r"edit (\S+) servers: 1", seen.steps[-1].title)
-    extra = set(seen.keepalived["states"]) - set(seen.agent["states"])
+    extra = {line for line in seen.keepalived["states"] if line.startswith("VS ")} - set(seen.agent["states"])
     if not extra or not extra <= {f"VS [{vip}]:tcp:80 DOWN" for vip in shrunk}:
         return False
     return _has_no_extra_transition(seen)
 
 
+def _has_stale_socket(seen: Comparison) -> bool:
+    if not any(step.title == "own address renumbered" for step in seen.steps):
+        return False
+    is_unicast = "unicast_peer" in seen.steps[-1].conf.partition("vrrp_instance V2")[0]
+    return (
+        is_unicast and "INSTANCE V1 MASTER" in seen.keepalived["final"] and "INSTANCE V1 BACKUP" in seen.agent["final"]
+    )
+
+
 KEEPALIVED_FAULTS = {
+    "stale-socket": _has_stale_socket,
     "stale-quorum": _has_stale_quorum,
     "stale-table": _has_stale_table,
 }
