@@ -172,7 +172,8 @@ class ActionModule(KeepalivedConfig):
             expected = replace(expected, routers=())
         previous = guard.build_expected_state(old, engine) if old else ExpectedState()
         removed = guard.list_removed_servers(previous, expected)
-        expected = replace(expected, removed=removed, accepted=tuple(self._accepted))
+        was_confirmed = args.get("state") == "previous"
+        expected = replace(expected, removed=removed, accepted=tuple(self._accepted), was_confirmed=was_confirmed)
         if not args["change"].get("discard"):  # a revert has nothing better to return to
             expected = guard.add_replacements(expected, previous, wanted)
         listen = previous.interfaces

@@ -90,6 +90,7 @@ class ExpectedState:
     removed: the servers that only the previous configuration has.
     replaces: for a new service, the one whose place it takes. That is among the probes too.
     accepted: the value of lvs_accept_regressions.
+    was_confirmed: the revision has run before, so it may return with the problems that the agent listed then.
     """
 
     engine: str = ""
@@ -105,6 +106,7 @@ class ExpectedState:
     removed: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
     accepted: tuple[str, ...] = ()
     replaces: Mapping[ServiceKey, ServiceKey] = field(default_factory=dict)
+    was_confirmed: bool = False
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> ExpectedState:
@@ -120,6 +122,7 @@ class ExpectedState:
             direct=tuple(map(ServiceKey.parse, data.get("direct", ()))),
             removed={ServiceKey.parse(name): frozenset(servers) for name, servers in data.get("removed", {}).items()},
             replaces={ServiceKey.parse(new): ServiceKey.parse(old) for new, old in data.get("replaces", {}).items()},
+            was_confirmed=bool(data.get("was_confirmed")),
             accepted=tuple(data.get("accepted", ())),
             pools={ServiceKey.parse(name): pool for name, pool in data.get("pools", {}).items()},
         )
@@ -137,6 +140,7 @@ class ExpectedState:
             "direct": list(map(str, self.direct)),
             "removed": {str(key): sorted(servers) for key, servers in self.removed.items()},
             "replaces": {str(new): str(old) for new, old in self.replaces.items()},
+            "was_confirmed": self.was_confirmed,
             "accepted": list(self.accepted),
             "pools": {str(key): pool for key, pool in self.pools.items()},
         }
@@ -184,7 +188,8 @@ def _engine(before: View, started: View, after: View, expected: ExpectedState) -
     elif after.deaths > started.deaths:
         yield make_finding("process-died", "", f"the engine {expected.engine} died and was started again")
     yield from after.stuck
-    yield from drop_covered(_list_new_problems(before, after), after.stuck)
+    if not expected.was_confirmed:
+        yield from drop_covered(_list_new_problems(before, after), after.stuck)
 
 
 def _list_new_problems(before: View, after: View) -> Iterator[Finding]:

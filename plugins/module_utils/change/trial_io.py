@@ -13,6 +13,7 @@ import contextlib
 import gzip
 import json
 import os
+import re
 import subprocess
 import tempfile
 import time
@@ -108,13 +109,21 @@ def _format_request(before: Revision, wanted: Revision) -> bytes:
     scripts = {path: file for path, file in wanted.files.items() if path != wanted.path}
     request = {
         "path": wanted.path,
-        "old": from_octets(before.data or b""),
-        "new": from_octets(wanted.data or b""),
+        "old": _format_config(before),
+        "new": _format_config(wanted),
         "has_new_scripts": any(file != before.files.get(path) for path, file in scripts.items()),
         "addresses": sorted(own_addresses()),
         "timeout": ATTEMPT_TIMEOUT,
     }
     return json.dumps(request).encode()
+
+
+def _format_config(revision: Revision) -> str:
+    """Return a text in which the agent's code finds the checks that the revision's engine runs."""
+    text = from_octets(revision.data or b"")
+    if revision.engine == "keepalived":  # it takes @lvs_agent for the name of another host
+        return re.sub(r"^([ \t]*@\^?)lvs_agent(?=\s)", r"\1another_host", text, flags=re.MULTILINE)
+    return text
 
 
 def _explain_error(reason: str) -> TrialResult:

@@ -34,6 +34,7 @@ CASES = {
     7: (80, TCP, "TCP_CHECK {\nconnect_port 81\n}", "refused"),
     8: (80, TCP, "MISC_CHECK {\nmisc_path /bin/false\n}", "MISC_CHECK"),
     9: (80, TCP, "TCP_CHECK {\nbindto 192.0.2.1\n}", ""),  # only the master has that address
+    10: (80, TCP, "@lvs_agent TCP_CHECK {\n@lvs_agent connect_port 81\n@lvs_agent }", ""),  # keepalived skips it
 }
 
 
