@@ -20,6 +20,8 @@ from .records import ERROR, Finding, list_addresses
 if TYPE_CHECKING:
     from .records import Link, Router, Server, Service
 
+_CLIENT_PORT = 54321
+"""An ephemeral port on every common system. A rule that opens a server's port does not accept responses."""
 _TRACK_CONNECTIONS = "run lvs.cluster.site, or sysctl -w net.ipv4.vs.conntrack=1 with `notrack` for DR and TUN services"
 
 
@@ -70,7 +72,9 @@ def _find_dropping_chain(
 ) -> tuple[ruleset.Table, str] | None:
     """Return a chain that drops a server's responses, unless they pass between some pair of interfaces."""
     protocol = service["protocol"].lower()
-    response = ruleset.Packet(service["family"], protocol, saddr=server["address"], sport=server["port"], states=states)
+    response = ruleset.Packet(
+        service["family"], protocol, saddr=server["address"], sport=server["port"], dport=_CLIENT_PORT, states=states
+    )
     found = None
     for ingress in _list_server_links(server, director) or [""]:
         for egress in _list_client_links(service, director) or [""]:
