@@ -11,14 +11,14 @@ groups:
         annotations:
           summary: "No metrics from the director {{ $labels.instance }}"
       - alert: LvsProblem
-        expr: "lvs_agent_problem{level=\"critical\"} == 1"
+        expr: "lvs_agent_problem{level=\"critical\",code!=\"not-announced\"} == 1"
         for: 30s
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.code }} {{ $labels.subject }} on {{ $labels.instance }}: lvs-agent status says more"
       - alert: LvsStatusNotClean
-        expr: "lvs_agent_problems{level=\"warning\"} > 0"
+        expr: "count without (code, subject) (lvs_agent_problem{level=\"warning\",code!=\"server-drained\",code!=\"server-down\"})"
         for: 10m
         labels:
           severity: warning

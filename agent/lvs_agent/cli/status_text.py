@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from ..monitoring import problems, status_tracking
 from ..monitoring.server_states import is_drained
+from ..monitoring.status_parts import read_vip_states
 from ..monitoring.status_words import duration, name_service
 
 if TYPE_CHECKING:
@@ -194,9 +195,7 @@ def _format_announcements(screen: Screen, announced: Announced | None) -> list[s
     if not announced:
         return []
     kinds = {"announced": "good", "last resort": "doubt"}
-    rows = [(address, (word, kinds.get(word, "bad"))) for address, word in announced["addresses"].items()]
-    if announced.get("daemon", "ok") != "ok":
-        rows = [(address, ("not passed on to the routers", "bad")) for address in announced["addresses"]]
+    rows = [(address, (word, kinds.get(word, "bad"))) for address, word in read_vip_states(announced).items()]
     heading = "Announced" + (" (this director is withdrawn, as asked)" if announced["withdrawn"] else "")
     return ["", screen.paint(heading, "head"), *screen.table(rows)]
 

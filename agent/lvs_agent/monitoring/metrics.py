@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Callable, Literal, Union
 
 from ..problem import SEVERITIES
 from ..text import printable
-from .status_parts import read_announced, read_instances, read_services
+from .status_parts import read_announced, read_instances, read_services, read_vip_states
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
@@ -211,7 +211,7 @@ def _sample_drains(status: Status) -> Iterator[Sample]:
 
 def _sample_announcements(status: Status) -> Iterator[Sample]:
     announced = read_announced(status)
-    addresses = (announced.get("addresses") if announced else None) or {}
+    addresses = read_vip_states(announced) if announced else {}
     for address, word in addresses.items():
         yield (address,), {"announced": 1.0, "last resort": 0.5}.get(word, 0.0)
 
@@ -456,7 +456,7 @@ FAMILIES: tuple[Family, ...] = (
     Family(
         "announced",
         "gauge",
-        "1 while the address is announced to the routers, 0.5 as a last resort, 0 while it is withdrawn.",
+        "1 while the address is announced to the routers, 0.5 as a last resort, 0 while no router gets it.",
         ("address",),
         _sample_announcements,
     ),

@@ -39,3 +39,12 @@ def read_announced(status: Status) -> Announced | None:
     """The routes for routers, None without announce_table."""
     checker = status.get("checker")
     return checker.get("announced") if checker else None
+
+
+def read_vip_states(announced: Announced) -> Mapping[str, str]:
+    """The state of each VIP for the routers. `addresses` alone has only what the agent offers to the routing daemon."""
+    addresses = announced.get("addresses", {})
+    sessions = announced.get("routers", {}).values()
+    if announced.get("daemon", "ok") == "ok" and (not sessions or "Established" in sessions):
+        return addresses
+    return dict.fromkeys(addresses, "not passed on to the routers")

@@ -89,6 +89,8 @@ def read_dump(pid: int) -> State:
     before = [_read_stamp(path) for path in paths]
     text, stamp = "", before[0]
     with contextlib.suppress(OSError):
+        if "keepalived" not in os.path.basename(os.readlink(f"/proc/{pid}/exe")):
+            return parse_dump("")  # the unit starts a wrapper, which the signal would kill
         os.kill(pid, signal.SIGUSR1)
         ends = time.monotonic() + DUMP_TIMEOUT
         while time.monotonic() < ends:

@@ -33,11 +33,17 @@ FIRES = {
     "LvsAgentDown": ({'up{job="lvs-agent",instance="d1"}': NEVER}, {'up{job="lvs-agent",instance="d1"}': "1x4000"}),
     "LvsProblem": (
         {f'lvs_agent_problem{{code="no-ipvs",level="critical",{D1}}}': "1x4000"},
-        {f'lvs_agent_problem{{code="director-silent",level="warning",{D1}}}': "1x4000"},
+        {
+            f'lvs_agent_problem{{code="director-silent",level="warning",{D1}}}': "1x4000",
+            f'lvs_agent_problem{{code="not-announced",level="critical",{D1}}}': "1x4000",
+        },
     ),
     "LvsStatusNotClean": (
-        {f'lvs_agent_problems{{level="warning",{D1}}}': "2x4000"},
-        {f'lvs_agent_problems{{level="warning",{D1}}}': NEVER},
+        {f'lvs_agent_problem{{code="director-silent",level="warning",{D1}}}': "1x4000"},
+        {
+            f'lvs_agent_problems{{level="warning",{D1}}}': "1x4000",
+            f'lvs_agent_problem{{code="server-drained",level="warning",{D1}}}': "1x4000",
+        },
     ),
     "LvsNoMaster": (
         {f'lvs_agent_vrrp_state{{{VI},state="MASTER",{D1}}}': NEVER},

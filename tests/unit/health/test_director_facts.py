@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pathlib
 import socket
+import subprocess
 import sys
 from types import SimpleNamespace
 
@@ -20,7 +21,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import (
 )
 
 from lvs_agent.checker_process import bird_io, host_settings_io
-from lvs_agent.monitoring import problems
+from lvs_agent.cli import status_text
+from lvs_agent.monitoring import metrics, problems
+from lvs_agent.monitoring.page import directors
 from lvs_agent.plan import checks
 
 from .clusters import ADDRESSES, SCRIPT, TRACKING, VIP, expect, links, router, service
@@ -91,6 +94,31 @@ def test_a_vip_that_the_routers_do_not_get_is_a_problem(changes, expected, reach
     status = {"config": {"last_refusal": []}, "processes": {}, "checker": {"kernel": "ok", "announced": announced}}
     assert [f"{problem.severity} {problem.code}" for problem in problems.collect(status)] == expected
     assert engine_state.reaches_routers(status) is reaches
+
+
+@pytest.mark.parametrize(
+    ("daemon", "sessions", "is_announced"),
+    [
+        ("ok", {}, True),
+        ("gone", {}, False),
+        ("ok", {"a": "Idle"}, False),
+        ("ok", {"a": "Idle", "b": "Established"}, True),
+    ],
+)
+def test_no_output_calls_a_vip_announced_that_reaches_no_router(daemon, sessions, is_announced):
+    announced = {"daemon": daemon, "withdrawn": False, "routers": sessions, "addresses": {VIP: "announced"}}
+    text = status_text._format_announcements(status_text.Screen(colour=False), announced)[-1]
+    badge, _cells = directors._list_routes(announced)[0]
+    ((_labels, value),) = metrics._sample_announcements({"checker": {"announced": announced}})
+    assert ["announced" in text, badge.kind == "good", value == 1] == [is_announced] * 3
+
+
+def test_a_wrapper_script_is_not_killed_by_the_request_for_a_dump():
+    with subprocess.Popen(["sh", "-c", "echo; read line"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as wrapper:
+        wrapper.stdout.readline()
+        assert keepalived_io.read_dump(wrapper.pid).instances == {}
+        wrapper.communicate(b"\n")
+    assert wrapper.returncode == 0
 
 
 def test_a_dump_of_keepalived_has_states_priorities_and_processes():

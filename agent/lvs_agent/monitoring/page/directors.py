@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT
 
-from ..status_parts import read_announced
+from ..status_parts import read_announced, read_vip_states
 from ..status_words import duration
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, join, note, section, table, tag
 
@@ -116,6 +116,6 @@ def _list_routes(announced: Announced) -> list[Row]:
     address = "address; this director is withdrawn, as asked" if announced["withdrawn"] else "address"
     return [
         (State(word, kinds.get(word, BAD)), [name, what])
-        for states, what in ((announced["addresses"], address), (announced["routers"], "BGP session"))
+        for states, what in ((read_vip_states(announced), address), (announced["routers"], "BGP session"))
         for name, word in states.items()
     ]
