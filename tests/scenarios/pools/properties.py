@@ -141,6 +141,12 @@ def _estimate_longest_delay(director):
     return 2 * INTERVAL + 0.5
 
 
+def _adds_delayed_member(director, edit):
+    """Such an edit is not unrelated: a master's group follows a new member that preempt_delay keeps BACKUP."""
+    adds_member = edit == "member" and edit in director.edits
+    return adds_member and "preempt_delay" in director.features and VIP in director.addresses
+
+
 def _disturb(director, disturbance):
     before, count = director.weights, len(director.seen)
     verb, _space, name = disturbance.partition(" ")
@@ -149,7 +155,7 @@ def _disturb(director, disturbance):
     elif verb == "kill":
         director.start_process(name)
     else:
-        director.edit(name)
+        director.edit("other" if _adds_delayed_member(director, name) else name)
     require(len(director.seen) == count, f"unseen, at {disturbance}", director.seen[count:])
     for address, weight in director.weights.items():
         step = 2 * WEIGHT / SLOW_START if "slow_start" in director.features else 0
