@@ -44,7 +44,7 @@ IO_FILES = {
     "ipc/channel.py",
     "ipc/handover_file.py",
     "parent/daemon.py",
-    "checker_process/child.py",
+    "checker_process/checker.py",
     "vrrp_process/child.py",
 }
 """Files that may use a clock, a socket or a process, beside every *_io.py and all of notify/ and control/. DESIGN.md, rule 3."""

@@ -10,7 +10,7 @@ import logging
 from types import SimpleNamespace
 from unittest import mock
 
-from lvs_agent.checker_process import child as checker_child
+from lvs_agent.checker_process import checker as checker_module
 from lvs_agent.checker_process import drain_file, ha_suspend
 from lvs_agent.checks import runner_io
 from lvs_agent.ipc import messages
@@ -49,12 +49,12 @@ def simulated_host():
     """Replace the agent's access to the host by the models. Only names in the agent's modules change."""
     patches = (
         mock.patch.multiple(routers, VirtualRouter=host.Router, **dict.fromkeys(_UNUSED, host.Unused)),
-        mock.patch.multiple(checker_child, load_module=host.ignore, rename=host.ignore, realtime=host.Unused()),
+        mock.patch.multiple(checker_module, load_module=host.ignore, rename=host.ignore, realtime=host.Unused()),
         mock.patch.multiple(
-            checker_child, default_user=lambda _document: None, random=SimpleNamespace(random=lambda: 0.5)
+            checker_module, default_user=lambda _document: None, random=SimpleNamespace(random=lambda: 0.5)
         ),
-        mock.patch.object(checker_child.Checker, "_sync_settings", host.ignore),
-        mock.patch.object(checker_child, "MethodChanges", host.Unused),
+        mock.patch.object(checker_module.Checker, "_sync_settings", host.ignore),
+        mock.patch.object(checker_module, "MethodChanges", host.Unused),
         mock.patch.object(runnable, "without_unrunnable_scripts", lambda document, _log: document),
         mock.patch.object(drain_file, "write", host.ignore),
         mock.patch.object(ha_suspend, "Presence", host.Presence),
@@ -149,7 +149,7 @@ class Director:
 
     def _start_checker(self, loop):
         report = self.checker.handover() if self.checker else {}
-        checker = self.checker = checker_child.Checker(
+        checker = self.checker = checker_module.Checker(
             loop, self.document, host.Scripts(loop), _plan_checks(self.features, self.edits)
         )
         checker.table.ipvs, checker.drains.clock = self.ipvs, loop.now
@@ -191,7 +191,7 @@ class Director:
         elif isinstance(message, messages.TrackedChecks):
             self._outside.call_later(host.LATENCY, lambda: self._pass_on_checks(message))
         elif isinstance(message, messages.AskQuorums):
-            quorums = {name: checker_child._has_quorum(self.checker.states.get(name)) for name in message.services}
+            quorums = {name: checker_module.has_quorum(self.checker.states.get(name)) for name in message.services}
             self._loops[sender].call_later(host.LATENCY, lambda: self.tracker.on_quorums(messages.Quorums(quorums)))
         elif isinstance(message, messages.Returning):
             self._loops[sender].call_later(TRANSFER_TIME, lambda: self.vrrp.returning.returned(switch=True))

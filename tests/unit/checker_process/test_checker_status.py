@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
-from lvs_agent.checker_process.child import Checker
+from lvs_agent.checker_process.checker import Checker
 from lvs_agent.checker_process.drains import Drains
 from lvs_agent.checks import scheduler
 from lvs_agent.checks.outcome import Outcome

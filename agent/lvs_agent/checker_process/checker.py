@@ -1,0 +1,703 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the checks, updates the pools with their verdicts, and keeps the kernel's IPVS table in
+line with the pools.
+
+It does not cache the kernel's table: every change is the difference between a new dump and the wanted table, and a
+comparison every RECONCILE_INTERVAL repairs changes by other programs. Services that no virtual_server names are not
+changed. Long because checks, pools, table and sync daemons are combined only here.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import os
+import random
+import select
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import partial
+from typing import (
+    TYPE_CHECKING,
+    Callable,
+)
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
+
+from .. import realtime
+from ..checks.protocols.track_file import FileCheck
+from ..checks.runner_io import Runner
+from ..control import events
+from ..ipvs.diff import diff
+from ..ipvs.netlink_io import load_module
+from ..ipvs.table import ServiceKey
+from ..memory import Memory
+from ..paths import find_weights_journal
+from ..plan import checks as plan_checks
+from ..plan import mail as plan_mail
+from ..plan import process as plan_process
+from ..plan import requested, runnable, track_checks
+from ..pool import events as pool_events
+from ..pool import state as pool_state
+from ..system.title_io import rename
+from ..system.watched_files_io import read
+from . import snmp_events
+from . import status as checker_status
+from .adoption import Adoption
+from .drains import Drains, IsRestored
+from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
+from .loads import Loads
+from .lvs_timeouts import LvsTimeouts
+from .method_changes_io import MethodChanges
+from .notices import CheckChange, Notices, default_user
+from .packets_io import count_packets
+from .records import Recorder, parse_pool
+from .runtime_weights import RuntimeWeights
+from .sync_daemons import FLUSH_TIME, SyncDaemons
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost
+
+    from ..checks import scheduler
+    from ..checks.outcome import AgentAnswer, Outcome
+    from ..control.requests import DrainWords
+    from ..ipc.events import StateEvent
+    from ..ipvs.table import Entry, Table
+    from ..loop import Loop
+    from ..notify.scripts import Scripts
+    from ..plan.checkers import CheckKey
+    from ..pool.idle import Packets
+    from .announcements_io import Announcements
+    from .ha_suspend import Presence
+
+log = logging.getLogger("checker")
+
+ACCEPT_LOCAL = "accept_local"
+"""The key in `handover` for the original accept_local settings, as JSON by interface."""
+
+TIMEOUTS = "timeouts"
+"""The key in `handover` for the kernel's original timeouts."""
+
+ANNOUNCES_KEY = "announces"
+"""The key in `handover` that is set while this process writes announcements."""
+
+PREPARED = "prepared"
+"""The key in the states of a start whose table was sent before (prepared_table.py): no check has run for it."""
+
+UPDATE_BACKOFF_FACTOR = 4.0
+"""After a table update that took t seconds the next waits this factor times t; verdicts are collected meanwhile."""
+
+
+class Checker:
+    """Checks, pools and the kernel's table of one document."""
+
+    def __init__(
+        self, loop: Loop, document: model.Document, scripts: Scripts, planned: plan_checks.Plan | None = None
+    ) -> None:
+        self.loop = loop
+        self.scripts = scripts
+        self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
+        self.plan = plan_checks.plan(document, default_user(document), planned)
+        self.states: dict[str, pool_state.State] = {}
+        self.runner = Runner(loop, self._on_result, random.random, merge=True)
+        self.notices = Notices(scripts.start)
+        self.notices.configure_services(self.plan.services.values())
+        self.send_event: Callable[[StateEvent], None] | None = None
+        """Passes changes on to SNMP; None while SNMP is off."""
+        self.drains = Drains(loop, time.time, self._on_drains_changed)
+        self.weights = RuntimeWeights(self._on_weights_changed)
+        self.loads = Loads()
+        self._load_changed: set[str] = set()
+        """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
+        self.methods = MethodChanges(lambda: self.document.net_namespace_ipvs)
+        self.table = KernelTable(lambda: self.document.net_namespace_ipvs)
+        self._verdicts: dict[str, list[pool_state.Verdict]] = {}
+        self._changes: dict[str, list[CheckChange]] = {}
+        self._foreign: set[ServiceKey] = set()
+        """Services of ours that another program had set before the agent started: a stop leaves them."""
+        self._next_update = 0.0
+        self._slow_starting: set[str] = set()
+        """Virtual servers with a slow start in progress."""
+        self.weights_time = 0.0
+        """The time for which slow-start weights were last computed."""
+        self.sync = SyncDaemons()
+        self.timeouts = LvsTimeouts()
+        self.presence: Presence | None = None
+        self._tracked: frozenset[str] = frozenset()
+        """Only with ha_suspend: the virtual servers that quorum_of names."""
+        self.announcements: Announcements | None = None
+        """Only with announce_table."""
+        self.process = plan_process.Process()
+        """The process's own settings: name, priority, memory."""
+        self._memory = Memory()
+        self._recorder = Recorder(self._has_result)
+        self._inherited: set[CheckKey] = set()
+        """Checks whose verdict was reported before they began, so that a first result which agrees is no news."""
+        self._unsaved: set[str] = set()
+        """Virtual servers whose record in the memory is out of date."""
+
+    # -- start, reload, stop ---------------------------------------------------
+
+    def open_journals(self, drains: str) -> None:
+        """Load the drains from this file, and the weights that are kept beside it."""
+        self.drains.open(drains)
+        self.methods.open(os.path.dirname(drains))
+        self.weights.open(find_weights_journal(drains))
+
+    def _apply_requests(self) -> None:
+        """Bring the plan in line with what operators have asked for."""
+        now = self.drains.clock()
+        self.plan = requested.with_drains(
+            requested.with_weights(self.plan, self.weights.overrides),
+            lambda address, port: self.drains.is_expired(address, port, now) is not None,
+        )
+
+    def _follow_requests(self) -> None:
+        """Apply changed requests and waiting verdicts. Backup servers may then take over or give way."""
+        self._apply_requests()
+        for name, service in self.plan.services.items():
+            if service.pool.failover_threshold is not None:
+                self._verdicts.setdefault(name, [])
+        self._apply_verdicts()
+
+    def start(self, resume: Mapping[str, str], memory: Memory) -> None:
+        """Continue from the previous checker, bring the kernel's table up to date and start the checks. Services of the
+        previous checker that the document does not name are removed.
+        """
+        self._memory = memory
+        self.loop.watch(self.scripts.fileno(), select.EPOLLIN, self._on_scripts)
+        self._set_process()
+        self._apply_requests()
+        self.runner.context.paths.original.update(json.loads(resume.get(ACCEPT_LOCAL, "{}")))
+        self.sync.configured = bool(resume.get("sync"))
+        self.timeouts.configure(resume.get(TIMEOUTS, ""))
+        load_module()
+        current = self.table.dump()
+        if effective.global_defs(self.document).lvs_flush and current is not None:
+            self.table.to_remove |= set(current)
+        previous_keys = {ServiceKey(*key) for key in json.loads(resume.get("services", "[]"))}
+        self.table.to_remove |= previous_keys & set(current or ()) - self._own_keys()
+        self._foreign = self._own_keys() & set(current or ()) - previous_keys - self.table.to_remove
+        self.methods.update(self.plan, current)
+        self._start_pools(current, is_prepared=PREPARED in resume)
+        self._sync_settings(self.sync, self.timeouts)
+        self._announce()
+        self.loop.wake("reconcile", self.loop.now() + RECONCILE_INTERVAL, self._reconcile)
+        log.info("%d virtual servers, %d checks", len(self.plan.services), len(self.plan.checks))
+
+    def _start_pools(self, current: Table | None, *, is_prepared: bool) -> None:
+        """Begin each pool from the previous checker's record, else from the kernel's table."""
+        records = self._memory.recall(parse_pool)
+        adoption = Adoption(records, self.plan.services, self._down_by_files(), self._read_verdict)
+        table = {} if is_prepared or current is None else current
+        is_expired = partial(self.drains.is_expired, now=self.drains.clock())
+        now = self.weights_time = self.loop.now()
+        effects = {}
+        for name, service in self.plan.services.items():
+            if name in records:
+                self.states[name], effects[name] = adoption.begin_pool(service)
+                self.loads.restore(service, self.states[name], now)
+            else:
+                state, effects[name] = adoption.adopt_table(service, table, is_expired)
+                self.states[name] = self.loads.resume(service, state, plan_checks.known_shares(service, table), now)
+        self._sync_table(current)
+        for name, service in self.plan.services.items():  # after the table is set: logging may take long
+            self._report(service, _split_removals(service, effects[name])[1])
+        self._inherited = adoption.reported_down
+        if records:
+            mailed = plan_mail.MAILED_AT_FIRST
+            self._inherited |= {key for key, up in adoption.verdicts.items() if up and key.check.name in mailed}
+        self._load_checks(adoption, continues=bool(records))
+        self._save(self.states)
+        self._resume_slow_starts()
+
+    def _load_checks(self, adoption: Adoption, *, continues: bool) -> None:
+        """Run the plan's checks. continues: servers have clients already, so new checks get all their retries."""
+        self._configure_presence()
+        self.runner.load(self.plan.checks, adoption.verdicts.get, reloaded=continues)
+        if adoption.edited:
+            self.runner.repeat_failed(adoption.edited)
+
+    def _resume_slow_starts(self) -> None:
+        self._slow_starting = {name for name, state in self.states.items() if state.slow_starts}
+        self._update_weights()
+
+    def _save(self, names: Iterable[str] = ()) -> None:
+        """Save the records of these pools, and of all others that have changed."""
+        for name in self._unsaved.union(names):
+            self._memory.keep(name, self._recorder.record_pool(self.plan.services[name], self.states[name]))
+        self._unsaved.clear()
+        self._memory.save()
+
+    def reload(self, document: model.Document) -> None:
+        """Apply a new document. adoption.py has what continues of the pools that it changes."""
+        self._apply_verdicts()
+        self._update_weights()  # slow starts so far count by the old configuration
+        before = self.plan
+        self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
+        self._set_process()
+        self.plan = plan_checks.plan(document, default_user(document), before)
+        self.notices.configure_services(self.plan.services.values())
+        self.methods.update(self.plan)
+        self._apply_requests()
+        for line in checker_status.describe_removals(before.services, self.plan.services):
+            log.info(*line)
+        self.loads.configure(self.plan.services, before.services)
+        changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
+        self._reload_pools(before.services, changed)
+        old_keys = {key for service in before.services.values() for key in service.keys}
+        self.table.to_remove |= old_keys - self._own_keys()
+        self._foreign -= self.table.to_remove
+        if len(changed) <= len(self.states) // 10:  # comparing the whole table takes much longer
+            self._sync_services(changed)
+        self._sync_table()
+        self._resume_slow_starts()
+        self._sync_settings(self.sync, self.timeouts)
+        self._announce()
+
+    def _reload_pools(self, before: Mapping[str, plan_checks.Service], changed: Sequence[str]) -> None:
+        """Continue the changed pools. Removals are reported first: a new pool's scripts may manage the same address."""
+        services, old = self.plan.services, self.states
+        records = {}
+        for name, service in before.items():
+            if service is not services.get(name):
+                records[name] = self._recorder.record_pool(service, old[name])
+        adoption = Adoption(records, services, self._down_by_files(), self._read_verdict)
+        begun = {name: adoption.begin_pool(services[name]) for name in changed}
+        self.states = {name: begun[name][0] if name in begun else old[name] for name in services}
+        self._inherited = (self._inherited & self.plan.checks.keys()) | adoption.reported_down
+        self._recorder = Recorder(self._has_result)
+        self._load_checks(adoption, continues=True)
+        for name in records:
+            if name in services:
+                self._report_removed(before[name], _split_removals(services[name], begun[name][1])[0])
+            else:
+                self._report_removed(before[name], pool_state.removal_effects(before[name].pool, old[name]))
+                self._memory.forget(name)
+        for name, (_state, effects) in begun.items():
+            self._report(services[name], _split_removals(services[name], effects)[1])
+        self._save(changed)
+
+    def _configure_presence(self) -> None:
+        pairs = ((name, service.suspend_addresses) for name, service in self.plan.services.items())
+        awaits = {name: addresses for name, addresses in pairs if addresses}
+        if awaits and self.presence is None:
+            from .ha_suspend import Presence  # noqa: PLC0415 - importing it takes 0.2 s, and few need it
+
+            presence = Presence(self.loop, lambda names: self.runner.resume(lambda key: key.service in names))
+            self.runner.context.suspended = lambda key: key.service in presence.suspended and not self._ends_fault(key)
+            self.presence = presence
+        if self.presence is not None:
+            self.presence.configure(awaits)
+            self._tracked = track_checks.list_tracked_services(self.document)
+
+    def _ends_fault(self, key: CheckKey) -> bool:
+        """Whether a check has to run in spite of ha_suspend: with quorum_of, the VIP returns only after its success."""
+        return key.service in self._tracked and self._read_verdict(key) is False
+
+    def _report_removed(self, service: plan_checks.Service, effects: tuple[pool_events.Effect, ...]) -> None:
+        """Report servers or a whole service that a reload removed, by the notifications of the old configuration."""
+        self._report(service, effects)
+        self.notices.mail_removals(service, effects, stopping=False)
+
+    def on_vrrp_states(self, states: Mapping[str, str]) -> None:
+        """Take the states of the VRRP instances from the parent."""
+        yielded = {
+            name for name, state in states.items() if (self.sync.states.get(name), state) == ("MASTER", "BACKUP")
+        }
+        if yielded:
+            self.sync.yielded |= yielded
+            self.loop.wake("sync flushed", self.loop.now() + FLUSH_TIME, self._on_sync_flushed)
+        self.sync.states = dict(states)
+        self._sync_settings(self.sync)
+
+    def _on_sync_flushed(self, _now: float) -> None:
+        self.sync.yielded.clear()
+        self._sync_settings(self.sync)
+
+    def _sync_settings(self, *settings: SyncDaemons | LvsTimeouts) -> int:
+        """Correct the kernel's IPVS settings outside the table; return how many had to change."""
+        try:
+            return (
+                sum(each.reconcile(self.table.ipvs, self.document) for each in settings)
+                if self.table.ipvs is not None
+                else 0
+            )
+        except OSError as error:
+            self.table.close_after_error(error)
+            return 0
+
+    def handover(self) -> dict[str, str]:
+        """The state that the next checker continues from: our services and the settings changed in the kernel."""
+        own = (self._own_keys() | self.table.to_remove) - self._foreign
+        services = [tuple(vars(key).values()) for key in own]
+        return {
+            "services": json.dumps(services),
+            ACCEPT_LOCAL: json.dumps(self.runner.context.paths.original),
+            TIMEOUTS: self.timeouts.handover(),
+            "sync": "asked" if self.sync.configured else "",
+            ANNOUNCES_KEY: "yes" if self.announcements is not None else "",
+        }
+
+    def _own_keys(self) -> set[ServiceKey]:
+        return {key for service in self.plan.services.values() for key in service.keys}
+
+    def stop(self) -> None:
+        """End all checks and remove our services from the kernel, as keepalived does. Announced addresses are withdrawn
+        first.
+        """
+        if self.announcements is not None:
+            self.announcements.withdraw_and_wait(self._packets)
+        for name, service in self.plan.services.items():
+            self._memory.keep(name, self._recorder.record_pool(service, self.states[name])._replace(stopped=True))
+        self._memory.save()
+        self.runner.stop()
+        if self.presence is not None:
+            self.presence.close()
+        for name, service in self.plan.services.items():
+            effects = pool_state.stop(service.pool, self.states[name])
+            self._report(service, effects, stopping=True)
+            self.notices.mail_removals(service, effects, stopping=True)
+        current = self.table.dump()
+        if current is not None and self.table.ipvs is not None:
+            flush_all = effective.global_defs(self.document).lvs_flush_on_stop == "ALL"
+            owned = (self._own_keys() | self.table.to_remove) - self._foreign
+            to_remove = current if flush_all else {key: entry for key, entry in current.items() if key in owned}
+            self.table.apply(diff(to_remove, {}))
+            try:
+                self.sync.stop(self.table.ipvs)
+                self.timeouts.restore(self.table.ipvs)
+            except OSError as error:
+                log.error("sync daemons and timeouts: %s", error)
+            self.table.ipvs.close()
+        if self.announcements is not None:
+            self.announcements.close()
+        self.methods.stop()
+        self.notices.close()
+
+    def _set_process(self) -> None:
+        """Apply the document's settings for scripts, notifications, maintenance_dir and the process itself."""
+        process = plan_process.plan_checker(effective.global_defs(self.document))
+        realtime.apply_configured(process, self.process)
+        if process.name != self.process.name:
+            rename(process.name or "lvs-checker")
+        self.process = process
+        self.notices.configure(self.document, default_user(self.document))
+        self.drains.watch(effective.global_defs(self.document).maintenance_dir)
+        secure = effective.global_defs(self.document).enable_script_security
+        self.runner.context.refuse_script = insecure if secure else None
+        glob = effective.global_defs(self.document)
+        if glob.announce_table is not None and self.announcements is None:
+            from .announcements_io import Announcements  # noqa: PLC0415 - it imports pyroute2, and few need it
+
+            self.announcements = Announcements()
+            self.announcements.open(self.drains.path)
+        if self.announcements is not None:
+            self.announcements.configure(glob, self.document.net_namespace_ipvs)
+
+    def _announce(self, *, repair: bool = False) -> None:
+        """Announce the virtual addresses by the present states of the pools. repair: also undo changes by others."""
+        if self.announcements is None or self.announcements.table is None:
+            return
+        services = ((service, self.states[name]) for name, service in self.plan.services.items())
+        self.announcements.update(
+            services,
+            reachable=not self.table.access_error,
+            settled=self.announcements.checks_settled or self.settled(),
+            repair=repair,
+        )
+
+    def announce(self, kind: str) -> dict[str, object]:
+        """Handle a request to withdraw this director, to announce it again, or to list what is announced."""
+        if self.announcements is None:
+            return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
+        answer = self.announcements.handle_request(kind)
+        packets = self._packets()
+        return {
+            **answer,
+            "announced": self.announcements.status(),
+            "packets": packets.own,
+            "all_packets": packets.total,
+        }
+
+    def _packets(self) -> Packets:
+        keys = {place.key for service in self.plan.services.values() for place in service.services}
+        return count_packets(self.table.ipvs, keys, self.document.net_namespace_ipvs)
+
+    def drain(self, words: DrainWords) -> dict[str, object]:
+        """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
+        answer = self.drains.handle_request(words, self.plan.services, self.states)
+        if self.table.ipvs is None or self.table.access_error:
+            return {**answer, "drains": self.drains.status()}
+        return {**answer, "drains": self.drains.status(self.table.ipvs.connections(), self.table.ipvs.stats)}
+
+    def list_drained(self) -> list[str]:
+        """The virtual servers that could take new connections, but do not because of drains."""
+        if not self.drains.drains and not self.drains.files:
+            return []
+        return [
+            name
+            for name, service in self.plan.services.items()
+            if not _takes_connections(self._client_entries(service))
+            and _takes_connections(plan_checks.client_entries(service, self.states[name], self.weights_time))
+        ]
+
+    def _on_weights_changed(self) -> None:
+        self._follow_requests()
+        self._sync_table()
+
+    def _on_drains_changed(self, is_restored: IsRestored) -> None:
+        """Update the table after drains changed, and begin the slow start of servers that serve again."""
+        self._follow_requests()
+        now = self.loop.now()
+        for name, service in self.plan.services.items():
+            if service.pool.slow_start:
+                keys = [key for key in service.real_servers if is_restored(*service.destinations[key].key)]
+                self.states[name] = pool_state.begin_slow_start(self.states[name], keys, now)
+                if self.states[name].slow_starts:
+                    self._slow_starting.add(name)
+        self._save(self._slow_starting)
+        self._update_weights()
+        self._sync_table()
+
+    def _on_scripts(self, _bits: int) -> None:
+        """Read the reports of the helper that runs scripts, and replace the helper if it has exited."""
+        try:
+            self.scripts.results()
+        except EOFError:
+            self.loop.forget(self.scripts.fileno())
+            self.scripts.revive()
+            log.error("the helper that runs scripts died and is replaced")
+            self.loop.watch(self.scripts.fileno(), select.EPOLLIN, self._on_scripts)
+            self.notices.restart_readers()
+            self.scripts.flush()
+
+    def status(self) -> str:
+        """The status of all checks and pools, as JSON."""
+        rest: CheckerHost = {
+            "counters": {
+                "changes": self.table.counters["changes"],
+                "refused": self.table.counters["refused"],
+                "reconciles": self.table.counters["reconciles"],
+                "repaired": self.table.counters["repaired"],
+                "checks": self.runner.context.runs,
+                "not_made": dict(self.runner.context.local_errors),
+                "lateness": round(self.loop.lateness, 4),
+            },
+            "drains": self.drains.status(),
+            "pipes": self.notices.status(),
+            "refused": [*self.table.refused, *([self.sync.refused] if self.sync.refused else [])],
+            "sync_daemons": self.sync.status(),
+            "kernel": self.table.access_error or "ok",
+        }
+        if self.weights.overrides:
+            rest["weights"] = self.weights.status()
+        announced = self.announcements.status() if self.announcements is not None else None
+        if announced is not None:
+            rest["announced"] = announced
+            rest["refused"] += [announced["refused"]] if announced["refused"] else []
+        pools = ((service, self.states[name]) for name, service in self.plan.services.items())
+        results = self.runner.results()
+        return checker_status.report(
+            pools,
+            results,
+            self.loads,
+            rest,
+            now=self.loop.now(),
+            weights_time=self.weights_time,
+            find_drained=self.drains.find_drained,
+            suspended=self.presence.suspended if self.presence else (),
+        )
+
+    # -- verdicts --------------------------------------------------------------
+
+    def _on_result(self, key: CheckKey, before: scheduler.State, after: scheduler.State, outcome: Outcome) -> None:
+        """Record a check's result. All verdicts of one loop iteration are applied together."""
+        first = after.has_run is not before.has_run and outcome.ok is after.up
+        if outcome.answer is not None and self._apply_load(
+            key, outcome.answer, verdict_unchanged=after.up is before.up and not first
+        ):
+            return
+        if after.up is not before.up or first:
+            word = "succeeded" if after.up else "failed"
+            log.info(events.CHECK, key.check.name, key.server, key.service, word, outcome.text)
+        elif not outcome.ok:
+            log.info(events.CHECK_FAILED_ONCE, key.check.name, key.server, key.service, outcome.text)
+        is_news = first and key not in self._inherited
+        if not after.up and not before.has_run:
+            self._unsaved.add(key.service)
+        if after.up is not before.up or (is_news and key.check.name in plan_mail.MAILED_AT_FIRST):
+            change = CheckChange(key.server, key.check.name, outcome.text, after.up)
+            self._changes.setdefault(key.service, []).append(change)
+        # keepalived notifies of a server that is down from the start once its retries are used up, never for HTTP_GET
+        is_initial = is_news and not after.failures
+        verdict = pool_state.Verdict(key.server, key, after.up, is_initial, outcome.weight, outcome.delta)
+        self._verdicts.setdefault(key.service, []).append(verdict)
+        self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
+
+    def _apply_load(self, key: CheckKey, answer: AgentAnswer | tuple[()], *, verdict_unchanged: bool) -> bool:
+        """Apply a load agent's answer; return whether nothing else is to be done with the result."""
+        state = self.loads.apply_answer(
+            self.plan.services[key.service], self.states[key.service], key.server, answer, self.loop.now()
+        )
+        if state is not None:
+            self.states[key.service] = state
+            self._load_changed.add(key.service)
+            self._unsaved.add(key.service)
+            if self.plan.services[key.service].pool.failover_threshold is not None:
+                self._verdicts.setdefault(key.service, [])  # an agent can drain the last server of a pool
+            self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
+        return verdict_unchanged
+
+    def _on_verdicts(self, _now: float) -> None:
+        self._apply_verdicts()
+
+    def _apply_verdicts(self) -> None:
+        """Update the pools with the new verdicts, and the table for pools that changed."""
+        new, self._verdicts = self._verdicts, {}
+        changes, self._changes = self._changes, {}
+        changed, self._load_changed = list(self._load_changed), set()
+        for name, verdicts in new.items():
+            service, before = self.plan.services[name], self.states[name]
+            self.states[name], effects = pool_state.step(service.pool, before, verdicts, self.loop.now())
+            if self.states[name].slow_starts:
+                self._slow_starting.add(name)
+            self._report(service, effects)
+            self.notices.mail_check_changes(service, changes.get(name, ()), self.states[name], effects)
+            if effects and name not in changed:
+                changed.append(name)
+            if self.states[name] != before:
+                self._unsaved.add(name)
+        self._save()  # before the table changes, so that the next process never takes a change back
+        if changed:
+            self._update_weights(changed)
+        if changed or (self.announcements is not None and not self.announcements.checks_settled):
+            self._announce()
+
+    def _update_weights(self, changed: Sequence[str] = ()) -> None:
+        """Update the table for `changed` virtual servers and for slow starts, and schedule the next slow-start step."""
+        now = self.weights_time = self.loop.now()
+        names = [name for name in self._slow_starting if name in self.states and name not in changed]
+        self._sync_services([*changed, *names])
+        for name in names:
+            self.states[name] = pool_state.finish_slow_start(self.plan.services[name].pool, self.states[name], now)
+        moments = {
+            name: pool_state.next_weight_change(self.plan.services[name].pool, self.states[name], now)
+            for name in self._slow_starting & set(self.states)
+        }
+        self._slow_starting = {name for name, moment in moments.items() if moment is not None}
+        due = min((moment for moment in moments.values() if moment is not None), default=None)
+        self.loop.wake("slow start", due, lambda _now: self._update_weights())
+
+    def settled(self) -> bool:
+        """Whether every check that is not suspended has a result."""
+        suspended = self.runner.context.suspended
+        return all(
+            state.has_run or (suspended is not None and suspended(key)) for key, state, _last in self.runner.results()
+        )
+
+    def _down_by_files(self) -> frozenset[CheckKey]:
+        """The new FILE_CHECKs that fail by the file's present content, so that their servers do not start as up."""
+        if not self.document.track_files:
+            return frozenset()
+        files = [(key, check) for key, (_schedule, check) in self.plan.checks.items() if isinstance(check, FileCheck)]
+        return frozenset(
+            key for key, check in files if self.runner.state(key) is None and not check.evaluate(read(check.path)).ok
+        )
+
+    def _read_verdict(self, key: CheckKey) -> bool | None:
+        state = self.runner.state(key)
+        return None if state is None else state.up
+
+    def _has_result(self, key: CheckKey) -> bool:
+        """Whether a failed check is known to fail. Otherwise alpha only presumes it."""
+        state = self.runner.state(key)
+        return key in self._inherited or (state is not None and state.has_run)
+
+    def _report(
+        self, service: plan_checks.Service, effects: tuple[pool_events.Effect, ...], *, stopping: bool = False
+    ) -> None:
+        """Log the changes of a pool, run the notify scripts and inform SNMP."""
+        for effect in effects:
+            log.info(*checker_status.describe(service, effect))
+            self.notices.notify(service, effect)
+        if self.send_event is None:
+            return
+        state = self.states.get(service.name)
+        snmp_changes = (
+            snmp_events.stop(service, state) if stopping and state else snmp_events.changes(service, state, effects)
+        )
+        for each in snmp_changes:
+            self.send_event(each)
+
+    # -- the kernel's table ------------------------------------------------------
+
+    def _reconcile(self, now: float) -> None:
+        self.table.counters["reconciles"] += 1
+        if self.scripts.pending:
+            self.scripts.flush()
+        self._apply_verdicts()
+        change_count = self._sync_table() + self._sync_settings(self.sync, self.timeouts)
+        self.methods.repair()
+        self._announce(repair=True)
+        if change_count:
+            self.table.counters["repaired"] += change_count
+            log.warning(events.TABLE_REPAIRED, change_count)
+        self.loop.wake("reconcile", now + RECONCILE_INTERVAL, self._reconcile)
+
+    def _sync_services(self, names: list[str]) -> None:
+        """Like _sync_table, for these virtual servers only."""
+        started = self.loop.now()
+        services = [self.plan.services[name] for name in names]
+        current = self.table.dump([key for service in services for key in service.keys])
+        if current is not None:
+            entries = [entry for service in services for entry in self._entries(service)]
+            self.table.update(current, {entry.service.key: entry for entry in entries})
+        now = self.loop.now()
+        self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
+
+    def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
+        yield from self._client_entries(service)
+        yield from service.paths  # a drained server is still checked
+
+    def _client_entries(self, service: plan_checks.Service) -> Iterator[Entry]:
+        entries = plan_checks.client_entries(service, self.states[service.name], self.weights_time)
+        return self.drains.apply(entries, [place.key for place in service.services] if service.has_group_mark else ())
+
+    def _sync_table(self, current: Table | None = None) -> int:
+        """Bring the kernel's table in line with the pools; return the number of changes."""
+        started = self.loop.now()
+        current = self.table.dump() if current is None else current
+        change_count = 0
+        if current is not None:
+            desired = {e.service.key: e for name in self.states for e in self._entries(self.plan.services[name])}
+            owned = {key: entry for key, entry in current.items() if key in desired or key in self.table.to_remove}
+            change_count = self.table.update(owned, desired)
+        now = self.loop.now()
+        self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
+        return change_count
+
+
+def has_quorum(state: pool_state.State | None) -> bool:
+    """For `quorum_of`. Serving backup servers count, or the instance would give up the address that they serve."""
+    return state is not None and (state.quorum_up or state.backup_in)
+
+
+def _takes_connections(entries: Iterable[Entry]) -> bool:
+    return any(destination.weight for entry in entries for destination in entry.destinations)
+
+
+def _split_removals(
+    service: plan_checks.Service, effects: Iterable[pool_events.Effect]
+) -> tuple[tuple[pool_events.Effect, ...], tuple[pool_events.Effect, ...]]:
+    """Return the effects about servers that the service no longer has, and the other effects."""
+    removals, others = [], []
+    for effect in effects:
+        if isinstance(effect, pool_events.ServerDown) and effect.server not in service.real_servers:
+            removals.append(effect)
+        else:
+            others.append(effect)
+    return tuple(removals), tuple(others)
