@@ -5,7 +5,7 @@ bugfixes:
   - lvs-agent - a reload runs ``quorum_down`` of a removed service before ``quorum_up`` of a new one.
   - lvs-agent - a reload that changes a sync group during a failback no longer leaves an instance at priority 1.
   - lvs-agent - a drain no longer fails ``data_path`` checks, and cuts no connection when it makes the backup pool take over.
-  - lvs-agent - with ``mh``, a director that starts while a server is drained or down hashes like the other directors.
+  - lvs-agent - with ``mh-fallback``, a director that starts while a server is drained or down hashes like the other directors.
   - lvs-agent - ``quorum_of`` with ``ha_suspend`` no longer keeps a director in FAULT after its servers have recovered.
   - lvs-agent - a stop and ``withdraw --wait`` no longer take live traffic for idle.
   - lvs-agent - a tracked script that hangs runs at every interval, so it is noticed as early as by keepalived.

@@ -30,7 +30,7 @@ from . import services as plan_paths
 from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
 from .group_marks import plan_mark_services
 from .real_servers import with_shared
-from .services import forwarding, hashes_by_fixed_weight, kernel_services, mark_family
+from .services import forwarding, hashes_by_fixed_weight, hashes_idle_servers, kernel_services, mark_family
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -362,7 +362,7 @@ def _sorry(block: model.VirtualServer, destinations: dict[str, ipvs.Destination]
     key = server_name(block, block.sorry_server.address, port)
     method = forwarding(effective.sorry_forwarding(block))
     destinations[f"sorry {key}"] = ipvs.Destination(
-        block.sorry_server.address, port, weight=1, hash_weight=int(block.lvs_sched == "mh"), **method
+        block.sorry_server.address, port, weight=1, hash_weight=int(hashes_idle_servers(block)), **method
     )
     return key
 

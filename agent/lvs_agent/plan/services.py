@@ -113,18 +113,28 @@ def _flags(block: model.VirtualServer, key: ipvs.ServiceKey) -> int:
     if block.ops and (key.fwmark or key.protocol == IPPROTO_UDP):
         flags |= ipvs.F_ONEPACKET
     hashing = block.lvs_sched
-    # The servers of the idle pool can be in the table with weight 0, and their share of the clients would be refused.
-    has_fallback = bool(block.backup_real_servers) or (block.sh_fallback if hashing == "sh" else block.mh_fallback)
-    if block.flag_1 or (hashing in ("sh", "mh") and has_fallback):
+    if block.flag_1 or (hashing in ("sh", "mh") and _has_fallback(block)):
         flags |= ipvs.F_SCHED1
     if block.flag_2 or (hashing == "sh" and block.sh_port) or (hashing == "mh" and block.mh_port):
         flags |= ipvs.F_SCHED2
     return flags | (ipvs.F_SCHED3 if block.flag_3 else 0)
 
 
+def _has_fallback(block: model.VirtualServer) -> bool:
+    """Whether sh or mh passes the clients of a server with weight 0 to another one, instead of refusing them."""
+    if block.flag_1 or block.backup_real_servers:  # the servers of the idle pool can be in the table with weight 0
+        return True
+    return bool(block.sh_fallback if block.lvs_sched == "sh" else block.mh_fallback)
+
+
+def hashes_idle_servers(block: model.VirtualServer) -> bool:
+    """Whether servers that are added with weight 0 get a share of mh's lookup table. That is safe with fallback."""
+    return block.lvs_sched == "mh" and _has_fallback(block)
+
+
 def hashes_by_fixed_weight(block: model.VirtualServer, server: model.RealServer) -> bool:
     """Whether a server needs a Destination.hash_weight. A weight that a script sets has to stay the last one."""
-    return block.lvs_sched == "mh" and not any(getattr(check, "misc_dynamic", False) for check in server.checks)
+    return hashes_idle_servers(block) and not any(getattr(check, "misc_dynamic", False) for check in server.checks)
 
 
 def _netmask(block: model.VirtualServer, key: ipvs.ServiceKey) -> int:

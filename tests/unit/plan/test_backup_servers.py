@@ -21,6 +21,7 @@ from plugin_utils.inventories import CLUSTER, SERVICE, inventory
 
 from lvs_agent.checker_process import status
 from lvs_agent.cli import status_text
+from lvs_agent.ipvs.diff import diff, with_hash_weights
 from lvs_agent.ipvs.table import F_SCHED1
 from lvs_agent.monitoring import problems
 from lvs_agent.plan import announced, segment, simulated, table_diff
@@ -217,3 +218,11 @@ def test_the_verdict_counts_the_pools_apart(serving, line):
     assert (verdict.serves, [one.finding.code for one in verdict.problems]) == (serving == R1, ["address-missing"])
     cluster.path("r2")["findings"], cluster.director("d1")["table"][WEB] = [], {}
     assert not judge_cluster(cluster.survey()).serves
+
+
+@pytest.mark.parametrize(("flag", "hashed"), [("", {R1}), ("mh-fallback", {R1, R2, R3}), ("flag-1", {R1, R2, R3})])
+def test_mh_hashes_clients_to_an_idle_server_only_with_fallback(flag, hashed):
+    text = write(flag, "inhibit_on_failure", f"sorry_server {R2} 80", "sorry_server_inhibit", backups=())
+    changes = with_hash_weights(diff({}, table_of(*fail(text.replace("wrr", "mh"), R3))))
+    servers = [change.destination for change in changes if change.destination]
+    assert {server.address for server in servers if server.weight} == hashed
