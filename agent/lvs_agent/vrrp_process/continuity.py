@@ -63,6 +63,8 @@ def infer_record(instances: Mapping[str, Instance], states: Mapping[str, str]) -
             suspects |= keys
         else:
             cleared |= keys
+        if states.get(name) == State.MASTER.value:  # without a verdict it would lose these weights, and its VIPs
+            cleared |= {(line.kind, line.name) for line in instance.tracked if line.weight > 0 and not line.reverse}
     return Record([(kind, name, None) for kind, name in sorted(suspects - cleared)], {}, {}, {})
 
 

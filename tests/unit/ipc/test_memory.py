@@ -18,8 +18,9 @@ from lvs_agent.ipc import memory_io
 from lvs_agent.memory import Memory
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan import tracking as plan_tracking
+from lvs_agent.plan import vrrp as plan_vrrp
 from lvs_agent.pool import state as pool_state
-from lvs_agent.vrrp_process.continuity import parse_record
+from lvs_agent.vrrp_process.continuity import infer_record, parse_record
 from lvs_agent.vrrp_process.tracking import Tracking
 
 SERVER = "[10.0.0.1]:tcp:80"
@@ -112,3 +113,16 @@ def test_an_edited_object_that_is_down_stays_down(monkeypatch, kind, block, new_
         document = conf.read(block.format(name, number), "f").document
         tracking.configure(plan_tracking.plan(document, {(kind, name)}), presumed=presumed)
         assert tracking.verdicts == {(kind, name): 0}
+
+
+@pytest.mark.parametrize(
+    ("state", "weight", "is_presumed_up"),
+    [("MASTER", 20, True), ("MASTER", -20, False), ("BACKUP", 20, False), ("BACKUP", 0, True)],
+)
+def test_without_a_record_a_fault_costs_another_master_no_priority(state, weight, is_presumed_up):
+    text = "vrrp_script s {\nscript /bin/true\n}\n"
+    for vrid, line in ((1, "s"), (2, f"s weight {weight}")):
+        text += f"vrrp_instance V{vrid} {{\ninterface eth0\nvirtual_router_id {vrid}\ntrack_script {{\n{line}\n}}\n"
+        text += f"virtual_ipaddress {{\n192.0.2.{vrid}\n}}\n}}\n"
+    record = infer_record(plan_vrrp.plan(conf.read(text, "f").document).instances, {"V1": "FAULT", "V2": state})
+    assert record.verdicts == ([] if is_presumed_up else [("script", "s", None)])
