@@ -80,7 +80,7 @@ def test_backup_servers_follow_checks_and_drains_and_serve_through_a_restart(dir
     director.kill_web("10.0.0.1")
     becomes(lambda: weights(director), {"10.0.0.2:80": 1}, SETTLED)
     ask(director, command="drain", server="10.0.0.2", floor=0)
-    assert weights(director) == {"10.0.0.3:80": 1}
+    assert weights(director) == {"10.0.0.2:80": 0, "10.0.0.3:80": 1}
     becomes(flag.exists, True, SETTLED)
     killed = director.checker()
     os.kill(killed, signal.SIGKILL)
