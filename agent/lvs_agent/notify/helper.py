@@ -48,7 +48,7 @@ STOP_GRACE = 5.0
 ORPHAN_GRACE = 60.0
 """The same after the owner was killed; a new owner has no access to these scripts."""
 SLOW_AFTER = 60.0
-"""Seconds after which a notify script that still runs is reported."""
+"""Seconds after which a notify script that still runs is reported, and no longer delays the next one."""
 MAX_MESSAGE_SIZE = 180_000
 """The most bytes in one message, slightly less than the kernel's default socket buffer."""
 MAX_WAITING = 10_000
@@ -164,7 +164,9 @@ class Helper:
         if pid is None or self._running[pid].is_signalled or not self._queues.has_waiting(name):
             return
         seconds = QUEUE_GRACE if self._open else _SOON
-        self._set_deadline(pid, time.monotonic() + (0.0 if self._running[pid].job.keep else seconds))
+        now = time.monotonic()
+        hung_at = self._slow_at.get(pid, now)  # no entry: a FIFO reader, or a script that was reported as hung
+        self._set_deadline(pid, min(now + seconds, hung_at))
 
     def _set_deadline(self, pid: int, moment: float) -> None:
         running = self._running[pid]

@@ -116,6 +116,16 @@ def test_a_hung_script_is_a_problem_until_it_succeeds(owner: Owner, monkeypatch)
     owner.wait(lambda: not owner.notifier.list_problems())
 
 
+def test_a_script_that_is_known_to_hang_does_not_delay_the_next_one(owner: Owner, monkeypatch) -> None:
+    monkeypatch.setattr(helper, "SLOW_AFTER", 0.01)
+    monkeypatch.setattr(helper, "QUEUE_GRACE", 600)
+    owner.scripts.launch()
+    owner.notify("sleep", "600")
+    owner.wait(owner.notifier.list_problems)
+    owner.notify("touch", str(owner.directory / "next"))
+    owner.wait((owner.directory / "next").exists)
+
+
 def test_a_script_that_survives_sigkill_does_not_block_its_queue(owner: Owner, monkeypatch) -> None:
     monkeypatch.setattr(helper, "QUEUE_GRACE", 0.01)
     monkeypatch.setattr(helper, "TERM_GRACE", 0.01)
