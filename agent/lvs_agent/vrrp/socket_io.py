@@ -40,7 +40,8 @@ class AdvertSocket:
         try:
             if name:
                 self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, octets(name) + b"\0")
-            self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, buffer)
+            # Never smaller: a burst of the adverts of other virtual routers would displace those of our master.
+            self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, max(buffer, RECEIVE_BUFFER))
             self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_PRIORITY, 6)  # TC_PRIO_INTERACTIVE
             (self._prepare4 if family == 4 else self._prepare6)()
         except OSError:

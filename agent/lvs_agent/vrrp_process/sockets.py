@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..link import state as link
 from ..vrrp import ah, packet
-from ..vrrp.socket_io import RECEIVE_BUFFER, AdvertSocket
+from ..vrrp.socket_io import AdvertSocket
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -91,7 +91,7 @@ class AdvertSockets:
         have, index = self._sockets.get(key), _index(links, key[0])
         if have is not None or index is None:
             return have
-        opened = AdvertSocket(key[0], index, *key[1:], buffer=self._buffers[key] or RECEIVE_BUFFER)
+        opened = AdvertSocket(key[0], index, *key[1:], buffer=self._buffers[key])
         self._sockets[key] = opened
         self._loop.watch(opened.fileno(), _READ, lambda _events: self._read(key))
         return opened

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+from unittest import mock
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
@@ -15,6 +16,7 @@ from lvs_agent.checker_process import sync_daemons
 from lvs_agent.ipvs.stats import STATE_BACKUP, STATE_MASTER
 from lvs_agent.parent import settings_io
 from lvs_agent.plan import checks, process, vrrp
+from lvs_agent.vrrp import socket_io
 
 
 def read(defaults: str = "", instance: str = "", rest: str = "") -> model.Document:
@@ -46,6 +48,14 @@ def test_process_names() -> None:
 )
 def test_receive_buffers(policy: str, instance: str, size: int) -> None:
     assert vrrp.plan(read(f"vrrp_rx_bufs_policy {policy}", instance)).instances["V"].receive_buffer == size
+
+
+@pytest.mark.parametrize(("asked", "size"), [(4500, socket_io.RECEIVE_BUFFER), (10**6, 10**6)])
+def test_a_receive_buffer_is_never_smaller_than_the_default(monkeypatch, asked: int, size: int) -> None:
+    sockets = mock.MagicMock()
+    monkeypatch.setattr(socket_io, "socket", sockets)
+    socket_io.AdvertSocket("eth0", 2, 6, buffer=asked)
+    sockets.socket().setsockopt.assert_any_call(sockets.SOL_SOCKET, sockets.SO_RCVBUF, size)
 
 
 def test_config_save_dir_gets_a_private_copy(tmp_path) -> None:
