@@ -69,8 +69,10 @@ class Patience(NamedTuple):
     seconds: float = 0.0
     unsettled: Collection[str] = ()
 
-    def allows_retry(self, measurement: Measurement, elapsed: float) -> bool:
-        """Whether to try a failed target again, this many seconds after the first round began."""
+    def allows_retry(self, measurement: Measurement, rounds: int, elapsed: float) -> bool:
+        """Whether to try a failed target again. elapsed: seconds from its first round to its last."""
+        if rounds == 2 and measurement["served"] and measurement["result"] == TIMEOUT:
+            return True  # a peak of load delays some requests once, a broken server in every round
         may_be_removed = measurement["service"] in self.unsettled or measurement["result"] == BAD_RESPONSE
         if measurement["served"] and may_be_removed:
             return elapsed < max(self.seconds, REMOVAL_TIME)
@@ -95,7 +97,9 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
     measurements = _run_round(targets, open_transport, is_retry=False)
     failed = [index for index, measurement in enumerate(measurements) if _has_failed(measurement)]
     delay = FIRST_TIMEOUT
+    rounds = 1
     while failed:
+        rounds += 1
         time.sleep(max(0.0, began + delay - time.monotonic()))
         elapsed = time.monotonic() - began
         delay = 2 * elapsed
@@ -103,7 +107,7 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
         failed = []
         for index, measurement in retried.items():
             measurements[index] = measurement
-            if _has_failed(measurement) and patience.allows_retry(measurement, elapsed):
+            if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed):
                 failed.append(index)
     return measurements
 

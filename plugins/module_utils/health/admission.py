@@ -101,6 +101,11 @@ def is_admitted(source: str, admission: Mapping[str, bool]) -> bool:
     return not containing or admission[str(max(containing, key=lambda network: network.prefixlen))]
 
 
+def is_allow_list(admission: Mapping[str, bool]) -> bool:
+    """Return whether sources that no rule names are kept out. Otherwise only named ones are."""
+    return not all(admission.get(network, True) for network in _ANY_SOURCE.values())
+
+
 def _list_sources(tables: Sequence[ruleset.Table], family: int) -> list[str]:
     values: set[str] = set()
     for table in tables:

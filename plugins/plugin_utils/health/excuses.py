@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
@@ -15,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
     SERVED,
     TIMEOUT,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted
+from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted, is_allow_list
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint, list_addresses
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
 
@@ -51,16 +51,22 @@ def find_excuse(
         return Excuse("may be bound by persistence to a server with weight 0")
     if measurement["result"] == BAD_RESPONSE:
         return None
+    is_client = sender not in survey.expected
     for master in masters:
         admission = survey.directors[master].get("admissions", {}).get(measurement["service"], {})
-        if not measurement["served"] and not is_admitted(measurement["source"], admission):
+        if not measurement["served"] and _is_kept_out(measurement["source"], admission, is_client=is_client):
             return _name_firewall(master)
     if service is None or service["snat"]:
         return None
-    excuse = _ask_servers(survey, measurement, service, masters, paths)
-    if excuse and sender not in survey.expected:
+    excuse = _ask_servers(survey, measurement, service, masters, paths, is_client=is_client)
+    if excuse and is_client:
         return excuse._replace(may_hide_outage=True)  # a probe host stands for the clients
     return excuse
+
+
+def _is_kept_out(source: str, admission: Mapping[str, bool], *, is_client: bool) -> bool:
+    """Return whether a firewall admits only other sources. A rule against a probe host's network hits clients."""
+    return not is_admitted(source, admission) and (is_allow_list(admission) or not is_client)
 
 
 def _name_firewall(host: str) -> Excuse:
@@ -75,14 +81,14 @@ def _may_be_bound_to_drained_server(survey: Survey, service: Service, masters: S
 
 
 def _ask_servers(
-    survey: Survey, measurement: Measurement, service: Service, masters: Sequence[str], paths: Paths
+    survey: Survey, measurement: Measurement, service: Service, masters: Sequence[str], paths: Paths, *, is_client: bool
 ) -> Excuse | None:
     """Return an excuse if the servers that cannot respond to the probe account for its failures."""
     tables = [survey.directors[master]["table"] for master in masters]
     excuses = []
     for server in service["servers"]:
         if not tables or any(find_weight(table, service, server) for table in tables):
-            excuses.append(_ask_server(survey, measurement, server, masters, paths))
+            excuses.append(_ask_server(survey, measurement, server, masters, paths, is_client=is_client))
     reaches_every_server = bool(service["weights"])
     should_be_served_in_part = not all(excuses)
     if reaches_every_server and should_be_served_in_part != bool(measurement["served"]):
@@ -91,11 +97,11 @@ def _ask_servers(
 
 
 def _ask_server(
-    survey: Survey, measurement: Measurement, server: Server, masters: Sequence[str], paths: Paths
+    survey: Survey, measurement: Measurement, server: Server, masters: Sequence[str], paths: Paths, *, is_client: bool
 ) -> Excuse | None:
     source = measurement["source"]
     host, path = paths.get((measurement["service"], format_endpoint(server["address"], server["port"])), ("", None))
-    if path and not is_admitted(source, path.get("admission", {})):
+    if path and _is_kept_out(source, path.get("admission", {}), is_client=is_client):
         return _name_firewall(host)
     if server["method"] != "NAT" or measurement["result"] != TIMEOUT or host in masters:
         return None

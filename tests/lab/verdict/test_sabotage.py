@@ -219,5 +219,5 @@ def test_a_busy_cluster_gives_no_false_alarm(cluster, tmp_path):
             assert "not measured" not in verify.output
     finally:
         figures = [load.stop() for load in loads]
-    print([(row["asked"], row["failed"]) for row in figures])
+        print([(row["asked"], row["failed"], row["longest"]) for row in figures])
     assert all(row["asked"] > 1000 and not row["failed"] for row in figures)

@@ -8,6 +8,7 @@ import json
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.director_io import select_running
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.rounds_io import Patience
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset, ruleset_iptables
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -157,6 +158,27 @@ def test_a_firewall_that_keeps_only_some_sources_out_is_no_outage(host, policy, 
         cluster.path("r1")["admission"] = cluster.path("r2")["admission"] = admitted
     verdict = judge_cluster(survey_of(cluster, d2=measurement(0)))
     assert (verdict.serves, f"the firewall of {host} admits" in verdict.lines[-1]) == (is_excused, is_excused)
+
+
+@pytest.mark.parametrize("admits_strangers", [True, False])
+def test_a_rule_against_the_network_of_a_probe_host_is_an_outage(admits_strangers):
+    cluster = Cluster()
+    cluster.director("d1")["admissions"] = {WEB: {"0.0.0.0/0": admits_strangers, "198.51.100.0/24": False}}
+    assert judge_cluster(survey_of(cluster, d2=measurement(6), c=measurement(0, source=FAR))).serves != admits_strangers
+
+
+@pytest.mark.parametrize(
+    ("patience", "served", "rounds", "retries"),
+    [
+        (Patience(), 0, 2, False),
+        (Patience(), 3, 2, True),
+        (Patience(), 3, 3, False),
+        (Patience(unsettled=[WEB]), 3, 3, True),
+        (Patience(seconds=6), 0, 3, True),
+    ],
+)
+def test_a_failure_that_may_pass_gets_another_round(patience, served, rounds, retries):
+    assert patience.allows_retry(measurement(served), rounds, elapsed=5) == retries
 
 
 def describe_running(method="DR", active=SERVERS, **more):
