@@ -209,7 +209,8 @@ def _judge_newcomer(director):
 
 def _judge_service(director, step, began):
     features, weights, seen = director.features, director.weights, _group_by_subject(director)
-    if step.event == "hang" and step.subject == SCRIPT and "fault" in seen.get("instance", ()):
+    begins_to_hang = step.subject == SCRIPT and director.faults.get(SCRIPT) == "hang"
+    if begins_to_hang and "fault" in seen.get("instance", ()):
         seconds = next(time for time, _subject, what in director.seen if what == "fault") - began
         require(seconds < (FALL + 1) * INTERVAL + 0.1, "service, late fault", seconds)
     if "quorum" in seen:
