@@ -24,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue imp
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 from cluster import Cluster
-from director_plays import Load, Play
+from director_plays import Load, Play, serve
 from netns import SLOWER, becomes
 from plays import FAR, VIPS
 from topology import HostSpec, Topology
@@ -92,9 +92,9 @@ CASES = {
     "tunnel-down-TUN": Sabotage("r1", "ip link set tunl0 down", "ip link set tunl0 up"),
     "listener-on-its-own-address-DR": Sabotage(
         "r1",
-        "systemctl stop lab-web; systemd-run -u own web r1 10.9.1.11 80;"
+        "systemctl stop load; systemd-run -u own web r1 10.9.1.11 80;"
         " curl -s --retry 20 --retry-delay 1 --retry-connrefused 10.9.1.11",
-        "systemctl stop own; systemctl start lab-web",
+        "systemctl stop own; systemctl start load",
     ),
     "master-drops-the-clients": rule("d1", "INPUT -s 172.20.0.0/24 -j DROP", is_hidden=True),
     "server-route-to-the-clients": ip("r1", "route", "blackhole 172.20.0.0/24", is_hidden=True),
@@ -123,10 +123,9 @@ def boot(folder, **options):
         cluster.ssh(
             host.name,
             f"set -e; ip address add fd00:91::{plays.NUMBERS[host.name]}/64 dev eth0 nodad;"
-            " ip route replace default via 10.9.1.10; ip route add default via fd00:91::10;"
-            f" printf %s {plays.quoted(plays.WEB_UNIT)} >/etc/systemd/system/lab-web.service;"
-            " systemctl daemon-reload; systemctl start lab-web",
+            " ip route replace default via 10.9.1.10; ip route add default via fd00:91::10",
         )
+        serve(cluster, host.name, "::")
     path = plays.inventory(cluster.folder, plays.description(VIPS))
     inventory = yaml.safe_load(path.read_text())
     groups = inventory["all"]["children"]
