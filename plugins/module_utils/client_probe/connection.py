@@ -19,15 +19,17 @@ _SEQUENCE_SPACE = 1 << 32
 
 
 class UdpConnection:
-    """Sends one datagram and waits for one. Each method returns the datagrams to send."""
+    """Sends one datagram and waits for one. Each method returns the datagrams to send.
+
+    It is not sent again: with one-packet scheduling, another server would respond in place of a broken one.
+    """
 
     def __init__(self, dialogue: Dialogue) -> None:
         self.dialogue = dialogue
-        self._request = Segment(dialogue.on_connected())
 
     def transmit(self) -> list[Segment]:
-        """Send the request, for the first time or again."""
-        return [self._request]
+        """Send the request, unless that was done."""
+        return [] if self.dialogue.is_connected else [Segment(self.dialogue.on_connected())]
 
     def receive(self, segment: Segment) -> list[Segment]:
         """Take the response."""

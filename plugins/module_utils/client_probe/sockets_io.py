@@ -86,7 +86,6 @@ class _Attempt:
         self._socket = sock
         self._dialogue = dialogue
         self._is_stream = sock.type == socket.SOCK_STREAM
-        self._first_bytes = b""
         selector.register(sock, selectors.EVENT_WRITE, self)
 
     def connect(self, address: str, port: int) -> None:
@@ -116,9 +115,7 @@ class _Attempt:
                 self._dialogue.on_closed()
 
     def retransmit(self) -> None:
-        if not self._is_stream and self._dialogue.is_connected:
-            with contextlib.suppress(OSError):  # the request then times out
-                self._socket.send(self._first_bytes)
+        """The kernel does that for TCP, and a datagram is sent once (see UdpConnection)."""
 
     def close(self) -> None:
         self._selector.unregister(self._socket)
@@ -130,11 +127,11 @@ class _Attempt:
             self._fail(status)
             return
         self._selector.modify(self._socket, selectors.EVENT_READ, self)
-        self._first_bytes = self._dialogue.on_connected()
+        request = self._dialogue.on_connected()
         if self._dialogue.closes_at_once:
             self._socket.shutdown(socket.SHUT_WR)
-        elif self._first_bytes:
-            self._socket.sendall(self._first_bytes)
+        elif request:
+            self._socket.sendall(request)
 
     def _receive(self) -> None:
         data = self._socket.recv(65536)
