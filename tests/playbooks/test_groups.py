@@ -83,7 +83,7 @@ def test_groups_with_names_of_their_own(tmp_path):
     status, output = run(tmp_path, tmp_path / "play.yml", "lbs", **names)
     assert status == 0, output
     assert [f"<{part.split('>')[0]}>" for part in output.split("<")[1:]] == expected
-    assert len(expected) == len(NAMES) + 2, "upgrade and rollback have a second play, for the verdict"
+    assert len(expected) == len(NAMES) + 3, "upgrade and rollback end with a verdict, and rollback begins with one"
 
 
 DEAD = {

@@ -30,7 +30,7 @@ pytestmark = pytest.mark.uml(limit=240)
 
 NUMBERS = {"d1": 1, "d2": 2, "r1": 11, "r2": 12, "r3": 13}
 GROUPS = {"all": list(NUMBERS), "directors": ["d1", "d2"], "real_servers": ["r1", "r2"]}
-PAGES = ("services", "backup-pool", "one-arm", "ports", "nat", "shared-address", "routers")
+PAGES = ("services", "backup-pool", "one-arm", "ports", "nat", "load", "active-active", "shared-address", "routers")
 """tests/lab/plays/test_pages.py has the whole verdict for the other pages with services."""
 EXAMPLES = {
     f"{page}-{number}": block.text.replace("{{ vault_peer_key }}", "k" * 32)
@@ -53,13 +53,17 @@ def format_neighbour(address, number):
     return f"{network[number]}/{network.prefixlen}" + " nodad" * (network.version == 6)
 
 
+def wrap(connection, tls):
+    return tls.wrap_socket(connection, server_side=True) if tls else connection
+
+
 def respond(sock, tls):
     for _turn in range(100):
         with contextlib.suppress(OSError):
             if sock.type == socket.SOCK_DGRAM:
                 sock.sendto(*sock.recvfrom(512))
                 continue
-            with sock.accept()[0] as accepted, tls.wrap_socket(accepted, server_side=True) as connection:
+            with sock.accept()[0] as accepted, wrap(accepted, tls) as connection:
                 connection.recv(4096)
                 connection.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
 
@@ -100,13 +104,13 @@ def add_server(stack, name, service, server):
     host.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1, "net/ipv4/conf/all/arp_announce": 2})
     if has_gateway:
         host.batch("route add default via 10.0.0.1")
-    elif server["method"] == "DR":
-        host.batch(f"address add {service['address']} dev lo")
     return host
 
 
 def listen(stack, host, target, server, tls):
     address = server["address"] if server["method"] == "NAT" else target["address"]
+    if server["method"] == "DR":
+        host.batch(f"address replace {address} dev lo")
     kind = socket.SOCK_STREAM if target["protocol"] == "TCP" else socket.SOCK_DGRAM
     with host:
         sock = stack.enter_context(socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind))
@@ -114,7 +118,9 @@ def listen(stack, host, target, server, tls):
     if kind == socket.SOCK_STREAM:
         sock.listen()
     if target["request"]["payload"]:
-        threading.Thread(target=respond, args=(sock, tls), daemon=True).start()
+        threading.Thread(
+            target=respond, args=(sock, target["request"]["tls_name"] is not None and tls), daemon=True
+        ).start()
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
@@ -122,13 +128,14 @@ def test_an_example_gives_no_false_alarm(tls, name):
     expected = derive(EXAMPLES[name])
     targets = plan_targets("default", {"directors": {"d1": expected}}, [], [])
     services = expected["services"]
-    vip = services[0]["address"]
+    vips = sorted({service["address"] for service in services})
+    vip = vips[0]
     is_shared = expected["routed"] or any(router["shared"] for router in expected["routers"])
     with contextlib.ExitStack() as stack:
         master, backup = (stack.enter_context(contextlib.closing(Host(host))) for host in GROUPS["directors"])
-        plug(master, "eth0", "lan", format_neighbour(vip, 1), vip + " nodad" * (":" in vip))
+        plug(master, "eth0", "lan", format_neighbour(vip, 1), *[address + " nodad" * (":" in vip) for address in vips])
         plug(master, "eth1", "back", "10.0.0.1/24")
-        plug(backup, "eth0", "lan", format_neighbour(vip, 2), *[vip] * is_shared)
+        plug(backup, "eth0", "lan", format_neighbour(vip, 2), *vips * is_shared)
         hosts = [add_server(stack, f"r{n}", services[0], server) for n, server in enumerate(services[0]["servers"])]
         for service, target in zip(services, targets):
             for director in (master, backup):
@@ -138,7 +145,7 @@ def test_an_example_gives_no_false_alarm(tls, name):
 
         def measure():
             with backup:
-                return director_io.measure(targets, host_io.read_links(), [vip], rounds_io.Patience())
+                return director_io.measure(targets, host_io.read_links(), vips, rounds_io.Patience())
 
         assert [row["result"] for row in measure()] == ["not-measured" if is_shared else "served"] * len(services)
         if services[0]["protocol"] == "UDP":  # one-packet scheduling must not hide a broken server
