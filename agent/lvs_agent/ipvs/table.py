@@ -17,6 +17,7 @@ from dataclasses import dataclass, field
 from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
 from typing import NamedTuple
 
+# pylint: disable-next=useless-import-alias
 from lvs_agent.service_key import ServiceKey as ServiceKey  # noqa: PLC0414 - one of the table's types
 
 # Service flags (IP_VS_SVC_F_*). The scheduler flags mean sh-fallback, sh-port (sh) or mh-fallback, mh-port (mh).

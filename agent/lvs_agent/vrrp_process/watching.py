@@ -124,7 +124,7 @@ class Processes:
 
     def _scan(self, now: float, limit: int = PER_TURN) -> None:
         by_name = all(plan.pattern.by_name for plan in self._plans.values())
-        for _ in range(min(limit, len(self._left))):
+        for _turn in range(min(limit, len(self._left))):
             pid = self._left.pop()
             called = processes.name(pid)
             if called is None:

@@ -130,6 +130,7 @@ DIFFERENT = {
     ("dynamic-0", "both are back"): "and takes it back",
     ("file-state", "reload"): "a server that its file has down comes up for a moment",
     ("file-new", "reload"): "as above",
+    ("service-new", "reload"): "servers that failed in a service which this reload removes come up for a moment",
 }
 
 
