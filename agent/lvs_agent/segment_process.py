@@ -160,6 +160,7 @@ def check_segments(document: model.Document, seconds: float = CHECK_DURATION) ->
         near = [
             (address, mac) for address, mac in neighbours(interface) if mac != view["mac"] and address not in addresses
         ]
+        near.sort(key=lambda row: (not row[0].startswith("fe80:"), ":" not in row[0]))  # the last one names its host
         servers = {mac: address for address, mac in near if address in real_servers}
         others = {mac: address for address, mac in near if address not in real_servers}
         own = local_findings.Own(os.uname().nodename, routers, servers, others)
