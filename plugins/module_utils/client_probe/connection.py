@@ -81,7 +81,9 @@ class TcpConnection:
         """Reset the connection, so that the director and the server forget it soon."""
         if not self.dialogue.is_connected:
             return [self._make_segment(RST, 1)]
-        return [self._make_segment(RST | ACK, len(self._unacknowledged) + self.dialogue.closes_at_once)]
+        # A reset needs the exact number (RFC 5961, 3.2), and the last segment may or may not have arrived.
+        offsets = {0, len(self._unacknowledged) + self.dialogue.closes_at_once}
+        return [self._make_segment(RST | ACK, offset) for offset in sorted(offsets)]
 
     def _receive_data(self, segment: Segment, advance: int) -> list[Segment]:
         if self.dialogue.closes_at_once and advance == 1:

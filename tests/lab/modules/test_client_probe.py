@@ -49,15 +49,20 @@ CASES = {
 }
 
 
-def respond(listener, status, context):
-    for _turn in range(1000):
-        with contextlib.suppress(OSError), listener.accept()[0] as accepted:
-            connection = context.wrap_socket(accepted, server_side=True) if context else accepted
-            with connection:
-                if connection.recv(4096):
-                    connection.sendall(
-                        b"HTTP/1.1 103 Early\r\nLink: %s\r\n\r\nHTTP/1.1 %d X\r\n\r\n" % (b"x" * 3000, status)
-                    )
+def accept(listener, status, context):
+    with contextlib.suppress(OSError):
+        for _turn in range(1000):
+            threading.Thread(target=respond, args=(listener.accept()[0], status, context), daemon=True).start()
+
+
+def respond(accepted, status, context):
+    with contextlib.suppress(OSError), accepted:
+        connection = context.wrap_socket(accepted, server_side=True) if context else accepted
+        with connection:
+            if connection.recv(4096):
+                connection.sendall(
+                    b"HTTP/1.1 103 Early\r\nLink: %s\r\n\r\nHTTP/1.1 %d X\r\n\r\n" % (b"x" * 3000, status)
+                )
 
 
 def echo(sock):
@@ -88,7 +93,7 @@ def lan(tmp_path_factory):
         datagrams.bind(("", ECHO))
     threading.Thread(target=echo, args=(datagrams,), daemon=True).start()
     for port, status in {WEB: 200, TLS: 200, LOSSY: 200, BUSY: 503, MISSING: 404}.items():
-        threading.Thread(target=respond, args=(listeners[port], status, port == TLS and context), daemon=True).start()
+        threading.Thread(target=accept, args=(listeners[port], status, port == TLS and context), daemon=True).start()
     becomes(lambda: " 1 received" in backup.run("ping", "-c1", "-W1", VIPS[1], check=False), True)
     yield master, backup
     for listener in listeners.values():
