@@ -109,11 +109,11 @@ start_served() {
   cat /run/served.new >>/run/served.pids
 }
 
-# end_served [zombie] - the oldest of them exits; with `zombie` its parent does not reap it.
+# end_served [zombie|reaped] - the oldest of them exits; with `zombie` its parent does not reap it.
 end_served() {
   read -r pid parent _ </run/served.pids
   sed -i 1d /run/served.pids
-  [ -z "${1:-}" ] || kill -STOP "$parent"
+  [ "${1:-reaped}" = reaped ] || kill -STOP "$parent"
   kill "$pid"
   patiently has_exited "$pid"
 }
@@ -123,7 +123,7 @@ replace_served() {
   read -r _ _ arguments </run/served.pids
   # shellcheck disable=SC2086 # several words
   start_served $arguments
-  end_served
+  end_served reaped
 }
 
 # count_served QUORUM PGREP-OPTION... - /run/too-few says whether fewer such processes run.

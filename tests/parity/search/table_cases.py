@@ -63,7 +63,7 @@ def generate(seed: int) -> Case:
         return Step(title, commands, ROOT + "".join(service.render() for service in services), quiet)
 
     steps = [make_step("start", "start -C")]
-    for _ in range(EVENTS):
+    for _event in range(EVENTS):
         if random.random() < 0.5:
             steps.append(make_step("; ".join(service.edit() for service in services), "reload"))
             continue

@@ -125,7 +125,7 @@ class Generator:
         """Return the case of the seed."""
         steps = [self._start()]
         events = [self._edit, *(self._events[subject] for subject in self._subjects)]
-        steps += [self._random.choice(events)() for _ in range(EVENTS)]
+        steps += [self._random.choice(events)() for _event in range(EVENTS)]
         steps.append(self._make_step("stop", "stop", quiet=0.5))
         files = {"check": CHECK, "mode": "passes\n", "number": "0\n", "rival.conf": self._instances[0].render_rival()}
         return Case(self._seed, tuple(steps), files)

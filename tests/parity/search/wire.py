@@ -45,7 +45,7 @@ class Adverts:
     def read(self) -> list[str]:
         """Return one line for each virtual router that advertises now. Call it several times a second."""
         now = time.monotonic()
-        for _ in range(MAX_PACKETS):
+        for _packet in range(MAX_PACKETS):
             try:
                 packet, (_device, protocol, direction, _kind, mac) = self.socket.recvfrom(2048)
             except BlockingIOError:
