@@ -13,7 +13,7 @@
   gather_facts: false
   tasks:
     - name: Read what the directors logged
-      lvs.cluster.incident_log:
+      lvs.cluster.incident_log_info:
         since: "{{ since | default('-1h') }}"
         until: "{{ until | default('now') }}" # noqa: jinja[spacing]
         captures: "{{ [incident_captures | default([])] | flatten }}"

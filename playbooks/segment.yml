@@ -64,7 +64,7 @@
       when: segment_check.expected is defined
       block:
         - name: Examine the host
-          lvs.cluster.cluster_probe:
+          lvs.cluster.cluster_health_info:
             expected: "{{ segment_check.expected }}"
           register: segment_probed
 

@@ -45,7 +45,7 @@
     upgrade_cluster: "{{ site_check.clusters.values() | select('contains', inventory_hostname) | flatten }}"
   pre_tasks:
     - name: Examine the directors as they are now
-      lvs.cluster.cluster_probe:
+      lvs.cluster.cluster_health_info:
         expected: "{{ health_expected }}"
         host: "{{ item }}"
         engine: "{{ director_engine | default('agent') }}"

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Examine the host
-  lvs.cluster.cluster_probe:
+  lvs.cluster.cluster_health_info:
     expected: "{{ health_expected }}"
     engine: "{{ director_engine | default('agent') }}"
     version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"

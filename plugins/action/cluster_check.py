@@ -33,7 +33,7 @@ class _DirectorInput(TypedDict):
 
 
 class DirectorInput(_DirectorInput, total=False):
-    """What a director needs, in the format of the module director_look."""
+    """What a director needs, in the format of the module director_drift_info."""
 
     revision: str
 

@@ -71,7 +71,7 @@ class ActionModule(KeepalivedConfig):
         return result
 
     def _install(self, args: Values, earlier: Values | None) -> Values:
-        """Check the description, and add to the options what follows from it. earlier: a preview of director_look."""
+        """Check the description, and complete the options. earlier: a preview from the inspection."""
         rendered, engine = self._render_text(args, self._variables), str(args.get("engine", "agent"))
         if rendered.text is None:
             return {"failed": True, "msg": "\n".join([*rendered.errors, *rendered.notes])}

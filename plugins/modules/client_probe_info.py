@@ -9,8 +9,8 @@ module: client_probe_info
 short_description: Send a client's requests to VIPs (playbook step)
 version_added: 1.1.0
 description:
-  - What M(lvs.cluster.cluster_probe) runs on a probe host. Use that module instead. It changes nothing, and needs no
-    privileges.
+  - What M(lvs.cluster.cluster_health_info) runs on a probe host. Use that module instead. It changes nothing, and
+    needs no privileges.
 author:
   - lvs.cluster authors (@lvs-cluster)
 extends_documentation_fragment:
@@ -41,7 +41,7 @@ options:
 
 EXAMPLES = r"""
 - name: Send requests from a probe host
-  lvs.cluster.cluster_probe:
+  lvs.cluster.cluster_health_info:
     expected: "{{ checked.expected }}"
     requests: expected
 """

@@ -63,7 +63,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 expected:
-  description: What the directors of each cluster expect of the hosts, for M(lvs.cluster.cluster_probe).
+  description: What the directors of each cluster expect of the hosts, for M(lvs.cluster.cluster_health_info).
   type: dict
   returned: success
 findings:
@@ -85,8 +85,8 @@ clusters:
   sample: {default: [d1, d2]}
 directors:
   description:
-    - What each director needs, by host name. It is the input for O(lvs.cluster.director_look#module:digest),
-      O(lvs.cluster.director_look#module:needs) and O(lvs.cluster.director_look#module:version).
+    - What each director needs, by host name. It is the input for O(lvs.cluster.director_drift_info#module:digest),
+      O(lvs.cluster.director_drift_info#module:needs) and O(lvs.cluster.director_drift_info#module:version).
   type: dict
   returned: O(directors) is not set
 facts_of:

@@ -10,7 +10,7 @@ short_description: Judge whether clusters serve, and whether a play may change t
 version_added: 1.0.0
 description:
   - A step of the playbooks C(lvs.cluster.site), C(lvs.cluster.upgrade) and C(lvs.cluster.verify). It compares the
-    reports of M(lvs.cluster.cluster_probe) on the controller.
+    reports of M(lvs.cluster.cluster_health_info) on the controller.
 author:
   - lvs.cluster authors (@lvs-cluster)
 extends_documentation_fragment:
@@ -37,7 +37,7 @@ options:
     type: dict
     required: true
   results:
-    description: The registered result of M(lvs.cluster.cluster_probe), by host. A host may be missing.
+    description: The registered result of M(lvs.cluster.cluster_health_info), by host. A host may be missing.
     type: dict
     required: true
   after_change:

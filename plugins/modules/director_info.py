@@ -42,7 +42,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 expected:
-  description: What the director's file needs, for M(lvs.cluster.cluster_probe). Its keys are internal.
+  description: What the director's file needs, for M(lvs.cluster.cluster_health_info). Its keys are internal.
   type: dict
   returned: success
 director:

@@ -10,7 +10,7 @@ short_description: Make one page of what all directors logged during an incident
 version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.incident). Use the playbook instead of this module.
-  - Combines the results of M(lvs.cluster.incident_log) from all directors, corrects the differences between their
+  - Combines the results of M(lvs.cluster.incident_log_info) from all directors, corrects the differences between their
     clocks, and writes C(incident.html) and C(incident.json) into a folder on the controller. The HTML page needs no
     other files.
   - They show which director was master of each address at which time, which real servers were down, and each event with
@@ -30,7 +30,7 @@ attributes:
 options:
   logs:
     description:
-      - The results of M(lvs.cluster.incident_log) on each director, by host name.
+      - The results of M(lvs.cluster.incident_log_info) on each director, by host name.
       - If the module failed on a director, the page names that director and is made from the logs of the others.
     type: dict
     required: true
@@ -49,7 +49,7 @@ options:
 
 EXAMPLES = r"""
 - name: Read what the directors logged
-  lvs.cluster.incident_log:
+  lvs.cluster.incident_log_info:
     since: "03:00"
   register: seen
   ignore_errors: true

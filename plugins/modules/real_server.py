@@ -152,8 +152,8 @@ options:
     default: false
   unchanged:
     description:
-      - For the playbook C(site). The return value RV(lvs.cluster.cluster_probe#module:unchanged). If that was found
-        for the same options, the host is not asked again.
+      - For the playbook C(site). The return value RV(lvs.cluster.cluster_health_info#module:unchanged). If that
+        was found for the same options, the host is not asked again.
     type: dict
   route:
     description:

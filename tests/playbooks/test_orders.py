@@ -75,7 +75,7 @@ def known():
 
 
 def looked(words, host=""):
-    """The result of director_look."""
+    """The result of director_drift_info."""
     standing = Standing("old", "agent", ("192.0.2.80",) if "holds" in words else ()).dump()
     return {**director_info(words, host), "standing": standing, "token": "t", "leaves": host in LEAVING}
 

@@ -214,7 +214,7 @@ class Path(TypedDict):
 
 
 class Report(TypedDict):
-    """The result of the module cluster_probe. paths: by the name of the cluster."""
+    """The result of the module cluster_health_info. paths: by the name of the cluster."""
 
     user: str
     root: bool

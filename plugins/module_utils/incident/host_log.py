@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The type of what the module incident_log sends to the controller."""
+"""The type of what the module incident_log_info sends to the controller."""
 
 from __future__ import annotations
 

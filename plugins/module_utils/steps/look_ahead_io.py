@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The step of director_look, and with it the preview of director_commit if only the file differs. It changes nothing.
+"""The step of director_drift_info, with the preview of director_commit if only the file differs. It changes nothing.
 
 The directors run this at the same time, so that each turn is one ssh command shorter. The turn checks that the preview
 still holds. Only a director that has the code runs it: as a module it would be several times as large as look_io.py.
@@ -22,7 +22,7 @@ OPTIONS = look_io.OPTIONS
 
 
 def run(task: Task) -> Values:
-    """The result of director_look, and `preview` if there is one. The extra option `_table` is for --diff."""
+    """The result of director_drift_info, and `preview` if there is one. The extra option `_table` is for --diff."""
     result, director = look_io.examine(task)
     options = task.options
     if director is None or not options["revision"] or options["service_manager"] != "systemd":

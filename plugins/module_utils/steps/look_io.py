@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The step of the module director_look: finds what a play would change on this director. It changes nothing."""
+"""The step of the module director_drift_info: finds what a play would change on this director. It changes nothing."""
 
 from __future__ import annotations
 

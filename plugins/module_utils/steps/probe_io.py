@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The step of the module cluster_probe: examines a director or a real server. It changes nothing."""
+"""The step of the module cluster_health_info: examines a director or a real server. It changes nothing."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ OPTIONS: Values = {
     "ports": {"type": "list", "elements": "int", "default": []},
     "modules": {"type": "list", "elements": "str"},
     "report": {"type": "dict"},  # the action plugin returns it
-    "real_server": {"type": "dict"},  # for real_server_probe
+    "real_server": {"type": "dict"},  # for real_server_health_info
     "version": {"type": "str", "default": ""},
     "wait": {"type": "bool", "default": False},
     "path": {"type": "path", "default": CONFIG_FILE},

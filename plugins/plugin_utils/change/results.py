@@ -134,7 +134,7 @@ class Plan:
         return self._progress.list_unsettled() or NOBODY
 
     def probe_hosts(self) -> list[str]:
-        """The hosts that act as clients. cluster_check and cluster_probe report an invalid variable."""
+        """The hosts that act as clients. cluster_check and cluster_health_info report an invalid variable."""
         hosts: list[str] = []
         for directors in self._known.clusters().values():
             with contextlib.suppress(ValueError):

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes the report of an incident from the results of the module incident_log on each director; pure.
+"""Makes the report of an incident from the results of the module incident_log_info on each director; pure.
 
 All times are in seconds since 1970 by the controller's clock.
 """
@@ -55,7 +55,7 @@ class CaptureFile(NamedTuple):
 
 
 class Answer(TypedDict):
-    """The result of incident_log. log: for `unpack_log`. clock: the fields of a Clock."""
+    """The result of incident_log_info. log: for `unpack_log`. clock: the fields of a Clock."""
 
     log: str
     clock: dict[str, float]
@@ -78,7 +78,7 @@ def of_answers(logs: Mapping[str, Any], files: Sequence[CaptureFile] = ()) -> Re
         until = max(float(log["until"]) for log in answers.values())
         return report(answers, missing, since, until, files)
     except (ValueError, KeyError, TypeError) as error:
-        message = f"logs: not what lvs.cluster.incident_log answers: {type(error).__name__}: {error}"
+        message = f"logs: not what lvs.cluster.incident_log_info answers: {type(error).__name__}: {error}"
         raise ValueError(message) from error
 
 

@@ -4,7 +4,7 @@
 # director_known is the result of cluster_check for this director. A playbook sets it if it has checked all directors at
 # once; without it, the description is read here.
 - name: Check whether the director needs a change
-  lvs.cluster.director_look:
+  lvs.cluster.director_drift_info:
     description: "{{ omit if director_known is defined or director_state != 'present' else director_description }}"
     digest: "{{ director_known.digest | default(omit) }}"
     needs: "{{ director_known.needs | default(omit) }}"

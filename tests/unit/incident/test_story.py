@@ -232,9 +232,12 @@ def test_what_the_tasks_answered():
     ("answer", "message"),
     [
         ({"msg": "no"}, "no director could be asked, so there is nothing to report:\n  d1: no"),
-        ({"log": "x"}, "not what lvs.cluster.incident_log answers"),
-        ({"log": "x", "since": 1, "until": 2, "clock": {}}, "not what lvs.cluster.incident_log answers"),
-        ({"log": "eJyrBQAA/wB8", "since": 1, "until": 2, "clock": {}}, "not what lvs.cluster.incident_log answers"),
+        ({"log": "x"}, "not what lvs.cluster.incident_log_info answers"),
+        ({"log": "x", "since": 1, "until": 2, "clock": {}}, "not what lvs.cluster.incident_log_info answers"),
+        (
+            {"log": "eJyrBQAA/wB8", "since": 1, "until": 2, "clock": {}},
+            "not what lvs.cluster.incident_log_info answers",
+        ),
     ],
 )
 def test_what_is_no_log(answer, message):

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controller side of cluster_probe, the first module that a play runs on a host."""
+"""Controller side of cluster_health_info, the first module that a play runs on a host."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ class ActionModule(ActionBase):
         if isinstance(wanted, dict) and not wanted.get("derive") and wanted.get("load_agent") is None:
             settings = real_server_options.add_defaults(real_server_options.complete(wanted, task_vars))
         options = {"expected": args["expected"], "real_server": settings}
-        answer = self._execute_module("lvs.cluster.real_server_probe", options, task_vars=task_vars)
+        answer = self._execute_module("lvs.cluster.real_server_health_info", options, task_vars=task_vars)
         if "unchanged" in answer:
             answer["unchanged"] = {"options": settings, "result": answer["unchanged"]}
         return old_python.explain_failure(answer)

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: cluster_probe
+module: cluster_health_info
 short_description: Examine a director or a real server for the preflight and the verdict (playbook step)
 version_added: 1.0.0
 description:
@@ -87,7 +87,7 @@ EXAMPLES = r"""
   run_once: true
 
 - name: Examine each host
-  lvs.cluster.cluster_probe:
+  lvs.cluster.cluster_health_info:
     expected: "{{ checked.expected }}"
   register: probed
 """

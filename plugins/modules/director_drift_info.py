@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: director_look
+module: director_drift_info
 short_description: Check with one task whether a director needs changes (role step)
 version_added: 1.0.0
 description:
@@ -95,7 +95,7 @@ options:
 
 EXAMPLES = r"""
 - name: Check whether the director matches the cluster's description
-  lvs.cluster.director_look:
+  lvs.cluster.director_drift_info:
     description: "{{ lvs_cluster }}"
   register: director
 """

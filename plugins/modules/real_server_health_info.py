@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: real_server_probe
+module: real_server_health_info
 short_description: Examine a host that is no director (playbook step)
 version_added: 1.0.0
 description:
-  - What M(lvs.cluster.cluster_probe) runs on a host that is no director, because it is smaller. Use that
+  - What M(lvs.cluster.cluster_health_info) runs on a host that is no director, because it is smaller. Use that
     module instead. It changes nothing.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -34,7 +34,7 @@ options:
 
 EXAMPLES = r"""
 - name: Examine a real server
-  lvs.cluster.real_server_probe:
+  lvs.cluster.real_server_health_info:
     expected: "{{ checked.expected }}"
   register: probed
 """

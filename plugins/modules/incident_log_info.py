@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: incident_log
+module: incident_log_info
 short_description: Read what a director logged during an incident (playbook step)
 version_added: 1.0.0
 description:
@@ -62,7 +62,7 @@ options:
 
 EXAMPLES = r"""
 - name: Read what the directors logged between three and four
-  lvs.cluster.incident_log:
+  lvs.cluster.incident_log_info:
     since: "03:00"
     until: "04:00"
   register: seen

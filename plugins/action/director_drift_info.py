@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controller side of director_look: writes the file from the description, and finds the expected version of the
+"""Controller side of director_drift_info: writes the file from the description, and finds the expected version of the
 agent."""
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controller side of incident_log: which moments are meant, and how the host's clock differs from the controller's."""
+"""Controller side of incident_log_info: the time window, and the offset of the host's clock."""
 
 from __future__ import annotations
 
