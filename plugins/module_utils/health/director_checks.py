@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import connection_table, forwarded
-from . import response_checks, rule_checks, ruleset
+from . import mark_checks, response_checks, rule_checks, ruleset
 from .records import ERROR, WARNING, Finding, list_addresses, list_ports
 from .ruleset import Packet
 
@@ -56,11 +56,14 @@ def check_director(expected: Requirements, facts: Facts) -> list[Finding]:
     for router in expected["routers"]:
         findings += [*_check_router(router, facts), *_check_networks(router, expected, facts)]
     is_tracked = facts.sysctls.get(CONNTRACK) == "1"
+    has_snat = any(service["snat"] for service in expected["services"])
     forwarder = response_checks.Forwarder(
         facts.firewall or (), facts.links, facts.uplinks, expected["routers"], is_tracked
     )
     for service in expected["services"]:
         findings += _check_service(service, facts)
+        if service["ports"]:
+            findings += mark_checks.check_mark_bits(service, facts.firewall or (), is_tracked=is_tracked or has_snat)
         by_port = (_check_firewall(service, port, expected, facts) for port in list_ports(service))
         findings += {one.code: one for each in by_port for one in each}.values()
         findings += response_checks.check_responses(service, forwarder)

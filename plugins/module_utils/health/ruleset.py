@@ -17,6 +17,8 @@ from typing import NamedTuple
 ACCEPT, DROP, RETURN, JUMP, GOTO = "accept", "drop", "return", "jump", "goto"
 NOTRACK, DNAT, SNAT, MARK = "notrack", "dnat", "snat", "mark"
 UNKNOWN = "unknown"
+MARK_BITS = "mark_bits"
+"""The field of a comparison of the mark under a mask. Its values are the expected bits and the mask."""
 _MAX_DEPTH = 32
 _PROTOCOLS = {
     "6": "tcp",

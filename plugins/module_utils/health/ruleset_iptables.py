@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import shlex
 
-from .ruleset import ACCEPT, DNAT, DROP, GOTO, JUMP, MARK, NOTRACK, RETURN, SNAT, UNKNOWN, Match, Rule, Table
+from .ruleset import ACCEPT, DNAT, DROP, GOTO, JUMP, MARK, MARK_BITS, NOTRACK, RETURN, SNAT, UNKNOWN, Match, Rule, Table
 
 _TARGETS = {
     "ACCEPT": ACCEPT,
@@ -70,6 +70,8 @@ def _parse_rule(words: list[str], table: Table) -> Rule | None:
     end = next((at for at, word in enumerate(words[:-1]) if word in ("-j", "-g")), None)
     if end is None:
         return None
+    if "connmark" in words[:end]:  # its option has the same name as that for the packet's mark
+        words = ["--connmark" if word == "--mark" else word for word in words]
     matches = tuple(
         _parse_match(word, words[at + 1], negated=at > 0 and words[at - 1] == "!")
         for at, word in enumerate(words[:end])
@@ -87,6 +89,8 @@ def _parse_rule(words: list[str], table: Table) -> Rule | None:
 
 
 def _parse_match(option: str, value: str, *, negated: bool) -> Match:
+    if option == "--mark" and "/" in value:
+        return Match(MARK_BITS, tuple(value.split("/")), negated)
     field = _FIELDS.get(option, UNKNOWN)
     if field in ("dport", "sport"):
         value = value.replace(":", "-")

@@ -9,7 +9,23 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-from .ruleset import ACCEPT, DNAT, DROP, GOTO, JUMP, MARK, MISSING, NOTRACK, RETURN, SNAT, UNKNOWN, Match, Rule, Table
+from .ruleset import (
+    ACCEPT,
+    DNAT,
+    DROP,
+    GOTO,
+    JUMP,
+    MARK,
+    MARK_BITS,
+    MISSING,
+    NOTRACK,
+    RETURN,
+    SNAT,
+    UNKNOWN,
+    Match,
+    Rule,
+    Table,
+)
 
 _FAMILIES = {"ip": (4,), "ip6": (6,), "inet": (4, 6), "netdev": (4, 6), "bridge": (4, 6)}
 _ACTIONS = {
@@ -51,6 +67,7 @@ _HEADERS = {
     "ip6": Match("family", ("6",)),
     **{name: Match("protocol", (name,)) for name in ("tcp", "udp", "sctp", "icmp", "icmpv6", "igmp", "ah", "esp")},
 }
+_PACKET_MARK = {"meta": {"key": "mark"}}
 _NOT_KNOWN = Match(UNKNOWN)
 _NEVER = Match("states", ())
 
@@ -93,7 +110,7 @@ def _parse_rule(statements: list[dict[str, Any]]) -> Iterator[Rule]:
         elif kind in _ACTIONS:
             yield Rule(matches, _ACTIONS[kind])
         elif kind == "mangle":
-            if body["key"] == {"meta": {"key": "mark"}}:
+            if body["key"] == _PACKET_MARK:
                 yield Rule(matches, MARK, str(body["value"]) if isinstance(body["value"], int) else "")
         elif kind not in ("counter", "log"):  # a limit, a quota, an extension of iptables
             matches += (_NOT_KNOWN,)
@@ -104,6 +121,9 @@ def _parse_match(left: object, right: object, operator: str) -> tuple[Match, ...
     kind, body = next(iter(left.items())) if isinstance(left, dict) else ("", {})
     if kind == "fib" and {"saddr", "iif"} <= set(body["flags"]) and body["result"] != "type" and right in (False, "0"):
         return (Match("way_back", (MISSING,), operator == "!="),)
+    is_masked_mark = kind == "&" and body[0] == _PACKET_MARK and isinstance(body[1], int)
+    if is_masked_mark and isinstance(right, int) and operator in ("==", "!="):
+        return (Match(MARK_BITS, (str(right), str(body[1])), operator == "!="),)
     if kind not in ("payload", "meta", "ct"):
         return (_NOT_KNOWN,)
     header, key = body.get("protocol"), body.get("field") or body.get("key")

@@ -59,7 +59,7 @@ CODES = (
         "mark-in-use",
         ERROR,
         Source.HOST | Source.PREFLIGHT,
-        "A firewall rule of another program sets the mark of a service with `ports`.",
+        "A firewall rule of another program sets the mark of a service with `ports`, or reacts to one of its bits.",
         "give the service a free number with `fwmark`, or remove that rule",
         no_outage=OBSERVED,
     ),

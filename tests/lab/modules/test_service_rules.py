@@ -46,6 +46,7 @@ TEXT = (
 )
 OWN_MARK = "table ip own { chain marks { type filter hook prerouting priority 0; tcp dport 3 meta mark set 3; }; }"
 DOCKER = "table ip nat { chain post { type nat hook postrouting priority 100; ip saddr 172.17.0.0/16 masquerade; }; }"
+POSTROUTING = "table inet other { chain post { type nat hook postrouting priority 100;"
 NEW_ONLY = "table inet own { chain in { type filter hook input priority 0; policy drop; ct state new accept; }; }"
 TRANSLATED = ["TCP 192.0.2.80:80", "UDP [2001:db8::80]:53", "FWM 3", "FWM 7"]
 
@@ -78,6 +79,9 @@ def examine(conntrack="1", has_nft=True):
         ("flush table inet lvs_ports", [("mark-not-set", "FWM 7"), ("mark-not-set", "FWM 8 IPv6")]),
         ("add rule ip own marks tcp dport 22 meta mark set 7", [("mark-in-use", "FWM 7")]),
         ("add rule ip own marks tcp dport 22 meta mark set 8", []),
+        (f"{POSTROUTING} meta mark & 8 == 8 masquerade; }}; }}", [("mark-in-use", "FWM 8 IPv6")]),
+        (f"{POSTROUTING} meta mark & 8 == 0 return; masquerade; }}; }}", [("mark-in-use", "FWM 8 IPv6")]),
+        (f"{POSTROUTING} meta mark & 0x2000 != 0 masquerade; }}; }}", []),
         (NEW_ONLY, [("port-closed", "FWM 8 IPv6")]),
     ],
 )
