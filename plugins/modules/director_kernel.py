@@ -13,6 +13,8 @@ description:
   - Loads modules, sets sysctls, and writes C(/etc/modules-load.d/lvs-director.conf) and
     C(/etc/sysctl.d/zz-lvs-director.conf) for the next boot. Warns if another file sets one of them to another
     value.
+  - Before it switches on IPv6 forwarding, sets C(accept_ra) to 2 on each interface whose routes the kernel has learned
+    from router advertisements, so that they stay.
   - Writes the size of the IPVS connection table to C(/etc/modprobe.d/00-lvs-director.conf) before it loads C(ip_vs).
     A module that is loaded already keeps its size until the next boot.
   - M(lvs.cluster.keepalived_config) returns what a C(keepalived.conf) needs.
@@ -69,7 +71,10 @@ RETURN = r"""#"""
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table, connection_table_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.director import kernel, mistake
+from ansible_collections.lvs.cluster.plugins.module_utils.host.learned_routes_io import keep_learned_routes
+from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import settle
+from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import RecordError
 
 
 def main() -> None:
@@ -90,8 +95,9 @@ def main() -> None:
     if module.params["state"] == "absent":
         settle(module, "director", None)
     try:
+        sysctls = keep_learned_routes(sysctls)
         table = connection_table.choose(module.params["conn_tab_bits"], modules, connection_table_io.read_facts())
-    except ValueError as error:
+    except (ValueError, HostError, RecordError) as error:
         module.fail_json(msg=str(error))
     for warning in table.warnings:
         module.warn(warning)

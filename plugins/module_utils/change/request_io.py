@@ -16,6 +16,7 @@ from ..engine import install_io as package
 from ..engine import layout
 from ..host import connection_table, connection_table_io, firewall_choice, linux_io, settings, sysctl_order
 from ..host import director as kernel
+from ..host.learned_routes_io import keep_learned_routes
 from . import adverts, install_io, present_io
 from .director_io import Change
 from .revision import MARKER, Revision, format_marker, make_unique
@@ -68,7 +69,7 @@ def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None
         raise ChangeError(str(error)) from error
     for interface in chosen.unknown:
         warn(f"{interface}: no other director has a known address in reach, so nothing is limited there")
-    want = kernel.kernel(modules, sysctls, table.bits)
+    want = kernel.kernel(modules, keep_learned_routes(sysctls), table.bits)
     for warning in (*table.warnings, *chosen.warnings, *sysctl_order.warnings(want, linux_io.sysctl_files())):
         warn(warning)
     return {"director": want, firewall_choice.OWNER: chosen.desired or {}}

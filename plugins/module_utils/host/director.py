@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from ..paths import DIRECTOR_SYSCTL_FILE
 from . import connection_table
-from .settings import Desired, Kind, Setting
+from .settings import Desired, Kind, Setting, is_ipv6_forwarding
 
 MODULES_FILE = "/etc/modules-load.d/lvs-director.conf"
 SYSCTL_FILE = DIRECTOR_SYSCTL_FILE
@@ -55,5 +55,8 @@ def kernel(modules: Sequence[str], sysctls: Mapping[str, str], table_bits: int =
     if table_bits:
         desired[Setting(Kind.FILE, connection_table.FILE)] = f"{_HEAD}options ip_vs conn_tab_bits={table_bits}\n"
     if sysctls:
-        desired[Setting(Kind.FILE, SYSCTL_FILE)] = _HEAD + "".join(f"{k} = {v}\n" for k, v in sorted(sysctls.items()))
+        names = sorted(sysctls)
+        if any(name.endswith("accept_ra") for name in names):  # otherwise the file stays as earlier versions wrote it
+            names.sort(key=is_ipv6_forwarding)
+        desired[Setting(Kind.FILE, SYSCTL_FILE)] = _HEAD + "".join(f"{name} = {sysctls[name]}\n" for name in names)
     return desired

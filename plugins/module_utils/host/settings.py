@@ -170,6 +170,7 @@ def plan(record: Record, changed: Record, facts: Facts) -> Plan:
         for setting, value in sorted(desired.items())
         if facts.get(setting) != value
     ]
+    sets.sort(key=lambda step: (step.setting.kind, is_ipv6_forwarding(step.setting.name)))
     sets.sort(key=lambda step: not step.setting.name.startswith(MODULE_OPTIONS))
     files = {step.setting.name for step in sets if step.setting.kind is Kind.FILE}
     sets += [  # a running service uses the old file until it is restarted
@@ -192,6 +193,11 @@ def plan(record: Record, changed: Record, facts: Facts) -> Plan:
     last = [step for step in sets if step.setting.kind is Kind.ROUTE and gateway(step.setting) in freed]
     steps = [*(step for step in sets if step not in last), *backs, *last]
     return Plan(tuple(steps), Record(changed.owners, before), Record(changed.owners, still_owned))
+
+
+def is_ipv6_forwarding(name: str) -> bool:
+    """Whether this sysctl switches IPv6 forwarding. It is set last, because it reads each interface's accept_ra."""
+    return name.startswith("net.ipv6.conf.") and name.endswith(".forwarding")
 
 
 def _list_idle_schedulers(record: Record, desired: Desired) -> list[Setting]:

@@ -20,6 +20,7 @@ from ..engine import commands
 from ..engine import install_io as package
 from ..engine import systemd_io as service
 from ..host import connection_table, connection_table_io, director, firewall, firewall_choice, linux_io
+from ..host.learned_routes_io import keep_learned_routes
 from ..host.module import differs
 from ..host.real_server import LINKS, owners
 from ..host.settings import ConflictError, Record, RecordError
@@ -71,7 +72,7 @@ def differing(task: Task, record: Record, present: DirectorState) -> Iterator[st
     modules = options["modules"] if options["modules"] is not None else needs["modules"]
     sysctls = {str(k): str(v).strip() for k, v in {**needs["sysctls"], **options["sysctls"]}.items()}
     table = connection_table.choose(options["conn_tab_bits"], modules, connection_table_io.read_facts())
-    if differs(run_tool, record, {"director": director.kernel(modules, sysctls, table.bits)}):
+    if differs(run_tool, record, {"director": director.kernel(modules, keep_learned_routes(sysctls), table.bits)}):
         yield "kernel"
     chosen = firewall_choice.choose(run_tool, needs["firewall"], options["firewall"])
     if differs(run_tool, record, {firewall_choice.OWNER: chosen.desired}):
