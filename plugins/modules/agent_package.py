@@ -88,6 +88,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias, commands, install_io, layout, systemd_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import has_systemd, write_file
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 
 
 def reload_units(module: AnsibleModule) -> None:
@@ -155,6 +156,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     if sys.version_info < layout.OLDEST_PYTHON:
         module.fail_json(
             msg=f"lvs-agent needs Python 3.9 or newer, {sys.executable} is {sys.version.split()[0]}:"

@@ -139,6 +139,7 @@ view:
 import ipaddress
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, interface_to, observe
 
 
@@ -155,6 +156,7 @@ def main() -> None:
         required_one_of=[("interface", "near")],
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     options = module.params
     if not 0.2 <= options["seconds"] <= 60:
         module.fail_json(msg=f"seconds: {options['seconds']} is not within 0.2 and 60")

@@ -100,10 +100,12 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.host import keepalived_setup, other_tools
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec={}, supports_check_mode=True)  # type: ignore[no-untyped-call]
+    module.run_command_environ_update = C_LOCALE
 
     def output_of(*words: str) -> str:
         program = module.get_bin_path(words[0])  # type: ignore[no-untyped-call]

@@ -60,6 +60,7 @@ path:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io as bird
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 
 
 def main() -> None:
@@ -72,6 +73,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
 
     def run(words: list[str]) -> tuple[int, str, str]:
         status, out, error = module.run_command(words)  # type: ignore[no-untyped-call]

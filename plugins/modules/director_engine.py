@@ -82,6 +82,7 @@ orders:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state, validate
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, systemd_io
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 
 
 def orders_for(module: AnsibleModule, units: dict[str, commands.Unit]) -> tuple[commands.Command, ...]:
@@ -116,6 +117,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     state = module.params["state"]
     try:
         units = systemd_io.read_units(module.run_command)

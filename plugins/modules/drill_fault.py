@@ -127,6 +127,7 @@ import re
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault, prover
 from ansible_collections.lvs.cluster.plugins.module_utils.host.detach import DetachError
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe, socket_io
 
 PLACE = re.compile(r"\[?([0-9A-Fa-f.:]+?)\]?:([0-9]{1,5})\Z")
@@ -198,6 +199,7 @@ def main() -> None:
         required_if=[("state", "proved", ["address", "probes"])],
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     name, hold = module.params["name"], module.params["hold"]
     if not re.match(r"[A-Za-z0-9][A-Za-z0-9_-]*\Z", name):
         module.fail_json(msg=f"name: {name!r} has other signs than letters, digits, '-' and '_'")

@@ -210,6 +210,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe, proof
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings, problems
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
 
 OPTIONS = {
@@ -296,6 +297,7 @@ def main() -> None:
         required_if=[("state", "started", ["address"]), ("state", "marked", ["label"])],
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     options = module.params
     log = options["log"]
     try:

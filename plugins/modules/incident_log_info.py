@@ -103,6 +103,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.incident import (
     journal_io,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
 
 if TYPE_CHECKING:
@@ -131,6 +132,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     params = module.params
     try:
         since, until = int(float(params["since"])), int(float(params["until"])) + 1

@@ -149,6 +149,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
     validate,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
 
@@ -225,6 +226,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     try:
         if module.params["state"] == "present":
             write(module)

@@ -115,6 +115,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, pla
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 if TYPE_CHECKING:
@@ -253,6 +254,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     options = module.params
     try:
         servers = tuple(str(ipaddress.ip_address(address)) for address in options["server"])

@@ -104,6 +104,7 @@ import zlib
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture_io
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, interface_to
 
 
@@ -121,6 +122,7 @@ def main() -> None:
         required_one_of=[("interface", "near")],
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     params = module.params
     if not 0.2 <= params["seconds"] <= 300:
         module.fail_json(msg=f"seconds: {params['seconds']} is not within 0.2 and 300")

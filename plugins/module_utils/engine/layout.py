@@ -18,6 +18,7 @@ import re
 from collections.abc import Iterable
 
 from ..paths import AGENT_STATE, UNIT_FOLDER
+from ..text import octets
 from . import service_options
 
 SANDBOX = """\
@@ -191,7 +192,15 @@ ExecReload=
 def argument(word: str) -> str:
     """An argument of a command in a unit, with special characters such as % and $ escaped (systemd.service(5))."""
     escaped = word.replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$").replace("\n", "\\n")
-    return escaped if escaped == word and not re.search(r"[\s';]", word) else f'"{escaped}"'
+    escaped = "".join(map(_escape_unprintable, escaped))
+    return escaped if word and escaped == word and not re.search(r"[\s';]", word) else f'"{escaped}"'
+
+
+def _escape_unprintable(character: str) -> str:
+    """systemd ends a line at a carriage return too, and refuses some other characters. A quoted tab is text."""
+    if character.isprintable() or character == "\t":
+        return character
+    return "".join(f"\\x{octet:02x}" for octet in octets(character))
 
 
 def list_outdated(names: Iterable[str], current: str, previous: str | None) -> list[str]:

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Callable
 
+from ..programs_io import C_LOCALE
 from ..segment import socket_io
 from ..segment.loop import READ, Loop
 from . import capture
@@ -114,7 +115,11 @@ def _by_tcpdump(loop: Loop, interface: str, max_size: int, on_start: Callable[[]
     words += ["-s", str(capture.SNAP_LENGTH), "-w", "-", capture.FILTER]
     try:
         program = subprocess.Popen(  # pylint: disable=ansible-bad-function
-            words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE
+            words,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            env={**os.environ, **C_LOCALE},
         )
     except OSError as error:
         raise CaptureError(f"tcpdump: {error.strerror}") from error

@@ -114,6 +114,8 @@ def figure(words: Sequence[str]) -> Figure:
         raise SettingsError(f"{of}: {' and '.join(missing)} must be given")
     if "port" in fields:
         fields["port"] = int(fields["port"])
+    if "\0" in fields.get("run", ""):
+        raise SettingsError(f"{of}: run={fields['run']!r} has a NUL character, which no program can be given")
     if "run" in fields and not _command(fields["run"]):
         raise SettingsError(f"{of}: run={fields['run']!r} is no command; quotes come in pairs")
     return Figure(of, **fields)
@@ -345,7 +347,12 @@ def first_line(command: Sequence[str]) -> bytes:
     end = time.monotonic() + COMMAND_LIMIT
     received = b""
     with subprocess.Popen(  # pylint: disable=ansible-bad-function
-        command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, start_new_session=True
+        command,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+        start_new_session=True,
+        env={**os.environ, "LC_NUMERIC": "C"},  # no decimal comma
     ) as process:
         if process.stdout is None:
             raise AssertionError("it is a pipe")

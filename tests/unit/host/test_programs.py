@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from types import SimpleNamespace
 
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import runner
@@ -27,6 +28,13 @@ def test_the_programs_of_a_module_run_in_the_c_locale():
 
     module = SimpleNamespace(get_bin_path=lambda name, **_options: name, run_command=run_command)
     assert runner(module)(["ufw", "status"], None) == (0, "C", "")
+
+
+def test_every_module_that_runs_programs_itself_sets_the_c_locale():
+    texts = {path.name: path.read_text() for path in (Path(__file__).parents[3] / "plugins/modules").glob("*.py")}
+    running = [name for name, text in texts.items() if "module.run_command" in text]
+    assert running
+    assert [name for name in running if "module.run_command_environ_update = C_LOCALE" not in texts[name]] == []
 
 
 def test_without_a_path_only_the_system_directories_are_searched(monkeypatch):

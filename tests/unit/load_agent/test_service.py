@@ -59,6 +59,25 @@ def test_the_service_is_started_with_what_was_asked_for():
     )
 
 
+@pytest.mark.parametrize(
+    ("character", "escaped"),
+    [("\r", r"\x0d"), ("\n", r"\n"), ("\x1b", r"\x1b"), ("\x7f", r"\x7f"), ("\uffff", r"\xef\xbf\xbf"), ("é", "é")],
+)
+def test_a_control_character_stays_in_its_argument(character, escaped):
+    unit = want(figures=[{"name": "command", "run": f"busy '{character}User=root'"}])[FILE]
+    assert f""" "run=busy '{escaped}User=root'"\n""" in unit
+
+
+def test_a_command_with_a_nul_character_is_refused():
+    with pytest.raises(program_io.SettingsError, match="NUL"):
+        program_io.settings(service.arguments({**OPTIONS, "figures": [{"name": "command", "run": "busy \0"}]}))
+
+
+def test_a_command_prints_its_number_without_a_decimal_comma(monkeypatch):
+    monkeypatch.setenv("LC_NUMERIC", "fr_FR.UTF-8")
+    assert program_io.first_line(["printenv", "LC_NUMERIC"]).strip() == b"C"
+
+
 def test_a_second_run_changes_nothing_and_leaving_takes_all():
     first, record, facts = run(Record(), {}, want())
     assert first.steps[-1] == (UNIT, None, "active")
