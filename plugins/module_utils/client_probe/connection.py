@@ -65,7 +65,11 @@ class TcpConnection:
         """Take a segment of the server."""
         advance = (segment.acknowledged - self._oldest) % _SEQUENCE_SPACE if segment.flags & ACK else 0
         if segment.flags & RST:
-            self.dialogue.on_closed()
+            # A server that aborts a connection sets ACK. A firewall or a host that does not know it does not.
+            if self.dialogue.is_connected and not segment.flags & ACK:
+                self.dialogue.on_rejected()
+            else:
+                self.dialogue.on_closed()
             return []
         if self.dialogue.is_connected:
             return self._receive_data(segment, advance)

@@ -74,6 +74,10 @@ class Dialogue:
         else:
             self.finish(BAD_RESPONSE, "closed without a response")
 
+    def on_rejected(self) -> None:
+        """A reset has come in response to the handshake's last ACK, so the server has not got the connection."""
+        self.finish(REFUSED, "reset after the handshake")
+
     def on_timeout(self, protocol: str) -> None:
         """The time limit is over."""
         is_stalled = protocol == "TCP" and self.is_connected

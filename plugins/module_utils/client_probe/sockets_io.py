@@ -13,6 +13,7 @@ import selectors
 import socket
 import struct
 import termios
+import time
 from typing import TYPE_CHECKING
 
 from ..segment.socket_io import family
@@ -24,6 +25,12 @@ if TYPE_CHECKING:
     from .dialogue import Dialogue
     from .records import Target
 
+FIN_DELAY, MAX_FIN_DELAY = 0.02, 0.3
+"""Seconds between a handshake and the FIN: the first plus the time of the handshake, and at most the second.
+
+A socket does not show who has sent a reset. A firewall's comes before the FIN, and that of a server which aborts an
+empty connection after it.
+"""
 _RESET_AT_CLOSE = struct.pack("ii", 1, 0)
 _CLOSED_BY_SERVER = (errno.ECONNRESET, errno.EPIPE, errno.ENOTCONN)
 _LOCAL_ERRORS = (errno.EPERM, errno.EADDRNOTAVAIL, errno.ENOBUFS, errno.EMSGSIZE)
@@ -64,7 +71,7 @@ class SocketTransport:
         for key, _events in self._selector.select(seconds):
             key.data.on_ready()
         for key in self._selector.get_map().values():
-            key.data.check_acknowledgement()
+            key.data.follow_fin()
 
     def close(self) -> None:
         """Free the selector."""
@@ -86,6 +93,8 @@ class _Attempt:
         self._socket = sock
         self._dialogue = dialogue
         self._is_stream = sock.type == socket.SOCK_STREAM
+        self._started = time.monotonic()
+        self._fin_due: float | None = None
         selector.register(sock, selectors.EVENT_WRITE, self)
 
     def connect(self, address: str, port: int) -> None:
@@ -107,9 +116,12 @@ class _Attempt:
         except OSError as error:
             self._fail(error.errno or 0)
 
-    def check_acknowledgement(self) -> None:
-        """No event reports the ACK of a FIN, but the send queue counts the FIN until then."""
-        if self._dialogue.is_connected and self._dialogue.closes_at_once:
+    def follow_fin(self) -> None:
+        """Send the FIN when it is due. No event reports its ACK, but the send queue counts the FIN until then."""
+        if self._fin_due is not None:
+            if time.monotonic() >= self._fin_due:
+                self._send_fin()
+        elif self._dialogue.is_connected and self._dialogue.closes_at_once:
             queued = fcntl.ioctl(self._socket, termios.TIOCOUTQ, bytes(4))
             if queued == bytes(4):
                 self._dialogue.on_closed()
@@ -129,9 +141,19 @@ class _Attempt:
         self._selector.modify(self._socket, selectors.EVENT_READ, self)
         request = self._dialogue.on_connected()
         if self._dialogue.closes_at_once:
-            self._socket.shutdown(socket.SHUT_WR)
+            now = time.monotonic()
+            self._fin_due = now + min(MAX_FIN_DELAY, FIN_DELAY + now - self._started)
+            if status:
+                self._fail(status)
         elif request:
             self._socket.sendall(request)
+
+    def _send_fin(self) -> None:
+        try:
+            self._socket.shutdown(socket.SHUT_WR)
+        except OSError as error:
+            self._fail(error.errno or 0)
+        self._fin_due = None
 
     def _receive(self) -> None:
         data = self._socket.recv(65536)
@@ -142,7 +164,9 @@ class _Attempt:
 
     def _fail(self, number: int) -> None:
         reason = os.strerror(number).lower()
-        if number in _CLOSED_BY_SERVER:
+        if number in _CLOSED_BY_SERVER and self._fin_due is not None:
+            self._dialogue.on_rejected()
+        elif number in _CLOSED_BY_SERVER:
             self._dialogue.on_closed()
         elif number in _LOCAL_ERRORS:
             self._dialogue.finish(NOT_MEASURED, f"cannot send requests: {reason}")

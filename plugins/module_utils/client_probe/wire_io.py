@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 ARP_INTERVAL, RIVAL_TIME = 0.25, 0.05
 """Seconds between ARP requests, and for further hosts to reply after the first."""
 MAX_PACKETS_AT_ONCE = 4096
+_OWN_FIREWALL = "has a firewall that resets the probe's connections"
 _LOAD_WORD, _JUMP_IF_EQUAL, _RETURN = 0x20, 0x15, 0x06
 _DROP = (_RETURN, 0, 0, 0)
 _ADDRESS_OFFSETS = {4: (12, 16), 6: (20, 36)}
@@ -119,6 +120,7 @@ class _Attempt:
         self._flow = flow
         self._reservation = reservation
         self._dialogue = dialogue
+        self._has_sent_icmp_error = False
         self._connection: TcpConnection | UdpConnection
         if flow.protocol == packets.TCP:
             self._connection = TcpConnection(dialogue, int.from_bytes(os.urandom(4), "big"))
@@ -131,13 +133,17 @@ class _Attempt:
     def receive(self, segment: packets.Segment | None) -> None:
         if segment is None:
             self._dialogue.finish(REFUSED, "rejected by ICMP")
+        elif segment.flags & packets.RST and self._has_sent_icmp_error:
+            self._dialogue.finish(NOT_MEASURED, _OWN_FIREWALL)
         elif self._dialogue.outcome is None:
             self._send(self._connection.receive(segment))
 
     def notice_outgoing(self, segment: packets.Segment | None) -> None:
-        """A packet socket does not see what it sends itself, so a reset comes from this host's firewall."""
-        if segment is not None and segment.flags & packets.RST:
-            self._dialogue.finish(NOT_MEASURED, "has a firewall that resets the probe's connections")
+        """A packet socket does not see what it sends itself, so a reset or ICMP error is this host's firewall's."""
+        if segment is None:
+            self._has_sent_icmp_error = True  # servers ignore some codes
+        elif segment.flags & packets.RST:
+            self._dialogue.finish(NOT_MEASURED, _OWN_FIREWALL)
 
     def close(self) -> None:
         self._send(self._connection.abort())

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import socket
 import ssl
+import struct
 import subprocess
 import threading
 
@@ -21,14 +22,21 @@ pytestmark = pytest.mark.netns(limit=120)
 
 VIPS = ("10.8.0.80", "fd00:8::80")
 WEB, TLS, BUSY, MISSING, SILENT, CLOSED, DROPPED, REJECTED, ONLY_SYN, LOSSY, HALF, DATABASE, ECHO = range(8001, 8014)
+RESET_AFTER_SYN, ABORTING = 8014, 8015
 GET = {**make_request("http"), "payload": b"GET / HTTP/1.1\r\n\r\n".hex(), "statuses": [(200, 299)]}
 PING = {**make_request("exchange"), "payload": b"ping".hex()}
 RULES = f"""table inet t {{ chain in {{ type filter hook input priority 0;
     th dport {DROPPED} drop; tcp dport {REJECTED} reject; tcp dport {ONLY_SYN} tcp flags != syn drop;
     tcp dport {LOSSY} tcp flags & psh == psh numgen inc mod 1000 < 3 drop;
     tcp dport {HALF} tcp flags syn numgen inc mod 3 0 reject with tcp reset;
+    tcp dport {RESET_AFTER_SYN} tcp flags != syn reject with tcp reset;
     tcp dport 443 ip saddr != 192.0.2.0/24 drop;
 }}; }}"""
+STACKS = {
+    "bridge": ["link add top type bridge", "link set eth0 master top"],
+    "macvlan": ["link add top link eth0 type macvlan mode bridge"],
+    "vmac": ["link add top link eth0 address 00:00:5e:00:01:33 type macvlan", "link set top addrgenmode none"],
+}
 CASES = {
     "handshake": ("TCP", WEB, make_request(), "served", ""),
     "a server that stays silent": ("TCP", SILENT, make_request(), "served", ""),
@@ -158,6 +166,40 @@ def test_the_firewall_of_the_backup_causes_no_false_alarm(lan, verdict, result):
         backup.run("nft", "flush ruleset")
 
 
+def test_icmp_errors_of_the_backup_cause_no_false_alarm(lan):
+    """These codes make a server forget the connection."""
+    backup = lan[1]
+    backup.sysctl(**{"net/ipv4/icmp_ratelimit": 0, "net/ipv6/icmp/ratelimit": 0})
+    rule = "meta l4proto tcp reject with icmp host-unreachable; meta l4proto tcp reject with icmpv6 admin-prohibited"
+    backup.run("nft", f"table inet t {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}")
+    try:
+        rows = from_director(backup, [make_target(vip, WEB) for vip in VIPS])
+    finally:
+        backup.run("nft", "flush ruleset")
+    assert [row["result"] for row in rows] == ["not-measured"] * 2
+
+
+def abort_connections(listener):
+    with contextlib.suppress(OSError):
+        for _turn in range(100):
+            with listener.accept()[0] as connection:
+                connection.recv(1)
+                connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+
+
+@pytest.mark.parametrize(("port", "result"), [(RESET_AFTER_SYN, "refused"), (ABORTING, "served")])
+@pytest.mark.parametrize("send", [from_director, from_probe_host])
+def test_a_reset_after_the_handshake_is_a_failure_unless_it_responds_to_the_fin(lan, send, port, result):
+    master, backup = lan
+    with master:
+        listener = socket.create_server(("", port), family=socket.AF_INET6, dualstack_ipv6=True)
+    with listener:
+        threading.Thread(target=abort_connections, args=(listener,), daemon=True).start()
+        rows = send(backup, [make_target(vip, port, make_request()) for vip in VIPS])
+        listener.shutdown(socket.SHUT_RDWR)  # frees the port, although a thread waits in accept
+    assert [row["result"] for row in rows] == [result] * 2
+
+
 def test_a_position_that_cannot_tell_reports_no_outage(lan):
     master, backup = lan
     targets = [
@@ -179,6 +221,29 @@ def test_a_position_that_cannot_tell_reports_no_outage(lan):
         ("not-measured", "has the VIP"),
         ("not-measured", "has no route to the VIP (Network is unreachable)"),
     ]
+
+
+@pytest.mark.parametrize("kind", STACKS)
+def test_requests_pass_stacked_interfaces(lan, kind):
+    """The packet socket sees each packet on every layer. With a VMAC, the backup has the master's MAC address too."""
+    vips = ("10.8.1.80", "fd00:8:1::80")
+    with contextlib.closing(Host("d3")) as master, contextlib.closing(Host("d4")) as backup:
+        for host in (master, backup):
+            plug(host, "eth0", "lan")
+            host.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1})
+            host.batch(*STACKS[kind], "link set eth0 up", "link set top up")
+        interface = "eth0" if kind == "vmac" else "top"
+        master.batch(f"address add {vips[0]}/24 dev top", f"address add {vips[1]}/64 dev top nodad")
+        backup.batch(f"address add 10.8.1.2/24 dev {interface}", f"address add fd00:8:1::2/64 dev {interface} nodad")
+        for host in (master, backup):
+            with host:
+                becomes(lambda: host_io.read_links()["top"]["up"], True)
+        with master:
+            listener = socket.create_server(("", WEB), family=socket.AF_INET6, dualstack_ipv6=True)
+        with listener:
+            threading.Thread(target=accept, args=(listener, 200, None), daemon=True).start()
+            targets = [make_target(vip, port, interface=interface) for vip in vips for port in (WEB, CLOSED)]
+            assert [row["result"] for row in from_director(backup, targets)] == ["served", "refused"] * 2
 
 
 def test_the_admitted_sources_are_read_from_nftables(lan):

@@ -69,6 +69,7 @@ CASES = {
     "prerouting-DR": rule("d1", f"PREROUTING -d {DR} -j DROP", "mangle"),
     "input-TUN": rule("d1", f"INPUT -d {TUN} -p tcp -j REJECT"),
     "input-after-the-SYN-DR": rule("d1", f"INPUT -d {DR} -p tcp ! --syn -j DROP"),
+    "input-resets-after-the-SYN-DR": rule("d1", f"INPUT -d {DR} -p tcp ! --syn -j REJECT --reject-with tcp-reset"),
     "input-IPv6-NAT": rule("d1", f"INPUT -d {VIPS['NAT'][6]} -p tcp -j DROP", program="ip6tables-legacy"),
     "forward-NAT": rule("d1", "FORWARD -p tcp -j DROP"),
     "output-TUN": rule("d1", "OUTPUT -p 4 -j DROP"),
