@@ -15,6 +15,7 @@ from . import ruleset
 from .records import list_ports
 
 if TYPE_CHECKING:
+    from ..client_probe.records import Target
     from .records import Requirements, Server, Service
 
 MAX_NETWORKS = 64
@@ -24,9 +25,13 @@ _ANY_SOURCE = {4: "0.0.0.0/0", 6: "::/0"}
 
 
 def describe_director(
-    tables: Sequence[ruleset.Table], expected: Requirements, ports: Sequence[int]
+    tables: Sequence[ruleset.Table], expected: Requirements, ports: Sequence[int], targets: Sequence[Target]
 ) -> dict[str, dict[str, bool]]:
-    """Return the admission of each restricted service of a director. ports: those of its floating IPs."""
+    """Return the admission of each restricted service of a director.
+
+    ports: those of its floating IPs.
+    targets: those of the client probe, which give a firewall mark an address and a port.
+    """
     interfaces = {}
     packets = {}
     for router in expected["routers"]:
@@ -37,6 +42,9 @@ def describe_director(
                 packets[str(key)] = ruleset.Packet(key.ip_version, "tcp", key.address, port)
     for service in expected["services"]:
         packets[service["name"]] = _make_packet(service)
+    for target in reversed(targets):
+        key = ServiceKey.for_endpoint(target["protocol"], target["address"], target["port"])
+        packets[target["service"]] = ruleset.Packet(key.ip_version, key.kind.lower(), key.address, key.port)
     admissions = {}
     for name, packet in packets.items():
         if admission := describe_admission(tables, packet._replace(iif=interfaces.get(packet.daddr, ""))):

@@ -24,6 +24,7 @@ FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
 CONNTRACK, CONNTRACK_COUNT = "net/ipv4/vs/conntrack", "net/netfilter/nf_conntrack_count"
 CONNTRACK_MAX, RP_FILTER = "net/netfilter/nf_conntrack_max", "net/ipv4/conf/{}/rp_filter"
 ACCEPT_LOCAL, LINK_FORWARDING = "net/ipv4/conf/{}/accept_local", "net/ipv4/conf/{}/forwarding"
+EXPIRE_QUIESCENT = "net/ipv4/vs/expire_quiescent_template"
 MAX_CHAIN_LENGTH = 16
 """The connections for each bucket of the IPVS hash table from which the table counts as too small."""
 MAX_CONNTRACK_SHARE = 0.9

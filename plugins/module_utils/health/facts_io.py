@@ -29,6 +29,7 @@ _TIMEX_SIZE = 512  # more than struct timex has; all zeros ask without setting a
 def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Facts:
     """The facts of this host. Only root can read its firewall."""
     names = [*checks.FORWARDING.values(), checks.CONNTRACK, checks.CONNTRACK_COUNT, checks.CONNTRACK_MAX]
+    names.append(checks.EXPIRE_QUIESCENT)
     for pattern in (checks.RP_FILTER, checks.ACCEPT_LOCAL, checks.LINK_FORWARDING):
         names += [pattern.format(link) for link in ("all", *links)]
     firewall = host_io.read_firewall()

@@ -44,7 +44,7 @@ def examine_host(params: dict[str, Any]) -> Report:
     expected = cluster["directors"][params["host"]]
     expected["modules"] = expected["modules"] if params["modules"] is None else params["modules"]
     peers = [address for addresses in cluster["addresses"].values() for address in addresses]
-    options = director_io.Options(params["path"], peers, params["ports"], params["wait"])
+    options = director_io.Options(params["path"], peers, params["ports"], params["wait"], params.get("targets") or ())
     links, director = director_io.examine_director(expected, options)
     paths = server_io.examine_paths(params["expected"], links)
     return {"user": "root", "root": True, "links": links, "director": director, "paths": paths}

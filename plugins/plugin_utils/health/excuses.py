@@ -16,8 +16,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
     TIMEOUT,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted, is_allow_list
+from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import EXPIRE_QUIESCENT
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint, list_addresses
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import DRAINED, is_checked_like_clients
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
@@ -47,8 +49,8 @@ def find_excuse(
         return Excuse(measurement["detail"])
     if measurement["result"] in (SERVED, NO_MASTER):
         return None
-    if service and _may_be_bound_to_drained_server(survey, service, masters):
-        return Excuse("may be bound by persistence to a server with weight 0")
+    if service and any(_may_bind_to_failing_server(survey, host, measurement, service, paths) for host in masters):
+        return Excuse("may be bound by persistence to a server with weight 0", may_hide_outage=True)
     if measurement["result"] == BAD_RESPONSE:
         return None
     is_client = sender not in survey.expected
@@ -73,11 +75,24 @@ def _name_firewall(host: str) -> Excuse:
     return Excuse(f"is not among the sources that the firewall of {host} admits", may_hide_outage=True)
 
 
-def _may_be_bound_to_drained_server(survey: Survey, service: Service, masters: Sequence[str]) -> bool:
-    weights = [
-        weight for host in masters for weight in survey.directors[host]["table"].get(service["name"], {}).values()
-    ]
-    return service["is_persistent"] and any(weights) and not all(weights)
+def _may_bind_to_failing_server(
+    survey: Survey, master: str, measurement: Measurement, service: Service, paths: Paths
+) -> bool:
+    """Return whether a master may keep the probe on a server that fails, and that gets no new clients."""
+    report = survey.directors[master]
+    weights = report["table"].get(service["name"], {})
+    if not service["is_persistent"] or not any(weights.values()) or report["sysctls"].get(EXPIRE_QUIESCENT) == "1":
+        return False
+    idle = {endpoint for endpoint, weight in weights.items() if not weight}
+    if measurement["result"] == BAD_RESPONSE:
+        return bool(idle)
+    for server in service["servers"]:
+        endpoint = format_endpoint(server["address"], server["port"])
+        _host, path = paths.get((service["name"], endpoint), ("", None))
+        passes_check = report["reasons"].get(f"{service['name']} {endpoint}", DRAINED) == DRAINED
+        if passes_check and is_checked_like_clients(service, server) and path and not path["findings"]:
+            idle.discard(endpoint)
+    return bool(idle)
 
 
 def _ask_servers(

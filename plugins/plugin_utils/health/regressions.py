@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple, TypedDict
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import TIMEOUT
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured
 
@@ -28,15 +29,17 @@ class Before(TypedDict):
     """A service before a change. It travels between plays as JSON.
 
     masters: the directors that got its clients.
-    servers: the addresses of the real servers in their tables.
+    is_running: they have it in their tables. Otherwise only the configuration that is to come has it.
+    servers: the addresses of the real servers in the masters' tables.
     has_server: one of these got clients.
     grade, grades: see measured.Evidence.
-    errors: `HOST CODE` for each error of the rules.
+    errors: `HOST CODE` for each error of the rules. HOST is `master` for whichever director gets the clients.
     """
 
     address: str
     port: int
     masters: list[str]
+    is_running: bool
     servers: list[str]
     has_server: bool
     grade: int | None
@@ -86,7 +89,9 @@ def find_regressions(baseline: Mapping[str, Before], verdict: Verdict, changed: 
         if not errors:
             hosts = _list_worse_hosts(baseline[earlier], health)
             errors = [f"requests from {', '.join(hosts)} are no longer served", *filter(None, [health.evidence.reason])]
-        directors = [host for host in health.masters or baseline[earlier]["masters"] if host in changed]
+        directors = [host for host in health.masters if host in changed]
+        if not directors:  # the change may have moved the VIP to another director, or to none
+            directors = [host for host in baseline[earlier]["masters"] if host in changed]
         headline = f"{name} worked before the change, and fails now"
         if earlier != name:
             headline = f"{earlier} worked, and {name}, which replaces it, fails"
@@ -108,10 +113,12 @@ def format_rejections(regressions: list[Regression], accepted: Collection[str]) 
 
 def _record_service(survey: Survey, name: str, health: ServiceHealth) -> Before:
     address, port = _locate(name, health.service)
+    reports = [survey.directors[host] for host in health.masters or survey.directors]
     before: Before = {
         "address": address,
         "port": port,
         "masters": health.masters,
+        "is_running": all(name in report.get("running", {}) for report in reports),
         "servers": [],
         "has_server": health.service is None,
         "grade": health.evidence.grade,
@@ -127,12 +134,33 @@ def _record_service(survey: Survey, name: str, health: ServiceHealth) -> Before:
         regular = {server["address"] for server in health.service["servers"] if not server["sorry"]}
         before["servers"] += running["methods"]
         before["has_server"] |= bool(set(running["active"]) - (sorry - regular))
+        if _has_bypassed_probe(survey.directors[host]["table"], running, health.service, health.evidence):
+            before["grade"] = None
+            before["grades"] = {}
         # The rules have judged the new configuration. Where the table differs, their errors do not affect clients yet.
         if any(methods.get(address, method) != method for address, method in running["methods"].items()):
             before["errors"] = []
         elif health.evidence.grade == measured.ALL_SERVED or not regular.issuperset(running["active"]):
-            before["errors"] = [error for error in before["errors"] if error != f"{host} no-server"]
+            before["errors"] = [error for error in before["errors"] if error != "master no-server"]
     return before
+
+
+def _has_bypassed_probe(
+    table: Mapping[str, Mapping[str, int]], running: RunningService, service: Service, evidence: measured.Evidence
+) -> bool:
+    """Return whether the requests failed as they must in the network of NAT servers that the change replaces.
+
+    The verdict excuses that only for the NAT servers of the configuration that it judges.
+    """
+    if any(server["method"] == "NAT" and find_weight(table, service, server) for server in service["servers"]):
+        return False
+    if evidence.grade != measured.NONE_SERVED or not running["active"]:
+        return False
+    for _host, measurement in evidence.counted:
+        near = [server for server in running["active"] if is_within(server, [measurement["source"]])]
+        if measurement["result"] != TIMEOUT or {running["methods"][server] for server in near} != {"NAT"}:
+            return False
+    return True
 
 
 def _record_removed(survey: Survey, name: str, running: RunningService) -> Before:
@@ -145,6 +173,7 @@ def _record_removed(survey: Survey, name: str, running: RunningService) -> Befor
         "address": running["address"],
         "port": running["port"],
         "masters": [],
+        "is_running": True,
         "servers": list(running["methods"]),
         "has_server": bool(running["active"]),
         "grade": grade,
@@ -161,8 +190,11 @@ def _locate(name: str, service: Service | None) -> tuple[str, int]:
 
 
 def _list_rule_errors(health: ServiceHealth) -> list[str]:
-    errors = [problem for problem in health.problems if problem.finding.level == ERROR]
-    return [f"{host} {finding.code}" for host, finding in errors if finding.code != "probe-failed"]
+    errors = []
+    for host, finding in health.problems:
+        if finding.level == ERROR and finding.code != "probe-failed":
+            errors.append(f"{'master' if host in health.masters else host} {finding.code}")
+    return errors
 
 
 def _worked(before: Before, errors: Collection[str]) -> bool:
@@ -174,21 +206,27 @@ def _worked(before: Before, errors: Collection[str]) -> bool:
 def _find_better_predecessor(baseline: Mapping[str, Before], verdict: Verdict, name: str) -> str:
     """Return the name under which a service was better before the change, or ''."""
     health = verdict.services[name]
-    candidates = [name] if name in baseline else []
-    if not candidates or not baseline[name]["servers"]:
-        removed = [earlier for earlier in baseline if earlier not in verdict.services]
-        candidates += [earlier for earlier in removed if _replaces(name, health.service, baseline[earlier])]
-    return next((earlier for earlier in candidates if _has_regressed(baseline[earlier], health)), "")
+    if name in baseline and _has_regressed(baseline[name], health, is_replaced=False):
+        return name
+    if name in baseline and baseline[name]["is_running"]:
+        return ""
+    for earlier, before in baseline.items():
+        is_replaced = earlier not in verdict.services and _replaces(name, health.service, before)
+        if is_replaced and _has_regressed(before, health, is_replaced=True):
+            return earlier
+    return ""
 
 
-def _has_regressed(before: Before, health: ServiceHealth) -> bool:
+def _has_regressed(before: Before, health: ServiceHealth, *, is_replaced: bool) -> bool:
     grade = health.evidence.grade
     if grade != measured.ALL_SERVED and _list_worse_hosts(before, health):
         return True
     errors = _list_rule_errors(health)
     # Failed requests of a host that sent none before count only if no other host can be compared with itself.
+    # A probe host never sends any to a service that is being removed, so its requests to the replacement count.
+    senders = [host for host, _measurement in health.evidence.counted] if is_replaced else health.evidence.grades
     fails = any(problem.finding.code == "probe-failed" for problem in health.problems)
-    fails = fails and before["grades"].keys().isdisjoint(health.evidence.grades)
+    fails = fails and before["grades"].keys().isdisjoint(senders)
     return (fails or bool(errors)) and _worked(before, errors)
 
 

@@ -166,14 +166,15 @@ def _list_used_servers(survey: Survey, service: Service, pools: list[Pool]) -> l
     used = []
     for server in service["servers"]:
         for pool in pools:
-            is_dead = _name_server(server) in pool.failures and _is_checked_like_clients(service, server)
+            is_dead = _name_server(server) in pool.failures and is_checked_like_clients(service, server)
             if find_weight(survey.directors[pool.director]["table"], service, server) and not is_dead:
                 used.append(server)
                 break
     return used
 
 
-def _is_checked_like_clients(service: Service, server: Server) -> bool:
+def is_checked_like_clients(service: Service, server: Server) -> bool:
+    """Return whether directors connect to the port on which a server gets its clients."""
     return (service["protocol"], server["port"]) == ("TCP", server["check_port"])
 
 
@@ -182,7 +183,7 @@ def _list_dead_servers(survey: Survey, director: str, service: Service, down: Ma
     for server in service["servers"]:
         name = _name_server(server)
         if name in down and find_weight(survey.directors[director]["table"], service, server):
-            level = ERROR if _is_checked_like_clients(service, server) else WARNING
+            level = ERROR if is_checked_like_clients(service, server) else WARNING
             cause = f"{service['name']} still sends clients to {name} ({down[name]})"
             remedy = "start or drain that server; with a shorter delay_loop its check takes it out sooner"
             yield Problem(director, Finding(level, "dead-server", cause, remedy))

@@ -35,6 +35,8 @@ MAX_PORTS = 4
 """For each address of a service with a firewall mark."""
 MAX_ELECTION_TIME = 15.0
 _MYSQL_PORT = 3306
+_FTP_DATA_PORT = 20
+"""FTP servers connect from it, and nothing listens on it."""
 
 
 def plan_targets(cluster: str, description: Description, ports: Sequence[int], marks: Sequence[Mark]) -> list[Target]:
@@ -84,6 +86,8 @@ def explain_absence(service: Service) -> str:
         return "no check without a secret expects a reply on this UDP port"
     if service["protocol"] == "SCTP":
         return "the probe does not speak SCTP"
+    if service["port"] == _FTP_DATA_PORT:
+        return "clients do not connect to FTP's data port"
     if not service["address"]:
         return "lvs_fwmarks names no address and TCP port"
     return "no request was sent" if service["port"] else "no single port is known"
@@ -126,12 +130,15 @@ def _make_target(cluster: str, key: ServiceKey, request: Request, service: Servi
 def _count_requests(weights: Sequence[int]) -> int:
     if len(weights) < 2:
         return MIN_REQUESTS
-    return min(MAX_REQUESTS, REQUESTS_PER_TURN * math.ceil(sum(weights) / min(weights)))
+    by_share = REQUESTS_PER_TURN * math.ceil(sum(weights) / min(weights))
+    # wrr lowers a threshold in steps of the greatest common divisor, and skips the servers with less weight than that.
+    longest_wait = sum(weight - min(weights) for weight in weights) // math.gcd(*weights) + len(weights)
+    return min(MAX_REQUESTS, max(by_share, longest_wait))
 
 
 def _plan_request(protocol: str, address: str, port: int, check: ClientCheck | None) -> Request | None:
     if protocol == "TCP":
-        return _plan_tcp_request(address, port, check or {})
+        return None if port == _FTP_DATA_PORT else _plan_tcp_request(address, port, check or {})
     if protocol != "UDP" or check is None:
         return None
     if check["protocol"] == "dns":

@@ -61,12 +61,19 @@ def test_the_request_follows_the_check_of_the_port(text, kind, payload):
         (router() + service().replace("TCP_CHECK", "weight 1000\nTCP_CHECK", 1), [], [], [(WEB, 80, 64)]),
         (router(), [443], [], [(f"TCP {VIP}:443", 443, 2)]),
         (router() + service(head="fwmark 5"), [], [Mark(5, (VIP, "::5"), "tcp", ("21", "50-60"))], [("FWM 5", 21, 6)]),
+        (router() + service(head="fwmark 5"), [], [Mark(5, (VIP,), "tcp", ("20", "21"))], [("FWM 5", 21, 6)]),
         (router() + service(head="fwmark 5"), [], [], []),
         (with_check("UDP_CHECK {;}", "UDP"), [], [], []),
     ],
 )
 def test_requests_are_few_and_go_only_to_vips(text, ports, marks, expected):
     assert [(target["service"], target["port"], target["count"]) for target in plan(text, ports, marks)] == expected
+
+
+@pytest.mark.parametrize(("weights", "count"), [((100, 60), 9), ((100, 59), 43)])
+def test_the_requests_outlast_the_turns_that_wrr_gives_the_heaviest_server_in_a_row(weights, count):
+    text = service(extra="lvs_sched wrr").replace("TCP_CHECK", "weight %d\nTCP_CHECK") % weights
+    assert [target["count"] for target in plan(router() + text)] == [count]
 
 
 @pytest.mark.parametrize(
@@ -160,6 +167,16 @@ def test_a_firewall_that_keeps_only_some_sources_out_is_no_outage(host, policy, 
     assert (verdict.serves, f"the firewall of {host} admits" in verdict.lines[-1]) == (is_excused, is_excused)
 
 
+def test_the_admitted_sources_of_a_mark_are_those_of_its_port():
+    rules = "-A INPUT -p tcp --dport 22 -j ACCEPT\n-A INPUT -s 203.0.113.0/24 -p tcp --dport 80 -j ACCEPT\n"
+    tables = ruleset_iptables.parse(f"*filter\n:INPUT DROP [0:0]\n{rules}", 4)
+    text = router() + service(head="fwmark 5")
+    targets = plan(text, marks=[Mark(5, (VIP,), "tcp", ("80",))])
+    assert admission.describe_director(tables, expect(text), [], targets) == {
+        "FWM 5": {"0.0.0.0/0": False, "203.0.113.0/24": True}
+    }
+
+
 @pytest.mark.parametrize("admits_strangers", [True, False])
 def test_a_rule_against_the_network_of_a_probe_host_is_an_outage(admits_strangers):
     cluster = Cluster()
@@ -233,11 +250,90 @@ def test_requests_may_stop_with_nat_only_if_the_return_path_is_checked(is_manage
     assert ["from d2 are no longer served" in regression.text for regression in found] == [True] * (not is_managed)
 
 
-@pytest.mark.parametrize(("extra", "serves"), [("persistence_timeout 60", True), ("", False)])
-def test_a_probe_that_persistence_binds_to_a_drained_server_is_no_outage(extra, serves):
-    cluster = Cluster(router() + service(extra=extra))
+def drain_r1(cluster, reason="port 80: connection refused"):
     cluster.director("d1")["table"][WEB][f"{ADDRESSES['r1']}:80"] = 0
-    assert judge_cluster(survey_of(cluster, d2=measurement(0))).serves == serves
+    cluster.director("d1")["reasons"][f"{WEB} {ADDRESSES['r1']}:80"] = reason
+
+
+@pytest.mark.parametrize(
+    ("extra", "reason", "expires", "result", "serves"),
+    [
+        ("persistence_timeout 60", "port 80: connection refused", "0", "refused", True),
+        ("persistence_timeout 60", "drained", "0", "bad-response", True),
+        ("persistence_timeout 60", "drained", "0", "timeout", False),
+        ("persistence_timeout 60", "port 80: connection refused", "1", "refused", False),
+        ("", "port 80: connection refused", "0", "refused", False),
+    ],
+)
+def test_only_a_failing_drained_server_that_keeps_its_clients_excuses_the_probe(extra, reason, expires, result, serves):
+    cluster = Cluster(router() + service(extra=extra))
+    drain_r1(cluster, reason)
+    cluster.director("d1")["sysctls"]["net/ipv4/vs/expire_quiescent_template"] = expires
+    assert judge_cluster(survey_of(cluster, d2=measurement(0, result=result))).serves == serves
+
+
+@pytest.mark.parametrize(("before", "reverts"), [(6, True), (0, False)])
+def test_a_drain_hides_no_regression_of_a_persistent_service(before, reverts):
+    text = router() + service(extra="persistence_timeout 60")
+    assert len(find(text, measurement(before), measurement(0), damage=drain_r1)) == reverts
+
+
+def compare(before, after, changed=("d1", "d2")):
+    """The regressions between two surveys."""
+    baseline = regressions.record_baseline(before, judge_cluster(before))
+    return regressions.find_regressions(baseline, judge_cluster(after, after_change=True), changed)
+
+
+def make_moved_pair():
+    """The cluster before and after a change that makes d2 master."""
+    old, new = Cluster(), Cluster()
+    old.director("d1")["running"] = describe_running()
+    new.give_address("d2")
+    return old, new
+
+
+def test_a_change_that_moves_the_vip_to_a_failing_director_is_reverted():
+    old, new = make_moved_pair()
+    found = compare(survey_of(old, d2=measurement(6)), survey_of(new, d1=measurement(0)), changed=["d1"])
+    assert [regression.directors for regression in found] == [["d1"]]
+
+
+def test_an_error_that_every_master_has_is_not_new_when_the_vip_moves():
+    old, new = make_moved_pair()
+    for report in (cluster.director(host) for cluster in (old, new) for host in ("d1", "d2")):
+        report["findings"] = [["error", "port-closed", "closed", "open it", WEB]]
+    assert not judge_cluster(new.survey()).serves
+    assert compare(old.survey(), new.survey()) == []
+
+
+def test_a_service_is_removed_beside_one_that_was_down_already():
+    down = f"TCP {VIP}:81"
+    old, new = (Cluster(router() + service(head=f"{VIP} 81")) for _time in range(2))
+    running = {**describe_running(is_removed=True), down: describe_running(active=[], methods={}, port=81)[WEB]}
+    old.director("d1")["running"] = running
+    for cluster in (old, new):
+        cluster.director("d1")["table"][down] = {}
+    assert compare(survey_of(old, d2=measurement(6)), survey_of(new, d2=measurement(0, down))) == []
+
+
+def test_a_replacement_that_fails_only_for_the_probe_host_is_reverted():
+    """The probe host sends no requests to the service that is removed."""
+    text, name = router() + service(head=f"{VIP} 81"), f"TCP {VIP}:81"
+    client = measurement(0, name, FAR)
+    found = find(text, measurement(6), measurement(6, name), client=(client, client))
+    assert [regression.names for regression in found] == [[name, WEB]]
+
+
+@pytest.mark.parametrize(("source", "was_down"), [(f"{ADDRESSES['d2']}/24", False), (FAR, True)])
+def test_nat_that_bypassed_the_probe_was_not_down_before_a_change_to_dr(source, was_down):
+    old = Cluster()
+    old.director("d1")["running"] = describe_running("NAT")
+    before = survey_of(old, d2=measurement(0, source=source))
+    assert (
+        regressions.list_failing_masters(regressions.record_baseline(before, judge_cluster(before)))
+        == ["d1"] * was_down
+    )
+    assert len(compare(before, survey_of(Cluster(), d2=measurement(0)))) == (not was_down)
 
 
 def test_a_change_of_the_backup_alone_is_not_blamed():
