@@ -15,7 +15,6 @@ from . import ruleset
 from .records import list_ports
 
 if TYPE_CHECKING:
-    from ..client_probe.records import Target
     from .records import Requirements, Server, Service
 
 MAX_NETWORKS = 64
@@ -25,12 +24,12 @@ _ANY_SOURCE = {4: "0.0.0.0/0", 6: "::/0"}
 
 
 def describe_director(
-    tables: Sequence[ruleset.Table], expected: Requirements, ports: Sequence[int], targets: Sequence[Target]
+    tables: Sequence[ruleset.Table], expected: Requirements, ports: Sequence[int], probed: Mapping[str, ServiceKey]
 ) -> dict[str, dict[str, bool]]:
     """Return the admission of each restricted service of a director.
 
     ports: those of its floating IPs.
-    targets: those of the client probe, which give a firewall mark an address and a port.
+    probed: where the client probe sends its requests, by service. A firewall mark has no other address and port.
     """
     interfaces = {}
     packets = {}
@@ -42,9 +41,8 @@ def describe_director(
                 packets[str(key)] = ruleset.Packet(key.ip_version, "tcp", key.address, port)
     for service in expected["services"]:
         packets[service["name"]] = _make_packet(service)
-    for target in reversed(targets):
-        key = ServiceKey.for_endpoint(target["protocol"], target["address"], target["port"])
-        packets[target["service"]] = ruleset.Packet(key.ip_version, key.kind.lower(), key.address, key.port)
+    for name, key in probed.items():
+        packets[name] = ruleset.Packet(key.ip_version, key.kind.lower(), key.address, key.port)
     admissions = {}
     for name, packet in packets.items():
         if admission := describe_admission(tables, packet._replace(iif=interfaces.get(packet.daddr, ""))):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import os
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .. import network
@@ -34,7 +34,7 @@ from . import (
 from .records import WARNING, Finding, format_endpoint, identify_service, list_addresses
 
 if TYPE_CHECKING:
-    from ..client_probe.records import Target
+    from ..service_key import ServiceKey
     from ..status_types import Status
     from .records import DirectorReport, Instance, Link, Neighbours, Requirements, Service
 
@@ -52,13 +52,13 @@ _ENGINES = {"lvs-agent": "agent", "keepalived": "keepalived"}
 class Options(NamedTuple):
     """path: of the present file. peers: the addresses of all directors. ports: the TCP ports of addresses
     without a virtual service. wait: give an election and the first health checks time to end.
-    targets: those of the client probe."""
+    probed: where the client probe sends its requests, by service."""
 
     path: str
     peers: list[str]
     ports: list[int]
     wait: bool
-    targets: Sequence[Target] = ()
+    probed: Mapping[str, ServiceKey] = {}
 
 
 def examine_director(expected: Requirements, options: Options) -> tuple[dict[str, Link], DirectorReport]:
@@ -101,7 +101,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "masquerades": _may_masquerade(facts),
         "drained": _list_drained(expected, status),
         "sysctls": facts.sysctls,
-        "admissions": admission.describe_director(facts.firewall or (), expected, options.ports, options.targets),
+        "admissions": admission.describe_director(facts.firewall or (), expected, options.ports, options.probed),
         "running": facts_io.read_running(expected, options.path, links) if engine else {},
         "findings": findings,
     }

@@ -12,6 +12,7 @@ from ..client_probe import director_io as client_probe
 from ..client_probe.rounds_io import Patience
 from ..health import director_io, host_io, server_io
 from ..paths import CONFIG_FILE
+from ..service_key import ServiceKey
 
 if TYPE_CHECKING:
     from ..client_probe.records import Measurement
@@ -44,7 +45,11 @@ def examine_host(params: dict[str, Any]) -> Report:
     expected = cluster["directors"][params["host"]]
     expected["modules"] = expected["modules"] if params["modules"] is None else params["modules"]
     peers = [address for addresses in cluster["addresses"].values() for address in addresses]
-    options = director_io.Options(params["path"], peers, params["ports"], params["wait"], params.get("targets") or ())
+    probed = {
+        target["service"]: ServiceKey.for_endpoint(target["protocol"], target["address"], target["port"])
+        for target in params.get("targets") or ()
+    }
+    options = director_io.Options(params["path"], peers, params["ports"], params["wait"], probed)
     links, director = director_io.examine_director(expected, options)
     paths = server_io.examine_paths(params["expected"], links)
     return {"user": "root", "root": True, "links": links, "director": director, "paths": paths}

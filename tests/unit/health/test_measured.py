@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.director_io import select_running
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.rounds_io import Patience
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset, ruleset_iptables
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import regressions
@@ -171,8 +172,7 @@ def test_the_admitted_sources_of_a_mark_are_those_of_its_port():
     rules = "-A INPUT -p tcp --dport 22 -j ACCEPT\n-A INPUT -s 203.0.113.0/24 -p tcp --dport 80 -j ACCEPT\n"
     tables = ruleset_iptables.parse(f"*filter\n:INPUT DROP [0:0]\n{rules}", 4)
     text = router() + service(head="fwmark 5")
-    targets = plan(text, marks=[Mark(5, (VIP,), "tcp", ("80",))])
-    assert admission.describe_director(tables, expect(text), [], targets) == {
+    assert admission.describe_director(tables, expect(text), [], {"FWM 5": ServiceKey.parse(WEB)}) == {
         "FWM 5": {"0.0.0.0/0": False, "203.0.113.0/24": True}
     }
 
