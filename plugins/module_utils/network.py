@@ -44,11 +44,17 @@ def format_ports(ranges: Iterable[Sequence[int]]) -> str:
 
 
 def parse_server(text: str) -> tuple[str, int | None]:
-    """Parse ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT. Raises ValueError with a text for the operator."""
+    """Parse ADDRESS, ADDRESS:PORT, [ADDRESS]:PORT, or [ADDRESS]:PROTOCOL:PORT as in the status and the log.
+
+    Raises ValueError with a text for the operator.
+    """
     address, port = text, None
     if text.startswith("["):
         address, _bracket, rest = text[1:].partition("]")
         port = rest[1:] if rest else None
+        protocol, _colon, last = rest[1:].partition(":")
+        if protocol.lower() in ("tcp", "udp", "sctp", "none"):
+            port = None if last == "0" else last
     elif text.count(":") == 1:
         address, _colon, port = text.partition(":")
     try:

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
+import re
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
@@ -13,15 +13,19 @@ from dataclasses import replace
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, files_io, fold
 
 from ..config.load import Config, Unreadable, cluster, load
-from .parser import parser
+from .advice import note_default_interval
+from .parser import DEFAULT_FILE_HELP, add_format, parser
 
 OK, WARNED, ERRORS, UNREADABLE = 0, 1, 2, 3
 """Exit statuses: valid, warnings under --strict, errors, cannot be read."""
+_CLUSTER_VARIABLE = r"(?:^|\r)\ufeff?[\"']?(?:lvs_cluster|director_config)[\"']? *:"
 
 
 def print_findings(config: Config, form: str) -> None:
-    """Print the findings on stderr, unless the format is json."""
-    if form != "json":
+    """Print the findings on stderr, unless the format is json. A file of another format gets one line instead."""
+    if config.refusal:
+        print(f"lvs-agent: {config.refusal}", file=sys.stderr)
+    elif form != "json" and not (_may_be_foreign(config) and report_foreign_file(config.file)):
         _print_folded(config.findings)
 
 
@@ -45,6 +49,40 @@ def read(path: str, config_id: str | None = None) -> Config | None:
         return None
 
 
+def read_any_format(path: str, config_id: str | None = None) -> Config | None:
+    """Like `read`, but also for a cluster configuration in YAML."""
+    return read_yaml(path, config_id) or read(path, config_id)
+
+
+def read_yaml(path: str, config_id: str | None) -> Config | None:
+    """Read a cluster configuration in YAML; None for any other file. The agent would refuse YAML in a *.conf."""
+    text = "" if path.endswith(".conf") else _read_regular_file(path)
+    if not re.search(_CLUSTER_VARIABLE, text, re.MULTILINE):
+        return None
+    try:
+        from . import yaml_file  # noqa: PLC0415 - it needs PyYAML, which directors do not have
+    except ModuleNotFoundError:
+        from .other_formats import PLAY  # noqa: PLC0415 - needed only after a mistake
+
+        return Config.unreadable(path, f"{path}: this lvs-agent has no PyYAML to read YAML; run: {PLAY}")
+    return yaml_file.read(path, text, config_id)
+
+
+def _read_regular_file(path: str) -> str:
+    """The text of a file; empty if it is unreadable, or a pipe, which can be read only once."""
+    try:
+        return files_io.read_text(path) if os.path.isfile(path) else ""
+    except OSError:
+        return ""
+
+
+def find_default_file() -> str:
+    """The file for a command that was given none."""
+    from .operate import served_file  # noqa: PLC0415 - only needed without a file
+
+    return served_file()
+
+
 def check(arguments: list[str], tolerated_status: int = OK) -> int:
     """Check configuration files; return the exit status.
 
@@ -53,14 +91,14 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
     """
     p = parser("check", "Check configuration files; change nothing.")
     p.epilog = "exit status: 0 valid, 1 warnings (with --strict), 2 errors, 3 a file cannot be read"
-    p.add_argument("file", nargs="+", help="a keepalived.conf")
+    p.add_argument("file", nargs="*", help=f"a keepalived.conf, or YAML with lvs_cluster {DEFAULT_FILE_HELP}")
     p.add_argument("--strict", action="store_true", help="warnings give exit status 1")
     p.add_argument(
         "--as-start",
         action="store_true",
         help="fail only if a start would fail; mistakes that only a reload refuses become warnings",
     )
-    p.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
+    add_format(p)
     p.add_argument("--cluster", action="store_true", help="the files are those of all directors: compare them as well")
     p.add_argument(
         "-i",
@@ -70,9 +108,10 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
     )
     options = p.parse_args(arguments)
     worst, findings, configs = OK, [], []
-    for path in options.file:
+    for path in options.file or [find_default_file()]:
         config_id = os.path.basename(path).partition(".")[0] if options.cluster else None
-        config = read(path, options.config_id or config_id)
+        reader = read if options.as_start or options.cluster else read_any_format
+        config = reader(path, options.config_id or config_id)
         if config is None:
             worst = max(worst, UNREADABLE)
             continue
@@ -82,10 +121,10 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
             config = replace(config, findings=tuple(one for one in config.findings if one.code != "weight-too-small"))
         configs.append(config)
         print_findings(config, options.format)
-        if options.format == "text" and config.errors and os.path.isfile(path):  # a pipe cannot be read again
-            with contextlib.suppress(OSError):
-                report_other_format(path, files_io.read_text(path))
-        findings += [(path, finding) for finding in config.findings]
+        advice = [] if config.errors or options.as_start else note_default_interval(config, _read_regular_file)
+        if options.format == "text":
+            _print_folded(advice)
+        findings += [(path, finding) for finding in (*config.findings, *advice)]
         levels = [finding.level for finding in fold(config.findings)]
         if config.errors:
             worst = max(worst, ERRORS)
@@ -93,7 +132,7 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
             worst = tolerated_status
         elif options.strict and "warning" in levels:
             worst = max(worst, WARNED)
-        if options.format == "text":
+        if options.format == "text" and not _is_unchecked(config):
             print(f"{path}: {_verdict(levels)}{'' if config.starts_something else ', and nothing would run'}")
     if options.cluster and worst < ERRORS:
         cluster_findings = _compare_files(configs, options.format)
@@ -106,6 +145,30 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
         keys = ("level", "code", "file", "line", "column", "message", "help")
         print(json.dumps([{key: getattr(finding, key) for key in keys} for _path, finding in findings], indent=1))
     return worst
+
+
+def _may_be_foreign(config: Config) -> bool:
+    """Whether a file was read as a keepalived.conf, which alone has a digest, and has errors."""
+    return bool(config.sha256) and config.errors
+
+
+def _is_unchecked(config: Config) -> bool:
+    """Whether a file with errors got one line in place of its findings."""
+    return bool(config.refusal or (_may_be_foreign(config) and _describe_foreign_file(config.file)))
+
+
+def _describe_foreign_file(path: str) -> str:
+    from .other_formats import describe_foreign_file  # noqa: PLC0415 - needed only after a mistake
+
+    return describe_foreign_file(_read_regular_file(path))
+
+
+def report_foreign_file(path: str) -> bool:
+    """Whether a file has another known format, so that findings about its lines are useless. If so, print which."""
+    description = _describe_foreign_file(path)
+    if description:
+        print(f"lvs-agent: {path} is not a keepalived.conf: {description}", file=sys.stderr)
+    return bool(description)
 
 
 def report_other_format(path: str, text: str) -> bool:

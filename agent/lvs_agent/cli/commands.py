@@ -24,124 +24,61 @@ class Command:
         return partial(function, name) if self.shared else function
 
 
-COMMANDS: dict[str, Command] = {
-    "run": Command("cli.run", "run", "-f FILE", "run the agent; takes keepalived's options."),
-    "keepalived": Command(
-        "cli.run", "keepalived", "...", "behave as the command `keepalived`, for monitoring and scripts that call it."
-    ),
-    "check": Command(
-        "cli.check",
-        "check",
-        "FILE...",
-        "check configuration files; exit status 0 valid, 1 warnings (--strict), 2 errors, 3 unreadable.",
-    ),
-    "explain": Command("cli.language", "explain", "CODE", "explain a finding in a file or a run-time problem."),
-    "fmt": Command(
-        "cli.language",
-        "fmt",
-        "FILE...",
-        "print files with uniform indentation, and with their comments; -w rewrites them.",
-    ),
-    "dump": Command("cli.language", "dump", "FILE", "print the configuration as JSON, as the agent reads it."),
-    "diff": Command(
-        "cli.compare", "diff", "FILE", "show what loading FILE would change in the kernel's IPVS table now."
-    ),
-    "status": Command(
-        "cli.operate", "status", "[--json]", "show the running agent's virtual routers and servers; --watch repeats it."
-    ),
-    "reload": Command(
-        "cli.operate",
-        "reload",
-        "",
-        "read the configuration file again; exit status 2 and the findings if it is refused.",
-        shared=True,
-    ),
-    "restart": Command(
-        "cli.operate",
-        "reload",
-        "",
-        "reload, and run the installed version of the agent, without interrupting service.",
-        shared=True,
-    ),
-    "takeover": Command(
-        "cli.operate",
-        "mastership",
-        "[NAME...]",
-        "make this director MASTER for a time, without an interruption; --end undoes it.",
-        shared=True,
-    ),
-    "standby": Command(
-        "cli.operate",
-        "mastership",
-        "[NAME...]",
-        "hand the addresses to another director for a time, without an interruption; --end undoes it.",
-        shared=True,
-    ),
-    "drain": Command(
-        "cli.operate",
-        "drain",
-        "[SERVER]",
-        "send a real server no new connections; without SERVER: list the drained ones.",
-        shared=True,
-    ),
-    "undrain": Command(
-        "cli.operate", "drain", "SERVER", "send a drained real server new connections again.", shared=True
-    ),
-    "weight": Command(
-        "cli.weight", "main", "[SERVER N]", "give a real server another weight than the file does; --reset undoes it."
-    ),
-    "withdraw": Command(
-        "cli.operate",
-        "announcement",
-        "",
-        "make the routers use other directors; packets that still arrive are served.",
-        shared=True,
-    ),
-    "announce": Command(
-        "cli.operate", "announcement", "", "undo withdraw: let the routers use this director again.", shared=True
-    ),
-    "release": Command(
-        "cli.release",
-        "main",
-        "FILE",
-        "remove the addresses that a killed agent left on this host; the systemd unit calls it.",
-    ),
-    "segment": Command(
-        "cli.compare",
-        "segment",
-        "[FILE]",
-        "look for hosts that also have the virtual addresses; exit status 1 if there is a fault.",
-    ),
-    "doctor": Command(
-        "cli.doctor", "main", "[FILE]", "name what keeps this host from serving, with the remedies; changes nothing."
-    ),
-    "genhash": Command(
-        "checks.genhash",
-        "main",
-        "...",
-        "print the digest of a page for HTTP_GET; takes the options of keepalived's genhash.",
-    ),
-    "prove": Command(
-        "cli.prove", "main", "FILE", "find checks that cannot fail, by running each against servers with faults."
-    ),
-    "simulate": Command(
-        "cli.simulate", "main", "FILE", "show how many clients move when a real server is drained, fails or is added."
-    ),
-    "convert": Command(
-        "cli.convert",
-        "main",
-        "FILE...",
-        "convert files of ldirectord, heartbeat, ipvsadm and piranha to keepalived.conf or YAML.",
-    ),
-    "ipvs": Command(
-        "cli.ipvs",
-        "main",
-        "ACTION",
-        "show or load the kernel's IPVS table as ipvsadm does: list stats rate conns save restore zero.",
-    ),
-    "man": Command("cli.manual", "man", "", "print the man page."),
-    "completion": Command("cli.manual", "completion", "SHELL", "print a script for completion in bash or zsh."),
+GROUPS: dict[str, dict[str, Command]] = {
+    "Status and troubleshooting": {
+        "status": Command("cli.operate", "status", "", "show problems, VRRP states and real servers."),
+        "doctor": Command("cli.doctor", "main", "[FILE]", "find what keeps this host from serving, with remedies."),
+        "segment": Command("cli.compare", "segment", "[FILE]", "look for split brain and other hosts with the VIPs."),
+        "ipvs": Command("cli.ipvs", "main", "[ACTION]", "list, save or restore the IPVS table, like ipvsadm."),
+        "explain": Command("cli.language", "explain", "[CODE]", "explain a finding in a file or a run-time problem."),
+    },
+    "Maintenance of a real server (backend)": {
+        "drain": Command(
+            "cli.operate", "drain", "[SERVER]", "send it no new connections, or list drained servers.", shared=True
+        ),
+        "undrain": Command("cli.operate", "drain", "SERVER", "send it new connections again.", shared=True),
+        "weight": Command("cli.weight", "main", "[SERVER N]", "override its weight until --reset."),
+    },
+    "Failover and maintenance of a director": {
+        "takeover": Command(
+            "cli.operate", "mastership", "[NAME...]", "move the VIPs to this director for a time.", shared=True
+        ),
+        "standby": Command(
+            "cli.operate", "mastership", "[NAME...]", "move the VIPs to another director for a time.", shared=True
+        ),
+        "withdraw": Command("cli.operate", "announcement", "", "stop advertising the VIPs by BGP.", shared=True),
+        "announce": Command("cli.operate", "announcement", "", "advertise the VIPs by BGP again.", shared=True),
+    },
+    "Configuration": {
+        "check": Command("cli.check", "check", "[FILE...]", "validate keepalived.conf or a YAML configuration."),
+        "diff": Command("cli.compare", "diff", "[FILE]", "show what a reload would change in the IPVS table."),
+        "dump": Command("cli.language", "dump", "[FILE]", "print the configuration as the agent reads it."),
+        "fmt": Command("cli.language", "fmt", "[FILE...]", "indent a file uniformly, and keep its comments."),
+        "prove": Command("cli.prove", "main", "[FILE]", "find health checks that pass for a broken server."),
+        "simulate": Command("cli.simulate", "main", "[FILE]", "show how many clients move when servers change."),
+        "genhash": Command("checks.genhash", "main", "...", "print the digest of a page for HTTP_GET."),
+    },
+    "Migration": {
+        "convert": Command("cli.convert", "main", "FILE...", "convert ldirectord, heartbeat, ipvsadm, piranha files."),
+        "keepalived": Command("cli.run", "keepalived", "...", "behave as the command keepalived, for scripts."),
+    },
+    "The service": {
+        "run": Command("cli.run", "run", "-f FILE", "run the agent; takes keepalived's options."),
+        "reload": Command(
+            "cli.operate", "reload", "", "read the file again; one with errors changes nothing.", shared=True
+        ),
+        "restart": Command(
+            "cli.operate", "reload", "", "run the installed version, without an interruption.", shared=True
+        ),
+        "release": Command("cli.release", "main", "FILE", "remove the VIPs that a killed agent left behind."),
+    },
+    "Help": {
+        "man": Command("cli.manual", "man", "", "print the man page."),
+        "completion": Command("cli.manual", "completion", "SHELL", "print a completion script for bash or zsh."),
+    },
 }
+"""The commands by task, in the order of the usage message."""
+COMMANDS = {name: command for group in GROUPS.values() for name, command in group.items()}
 
 PORTABLE = ("check", "explain", "fmt", "dump", "convert", "simulate", "man", "completion")
 """The commands that only read files. All others need Linux."""

@@ -10,16 +10,17 @@ import sys
 from ..control import unix
 from .check import ERRORS, OK, UNREADABLE, print_findings, print_skipped, read
 from .operate import request_parser, served_file
+from .parser import DEFAULT_FILE_HELP, add_format, parse_duration
 
 
 def diff(arguments: list[str]) -> int:
     """Show what loading FILE would change in the kernel's IPVS table now."""
     p = request_parser("diff", "Show what loading FILE would change in the kernel's IPVS table now.")
-    p.add_argument("file", help="a keepalived.conf")
-    p.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
+    p.add_argument("file", nargs="?", help=f"a keepalived.conf {DEFAULT_FILE_HELP}")
+    add_format(p)
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
-    config = read(options.file, options.config_id)
+    config = read(options.file or served_file(options.socket), options.config_id)
     if config is None:
         return UNREADABLE
     if config.errors:
@@ -48,15 +49,16 @@ def diff(arguments: list[str]) -> int:
 
 def segment(arguments: list[str]) -> int:
     """Look for hosts that also have the virtual addresses; exit status 1 if there is a fault."""
-    p = request_parser(
-        "segment", "Look for other hosts that answer for the virtual addresses, and for lost VRRP packets."
-    )
+    p = request_parser("segment", "Look for split brain, for other hosts that use the VIPs, and for lost VRRP packets.")
+    p.add_argument("file", nargs="?", help=f"a keepalived.conf {DEFAULT_FILE_HELP}")
+    add_format(p)
     p.add_argument(
-        "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"
-    )
-    p.add_argument("--json", action="store_true", help="print the findings as JSON")
-    p.add_argument(
-        "--for", dest="seconds", type=float, default=3.3, metavar="SECONDS", help="how long to listen (default: 3.3)"
+        "--for",
+        dest="seconds",
+        type=parse_duration,
+        default=3.3,
+        metavar="DURATION",
+        help="how long to listen (default: 3.3s)",
     )
     options = p.parse_args(arguments)
     config = read(options.file or served_file(options.socket))
@@ -68,4 +70,4 @@ def segment(arguments: list[str]) -> int:
     print_skipped(config.findings)
     from .. import segment_process as segment_child  # noqa: PLC0415 - for segment alone
 
-    return segment_child.command(config.document, options.seconds, as_json=options.json)
+    return segment_child.command(config.document, options.seconds, as_json=options.format == "json")

@@ -51,7 +51,7 @@ def main(arguments: list[str]) -> int:
     )
     options = p.parse_args(arguments)
     if options.checks and not options.prove:
-        p.error("--checks is of --prove")
+        p.error("--checks works only with --prove")
     gc.disable()  # a table may be long, and the process ends soon
     try:
         files = [(file, files_io.read_text(file)) for file in options.file]

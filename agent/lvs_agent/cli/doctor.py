@@ -23,6 +23,7 @@ from ..control import unix
 from ..problem import make_finding
 from .check import ERRORS, OK, UNREADABLE, WARNED, print_findings, print_skipped, read
 from .operate import request_parser, served_file
+from .parser import add_format
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
@@ -40,7 +41,7 @@ def main(arguments: list[str]) -> int:
     parser.add_argument(
         "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"
     )
-    parser.add_argument("--json", action="store_true", help="print the findings as JSON")
+    add_format(parser)
     options = parser.parse_args(arguments)
     if os.geteuid():
         print("lvs-agent: doctor needs root to read the firewall: run it with sudo", file=sys.stderr)
@@ -57,7 +58,7 @@ def main(arguments: list[str]) -> int:
     except host_io.ProbeError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return UNREADABLE
-    if options.json:
+    if options.format == "json":
         print(json.dumps([finding.as_doctor_row() for finding in findings], indent=1))
     else:
         print("\n".join(finding.name_subject().render() for finding in findings) or "no fault was found on this host")

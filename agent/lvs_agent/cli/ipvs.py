@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Callable
 from ..ipvs import listing, restore, save
 from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs
-from .parser import parser
+from .parser import add_format, parser
 
 if TYPE_CHECKING:
     import argparse
@@ -36,7 +36,7 @@ def _services(ipvs: Ipvs, options: argparse.Namespace, printer: Printer) -> int:
         services = tuple(each for each in services if each.service.key == options.key)
         if not services:
             return _absent(options.key)
-    if options.json:
+    if options.format == "json":
         print(json.dumps(listing.as_json(services), indent=1))
     else:
         if options.key is None:  # as ipvsadm
@@ -53,10 +53,10 @@ def _absent(key: ServiceKey) -> int:
 def _list(ipvs: Ipvs, options: argparse.Namespace) -> int:
     if options.view == "timeout":
         values = ipvs.timeouts()
-        print(json.dumps(asdict(values)) if options.json else listing.timeouts(values))
+        print(json.dumps(asdict(values)) if options.format == "json" else listing.timeouts(values))
     elif options.view == "daemon":
         daemons = ipvs.daemons()
-        if options.json:
+        if options.format == "json":
             print(json.dumps([listing.daemon_as_json(each) for each in daemons], indent=1))
         else:
             print("".join(f"{listing.daemon(each)}\n" for each in daemons), end="")
@@ -74,7 +74,7 @@ def _rate(ipvs: Ipvs, options: argparse.Namespace) -> int:
 
 
 def _conns(ipvs: Ipvs, options: argparse.Namespace) -> int:
-    if options.json:
+    if options.format == "json":
         print(json.dumps([listing.connection_as_json(entry) for entry in ipvs.connections()], indent=1))
     else:
         for line in listing.connections(ipvs.connections()):
@@ -83,7 +83,7 @@ def _conns(ipvs: Ipvs, options: argparse.Namespace) -> int:
 
 
 def _save(ipvs: Ipvs, options: argparse.Namespace) -> int:
-    if options.json:
+    if options.format == "json":
         print(json.dumps(listing.as_json(ipvs.stats()), indent=1))
     else:
         print(save.write(ipvs.dump()), end="")
@@ -139,6 +139,15 @@ _ACTIONS: dict[str, Callable[[Ipvs, argparse.Namespace], int]] = {
     "restore": _restore,
     "zero": _zero,
 }
+_IPVSADM_OPTIONS = {
+    "list": ("-L", "-l", "--list"),
+    "stats": ("--stats",),
+    "rate": ("--rate",),
+    "conns": ("-c", "--connection"),
+    "save": ("-S", "--save"),
+    "restore": ("-R", "--restore"),
+    "zero": ("-Z", "--zero"),
+}
 
 
 def _select_service(options: argparse.Namespace) -> ServiceKey | None:
@@ -156,9 +165,9 @@ def _select_service(options: argparse.Namespace) -> ServiceKey | None:
 def main(arguments: list[str]) -> int:
     """Run the command; exit status 0, 2 if something was refused, 3 if the table cannot be read."""
     p = parser("ipvs", "Show or load the kernel's IPVS table, in ipvsadm's formats.")
-    p.add_argument("action", choices=tuple(_ACTIONS), nargs="?", default="list", help="what to do (default: list)")
+    p.add_argument("action", choices=tuple(_ACTIONS), nargs="?", help="what to do (default: list)")
     p.add_argument("file", nargs="?", default="-", help="restore: the file to read (default: standard input)")
-    p.add_argument("--json", action="store_true", help="print JSON (list, stats, rate, conns, save)")
+    add_format(p, "print JSON (list, stats, rate, conns, save)")
     p.add_argument("--exact", action="store_true", help="print exact numbers, without K, M or G (stats, rate)")
     p.add_argument("--clear", action="store_true", help="restore: remove services that the file does not name")
     for view in (*_VIEWS, "timeout", "daemon"):
@@ -175,7 +184,17 @@ def main(arguments: list[str]) -> int:
         metavar = "MARK" if "-f" in names else "ADDRESS:PORT"
         one.add_argument(*names, dest=names[0], metavar=metavar, help=f"this {kind} service")
     one.add_argument("-6", "--ipv6", dest="-6", action="store_const", const="", help="with -f: the service is IPv6")
+    ipvsadm = p.add_argument_group("ipvsadm's options", "in place of an action, as in -Ln, -Lnc or -Ln --stats")
+    for action, flags in _IPVSADM_OPTIONS.items():
+        ipvsadm.add_argument(*flags, dest="flagged", action="append_const", const=action, help=f"the action {action}")
+    ipvsadm.add_argument("-n", "--numeric", action="store_true", help="has no effect: the output is always numeric")
     options = p.parse_args(arguments)
+    actions = {options.action, *(options.flagged or ())} - {None}
+    if actions & {"stats", "rate", "conns"}:
+        actions.discard("list")
+    if len(actions) > 1:
+        p.error(f"{' and '.join(sorted(actions))} cannot be combined")
+    options.action = actions.pop() if actions else "list"
     if options.view and options.action != "list":
         p.error(f"--{options.view} works only with list")
     try:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import re
 import stat
 import sys
 
@@ -16,9 +17,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.explanation i
 
 from ..atomic_io import replace_file
 from ..text import octets
-from .check import print_skipped, report_other_format
+from .check import find_default_file, print_findings, print_skipped, read_yaml, report_foreign_file, report_other_format
 from .output import data
-from .parser import parser
+from .parser import DEFAULT_FILE_HELP, add_format, parser
 
 
 def explain(arguments: list[str]) -> int:
@@ -30,6 +31,7 @@ def explain(arguments: list[str]) -> int:
     if code is None:
         print("\n".join(codes))
         return 0
+    code = re.sub(r"^\w*\[|\]:?$", "", code.lower()).replace("_", "-").replace(" ", "-")  # as in warning[split-brain]:
     explanation = catalogue.explain(code)
     texts = [explanation.render()] if explanation else []
     if code in BY_NAME:
@@ -46,12 +48,15 @@ def explain(arguments: list[str]) -> int:
 def fmt(arguments: list[str]) -> int:
     """Print files in the canonical layout, or replace them (-w); with --check status 1 if one would change."""
     p = parser("fmt", "Print files with uniform indentation; comments are kept.")
-    p.add_argument("file", nargs="+", help="a keepalived.conf")
+    p.add_argument("file", nargs="*", help=f"a keepalived.conf {DEFAULT_FILE_HELP}")
     p.add_argument("-w", "--write", action="store_true", help="replace the file, atomically")
     p.add_argument("--check", action="store_true", help="print nothing; exit status 1 if a file would change")
     p.add_argument("-i", "--config-id", metavar="ID", help="has no effect: the lines of all ids are formatted")
     options = p.parse_args(arguments)
-    return max(_format_file(path, check=options.check, in_place=options.write) for path in options.file)
+    if options.write and not options.file:
+        p.error("--write needs the name of the file")
+    paths = options.file or [find_default_file()]
+    return max(_format_file(path, check=options.check, in_place=options.write) for path in paths)
 
 
 def _format_file(path: str, *, check: bool, in_place: bool) -> int:
@@ -85,17 +90,29 @@ def _replace(path: str, text: str) -> None:
 def dump(arguments: list[str]) -> int:
     """Convert a file to JSON or back; findings go to stderr. Status 2 with errors, 3 if it cannot be read."""
     p = parser("dump", "Print a file as the agent reads it.")
-    p.add_argument("file", help="a keepalived.conf, or a .json from this command")
-    p.add_argument("--format", choices=("json", "conf"), default="json", help="output format (default: json)")
+    p.add_argument(
+        "file",
+        nargs="?",
+        help=f"a keepalived.conf, YAML with lvs_cluster, or a .json from this command {DEFAULT_FILE_HELP}",
+    )
+    add_format(p, formats="json conf")
     p.add_argument("--mask", action="store_true", help="hide passwords and keys")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
+    options.file = options.file or find_default_file()
+    from_yaml = read_yaml(options.file, options.config_id)
+    errors: list[str] = []
     try:
-        if options.file.endswith(".json"):
+        if from_yaml:
+            print_findings(from_yaml, "text")
+            document = None if from_yaml.errors else from_yaml.document
+        elif options.file.endswith(".json"):
             document, wrong = mapping.from_json(files_io.read_text(options.file))
             errors = [finding.render() for finding in wrong]
         else:
             reading = files_io.read_file(options.file, config_id=options.config_id, ask_machine=False)
+            if reading.findings and report_foreign_file(options.file):
+                return 2
             document = None if reading.errors else reading.document
             errors = [finding.render(colour=False) for finding in reading.errors]
             print_skipped(reading.findings)

@@ -8,23 +8,8 @@ import errno
 import io
 import sys
 
-from .. import __version__
 from .commands import COMMANDS, PORTABLE, is_available
 from .output import escaped
-
-
-def usage() -> str:
-    """The usage message, with a line for each command from its docstring."""
-    lines = [f"lvs-agent {__version__}: VRRP and health checks for Linux Virtual Server", ""]
-    for name, command in COMMANDS.items():
-        lines.append(f"  lvs-agent {f'{name} {command.arguments}':<18} {command.text}")
-    return "\n".join(
-        [
-            *lines,
-            "",
-            "lvs-agent COMMAND --help lists the options. Options without a command are those of `run`.",
-        ]
-    )
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -51,21 +36,23 @@ def _dispatch(arguments: list[str] | None) -> int:
     for stream in (sys.stdout, sys.stderr):  # a file may hold any bytes; quoting them must not fail
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(errors="backslashreplace")
-    if len(words) == 2 and words[0] == "help" and words[1] in COMMANDS:
+    if len(words) == 2 and words[0] == "help" and words[1] not in ("help", "version") and words[1][:1] != "-":
         words = [words[1], "--help"]
+    if words == ["version"]:
+        words = ["--version"]
     if not words or words[0] in ("-h", "--help", "help"):
-        print(usage())
+        from .usage import format_usage  # noqa: PLC0415 - a start does not need it
+
+        print(format_usage())
         return 0 if words else 2
     if words[0] in COMMANDS:
         name, rest = words[0], words[1:]
     elif words[0].startswith("-"):
         name, rest = "run", words
     else:
-        from difflib import get_close_matches  # noqa: PLC0415 - only a mistake needs it
+        from .usage import suggest_command  # noqa: PLC0415 - as above
 
-        near = get_close_matches(words[0], COMMANDS, n=1, cutoff=0.85)
-        hint = f"did you mean {near[0]!r}?" if near else f"there are: {', '.join(COMMANDS)}"
-        print(f"lvs-agent: no command {words[0]!r}; {hint}", file=sys.stderr)
+        print(f"lvs-agent: no command {words[0]!r}; {suggest_command(words[0])}", file=sys.stderr)
         return 2
     if not is_available(name):
         print(f"lvs-agent: {name} needs Linux; this system can run {', '.join(PORTABLE)}", file=sys.stderr)

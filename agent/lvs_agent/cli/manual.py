@@ -13,13 +13,14 @@ from .. import __version__
 from ..paths import CONFIG_FILE, CONTROL_SOCKET
 from .commands import COMMANDS, is_available
 from .parser import parser
+from .usage import SUMMARY
 
 _OPTIONS_OF_A_LINE = re.compile(r"^(?: {2}| {6})(-\S.*?)(?:  |$)", re.MULTILINE)
 _OPTION = re.compile(r"(?:^|, )(--?\w[\w-]*)")
 _ACTIONS = re.compile(r"^  \{([\w,]+)\}", re.MULTILINE)
 _DESCRIPTION = """\
-lvs-agent is a replacement for keepalived. It reads keepalived.conf, moves virtual addresses between hosts by VRRP,
-checks real servers, and maintains the kernel's IPVS table.
+lvs-agent is a replacement for keepalived. It reads keepalived.conf, moves virtual IPs (VIPs) between hosts by VRRP,
+checks real servers (backends), and maintains the kernel's IPVS table.
 The command run starts it, as root; status shows its state and problems.
 Commands that only read a file, such as check and fmt, need neither root nor a running agent."""
 _FILES = {
@@ -49,7 +50,7 @@ def man(arguments: list[str]) -> int:
     """Print the man page in roff."""
     parser("man", "Print the man page. To read it: lvs-agent man | man -l -").parse_args(arguments)
     lines = [f'.TH LVS-AGENT 8 "" "lvs-agent {__version__}"', ".SH NAME"]
-    lines += [r"lvs-agent \- VRRP and health checks for Linux Virtual Server", ".SH SYNOPSIS"]
+    lines += [rf"lvs-agent \- {SUMMARY}", ".SH SYNOPSIS"]
     lines += [".B lvs-agent", ".I COMMAND", ".RI [ OPTION ...]"]
     lines += [".SH DESCRIPTION", _escape_roff(_DESCRIPTION), ".SH COMMANDS"]
     for name, command in COMMANDS.items():

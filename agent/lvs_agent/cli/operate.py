@@ -21,13 +21,14 @@ from ..network import parse_server
 from ..paths import CONFIG_FILE
 from ..pool.idle import IdleWatch, Packets
 from ..text import printable_within
-from .parser import parser
+from .parser import add_format, parse_duration, parser
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain, Status
 
 DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'
+SERVER_HELP = "ADDRESS, ADDRESS:PORT, [ADDRESS]:PORT, or a name from status such as [192.0.2.11]:tcp:80"
 _T = TypeVar("_T")
 SWITCH_TIMEOUT = 1800.0
 """Seconds to wait for the end of a switch: three adverts with priority 0 at the longest possible advert_int."""
@@ -42,10 +43,10 @@ def request_parser(name: str, text: str) -> argparse.ArgumentParser:
     return p
 
 
-def served_file(path: str) -> str:
-    """The running agent's configuration file; keepalived's default path if none answers."""
+def served_file(path: str = "") -> str:
+    """The running agent's configuration file; keepalived's default path if none answers. path: the control socket."""
     try:
-        return str(unix.ask({"command": "status"}, path)["status"]["config"]["file"])
+        return str(unix.ask({"command": "status"}, path or unix.PATH)["status"]["config"]["file"])
     except (OSError, ValueError, LookupError, TypeError):
         return CONFIG_FILE
 
@@ -87,24 +88,25 @@ def status(arguments: list[str]) -> int:
         " With --check: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (no response)"
     )
     p.add_argument("--check", action="store_true", help="act as a Nagios plugin: print only the problems")
-    p.add_argument("--json", action="store_true", help="print JSON; with --watch, one document on each line")
+    add_format(p, "print JSON; with --watch, one document on each line")
     p.add_argument(
         "--watch",
         nargs="?",
         type=_period,
         const=2.0,
-        metavar="SECONDS",
+        metavar="DURATION",
         help="repeat until interrupted (default: every 2 seconds)",
     )
     options = p.parse_args(arguments)
-    if options.check and (options.json or options.watch is not None):
+    as_json = options.format == "json"
+    if options.check and (as_json or options.watch is not None):
         print("LVS UNKNOWN - --check cannot be combined with --json or --watch")
         return UNREADABLE
     if options.check:
         return _check(options.socket)
     if options.watch is not None:
-        return _watch(options.socket, options.watch, as_json=options.json)
-    return _print_status(options.socket, as_json=options.json)
+        return _watch(options.socket, options.watch, as_json=as_json)
+    return _print_status(options.socket, as_json=as_json)
 
 
 def _print_status(path: str, *, as_json: bool) -> int:
@@ -139,8 +141,8 @@ def _check(path: str) -> int:
 
 def _period(text: str) -> float:
     try:
-        seconds = float(text)
-    except ValueError:
+        seconds = parse_duration(text)
+    except argparse.ArgumentTypeError:
         seconds = 0.0
     if not 0.1 <= seconds <= 3600:
         raise argparse.ArgumentTypeError(f"{text} is not a number of seconds from 0.1 to 3600")
@@ -224,18 +226,18 @@ def _await_readiness(path: str) -> bool:
 def mastership(kind: str, arguments: list[str]) -> int:
     """Run takeover or standby, and wait for the switch; exit status 2 if it was refused or no other took over."""
     text = {
-        "takeover": "Make this director MASTER without a gap, by advertising priority 254.",
-        "standby": "Hand the addresses to another director; they are released only once it is MASTER.",
+        "takeover": "Move the VIPs to this director without an interruption, by advertising priority 254.",
+        "standby": "Fail over to another director, for maintenance. The VIPs are released only once it is MASTER.",
     }[kind]
     p = request_parser(kind, f"{text} When the time is over, the file's priorities apply again.")
     p.add_argument("name", nargs="*", help="a vrrp_instance or vrrp_sync_group (default: all); a group moves together")
     p.add_argument(
         "--for",
         dest="seconds",
-        type=float,
+        type=parse_duration,
         default=DEFAULT_SECONDS,
-        metavar="SECONDS",
-        help="how long the request lasts (default: %(default)g)",
+        metavar="DURATION",
+        help="how long the request lasts: seconds, or 30m, 2h, 1d (default: %(default)g)",
     )
     p.add_argument("--end", action="store_true", help="cancel the request now")
     options = p.parse_args(arguments)
@@ -251,19 +253,19 @@ def mastership(kind: str, arguments: list[str]) -> int:
 def drain(kind: str, arguments: list[str]) -> int:
     """Run drain or undrain; exit status 2 if it was refused, 1 if connections remained after --wait."""
     text = {
-        "drain": "Send a server no new connections; existing ones continue. Without SERVER, list drained servers.",
+        "drain": "Send a real server no new connections; existing ones continue. Without SERVER, list drained ones.",
         "undrain": "Send a drained server new connections again.",
     }[kind]
     p = request_parser(kind, f"{text} For this director only: the playbook lvs.cluster.drain asks all of them.")
-    p.add_argument("server", nargs="?" if kind == "drain" else None, help="ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT")
+    p.add_argument("server", nargs="?" if kind == "drain" else None, help=SERVER_HELP)
     if kind == "drain":
         p.epilog = "exit status: 0 done, 1 connections remain after --wait, 2 refused, 3 the agent does not answer"
         p.add_argument(
             "--cut-after",
             "--deadline",
             dest="deadline",
-            type=float,
-            metavar="SECONDS",
+            type=parse_duration,
+            metavar="DURATION",
             help="cut the connections that remain after this time (default: never)",
         )
         p.add_argument(
@@ -275,9 +277,9 @@ def drain(kind: str, arguments: list[str]) -> int:
         )
         p.add_argument(
             "--wait",
-            type=float,
+            type=parse_duration,
             default=0.0,
-            metavar="SECONDS",
+            metavar="DURATION",
             help="wait this long at most until the kernel has forgotten its connections, which takes two minutes"
             " after the last has closed; cuts nothing (default: 0)",
         )
@@ -310,16 +312,16 @@ def drain(kind: str, arguments: list[str]) -> int:
 def announcement(kind: str, arguments: list[str]) -> int:
     """Run withdraw or announce; exit status 2 if it was refused, 1 if packets still came after --wait."""
     text = {
-        "withdraw": "Tell the routers to use other directors for all addresses. Packets that arrive are still served.",
-        "announce": "Tell the routers to use this director again, for every address that it can serve.",
+        "withdraw": "Withdraw all VIPs from BGP, so that routers use other directors. Packets are still served.",
+        "announce": "Advertise every VIP that this director can serve by BGP again.",
     }[kind]
     p = request_parser(kind, f"{text} This persists across restarts.")
     if kind == "withdraw":
         p.add_argument(
             "--wait",
-            type=float,
+            type=parse_duration,
             default=0.0,
-            metavar="SECONDS",
+            metavar="DURATION",
             help="wait this long at most until no more packets arrive (default: 0)",
         )
     options = p.parse_args(arguments)

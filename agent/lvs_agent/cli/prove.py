@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-import argparse
 import json
 import os
 import sys
 from collections.abc import Sequence
 
 from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
-from .check import print_findings, print_skipped, read
+from .check import find_default_file, print_findings, print_skipped, read
+from .parser import DEFAULT_FILE_HELP, add_format, parser
 
 SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
 """Exit statuses: all testable checks detect all faults; some do not; the file has errors; it is unreadable."""
@@ -21,17 +21,18 @@ _MAX_SERVERS_SHOWN = 3
 
 def main(arguments: list[str]) -> int:
     """Run every check of FILE against simulated faulty servers, and print which ones still succeed."""
-    p = argparse.ArgumentParser(
-        prog="lvs-agent prove",
-        description="Find health checks that succeed although the server is broken. Each check of FILE runs against "
-        "simulated servers on loopback ports: a closed port, a wrong answer or page, no answer, and a very slow one. "
+    p = parser(
+        "prove",
+        "Find health checks that succeed although the server is broken. Each check of FILE runs against "
+        "simulated servers on loopback ports: a closed port, a wrong response or page, none, and a very slow one. "
         "No real server is contacted; scripts run in an empty network namespace.",
-        epilog="exit status: 0 all fail as they should, 1 some succeed, 2 the file has errors, 3 it cannot be read",
     )
-    p.add_argument("file", help="a keepalived.conf")
-    p.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
+    p.epilog = "exit status: 0 all fail as they should, 1 some succeed, 2 the file has errors, 3 it cannot be read"
+    p.add_argument("file", nargs="?", help=f"a keepalived.conf {DEFAULT_FILE_HELP}")
+    add_format(p)
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
+    options.file = options.file or find_default_file()
     config = read(options.file, options.config_id)
     if config is None:
         return UNREADABLE

@@ -15,7 +15,8 @@ from ..network import format_host, parse_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
-from .check import print_findings, print_skipped, read
+from .check import find_default_file, print_findings, print_skipped, read_any_format
+from .parser import DEFAULT_FILE_HELP, add_format, parser
 
 DONE, ERRORS, UNREADABLE = 0, 2, 3
 """Exit statuses: done; an error in the file or in an option; the file cannot be read."""
@@ -47,7 +48,8 @@ def main(arguments: list[str]) -> int:
     except ValueError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return ERRORS
-    config = read(options.file, options.config_id)
+    options.file = options.file or find_default_file()
+    config = read_any_format(options.file, options.config_id)
     if config is None:
         return UNREADABLE
     if config.errors:
@@ -75,13 +77,13 @@ def main(arguments: list[str]) -> int:
 
 
 def _parser() -> argparse.ArgumentParser:
-    p = argparse.ArgumentParser(
-        prog="lvs-agent simulate",
-        description="Show how many clients get another real server, and how the load moves, when real servers of FILE "
+    p = parser(
+        "simulate",
+        "Show how many clients get another real server, and how the load moves, when real servers of FILE "
         "are drained, fail, are added or change their weight, for each scheduler of the kernel. Only FILE is read.",
-        epilog="exit status: 0 done, 2 an error in the file or in an option, 3 the file cannot be read",
     )
-    p.add_argument("file", help="a keepalived.conf")
+    p.epilog = "exit status: 0 done, 2 an error in the file or in an option, 3 the file cannot be read"
+    p.add_argument("file", nargs="?", help=f"a keepalived.conf, or YAML with lvs_cluster {DEFAULT_FILE_HELP}")
     p.add_argument(
         "--event", action="append", default=[], metavar="EVENT", help=f"{FORMS}; repeat it for several, in their order"
     )
@@ -98,7 +100,7 @@ def _parser() -> argparse.ArgumentParser:
         metavar="NETWORK",
         help="the network of the clients (default: all addresses)",
     )
-    p.add_argument("--json", action="store_true", help="print the figures as JSON")
+    add_format(p)
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     return p
 
@@ -179,11 +181,11 @@ def _print_predictions(
         prediction = Prediction(
             changed, {name: outcome(name, changed.before, changed.after, clients) for name in SCHEDULERS}
         )
-        if options.json:
+        if options.format == "json":
             rows.append(_row(prediction))
         else:
             print("\n".join(_lines(prediction, options.clients, names)), end="\n\n", flush=True)
-    if options.json:
+    if options.format == "json":
         print(json.dumps(rows, indent=1))
     else:
         print(_LEGEND if changes else f"{options.file}: no virtual_server")

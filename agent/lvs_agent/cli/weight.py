@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import sys
 
-from .operate import DONE, REFUSED, UNREADABLE, request_parser, send_request
+from .operate import DONE, REFUSED, SERVER_HELP, UNREADABLE, request_parser, send_request
 
 
 def main(arguments: list[str]) -> int:
@@ -16,7 +16,7 @@ def main(arguments: list[str]) -> int:
         "Give a real server another weight than the file does, until --reset. This persists across restarts."
         " Without SERVER, list such weights. For this director only: the playbook lvs.cluster.weight asks all of them.",
     )
-    p.add_argument("server", nargs="?", metavar="SERVER", help="ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT")
+    p.add_argument("server", nargs="?", metavar="SERVER", help=SERVER_HELP)
     p.add_argument("weight", nargs="?", type=int, metavar="N", help="the weight, 1 or more; for 0 use lvs-agent drain")
     p.add_argument("--reset", action="store_true", help="use the weight of the file again")
     options = p.parse_intermixed_args(arguments)

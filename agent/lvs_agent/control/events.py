@@ -89,13 +89,13 @@ SERVER_WEIGHT = _event(
 QUORUM_UP = _event(
     "quorum-up",
     "dd1c84e44fa940d781ace0d9a2729d41",
-    "%s has its quorum: %d of %d",
+    "%s has its quorum: total weight %d, required %d",
     "virtual_server weight_sum threshold",
 )
 QUORUM_DOWN = _event(
     "quorum-down",
     "0b1f3790be0642fd9aaf6ec4a380626b",
-    "%s has no quorum: %d of %d",
+    "%s has no quorum: total weight %d, required %d",
     "virtual_server weight_sum threshold",
 )
 SORRY_SERVER = _event(

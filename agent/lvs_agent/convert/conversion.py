@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from os.path import basename
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, masking, read, strictly, write
@@ -113,6 +114,21 @@ def detect_format(text: str) -> str:
     return next((name for name, pattern in _FORMAT_PATTERNS if re.search(pattern, text, re.MULTILINE)), "")
 
 
+def _detect_formats(files: Sequence[tuple[str, str]]) -> list[str]:
+    """The format of each file. A line of many other files can pass for heartbeat's, so the rest must fit too."""
+    formats = [detect_format(text) for _file, text in files]
+    if not {"ha.cf", "haresources"} & set(formats):
+        return formats
+    from . import heartbeat  # noqa: PLC0415 - only these formats need it
+
+    for name, resembles in (("ha.cf", heartbeat.resembles_ha_cf), ("haresources", heartbeat.resembles_haresources)):
+        for number, (file, text) in enumerate(files):
+            has_nodes = name == "haresources" and "ha.cf" in formats  # its nodes are compared with those
+            if formats[number] == name and not (name in basename(file) or has_nodes or resembles(text)):
+                formats[number] = ""
+    return formats
+
+
 def convert(
     files: Sequence[tuple[str, str]],
     names: Names,
@@ -127,7 +143,7 @@ def convert(
     """
     findings: list[Finding] = []
     files = [(file, text.removeprefix("\ufeff")) for file, text in files]
-    sources = [(detect_format(text), Source(file, text, findings)) for file, text in files]
+    sources = [(name, Source(*file, findings)) for name, file in zip(_detect_formats(files), files)]
     for name, source in sources:
         if source.text[:40].count("\0") > len(source.text[:40]) // 3 or (not name and "\0" in source.text):
             if is_utf_16(source.text):
@@ -217,7 +233,11 @@ def _convert_file(name: str, source: Source, names: Names, keepalived: bool) -> 
         "listing": ("this is a listing, not a saved table", "ipvsadm -S -n writes one"),
     }
     message, remedy = refusals.get(
-        name, ("no tool is known that has such a file", "ldirectord.cf, ha.cf, haresources, ipvsadm -S, lvs.cf are")
+        name,
+        (
+            "no tool is known that has such a file",
+            "convert reads ldirectord.cf, ha.cf, haresources, lvs.cf and ipvsadm -S",
+        ),
     )
     raise source.refuse(1, message, remedy)
 

@@ -152,7 +152,7 @@ def _report_shared_includes(files: dict[str, _File]) -> None:
     for (path, text), sharing in readers.items():
         if len(sharing) > 1:
             message = f"this one file is read for {', '.join(sharing)}: their own copies may differ"
-            help_text = "give each director a folder, and include its files by a relative path"
+            help_text = "give each director a directory, and include its files by a relative path"
             Source(path, text, next(iter(sharing.values())).source.findings).warn(OPEN, 1, message, help_text)
 
 
@@ -177,6 +177,8 @@ def _read_director(file: _File, name: str) -> cluster.Director:
             findings.append(_reclassify(finding, WARNING, LOST, message, _INCLUDE_HELP))
         elif finding.tolerated:
             findings.append(_reclassify(finding, WARNING, DIFFERENT, f"a start passes over this: {finding.message}"))
+        elif finding.code == "agent-word" and finding.message.endswith("skipped"):
+            findings.append(_reclassify(finding, WARNING, LOST, finding.message))
         elif finding.code in _IGNORED:
             findings.append(_reclassify(finding, NOTE, UNUSED, f"it is left out: {finding.message}"))
     opener = file.open if file.opener else None

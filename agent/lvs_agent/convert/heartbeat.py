@@ -30,6 +30,12 @@ UNSUPPORTED = {
     "hbaping": "a vrrp_script can test the adapter",
 }
 ADDRESSES = {"IPaddr", "IPaddr2", "IPv6addr"}
+_OTHER_DIRECTIVES = {
+    "nameserver", "search", "domain", "options", "server", "pool", "peer", "bind", "listen", "listenaddress", "address",
+    "gateway", "netmask", "allow", "deny", "restrict", "host", "hostname", "remote", "route",
+    "default", "ip", "ifconfig",
+}  # fmt: skip
+"""Words that stand before an address in the files of other programs, such as resolv.conf."""
 
 
 @dataclass
@@ -65,6 +71,27 @@ class Group:
     line: int
     node: str
     resources: tuple[Resource, ...]
+
+
+def _split_statements(text: str) -> list[list[str]]:
+    """The words of each line, without comments and with continued lines joined."""
+    joined = re.sub(r"\\[ \t\r]*\n", " ", re.sub(r"#.*", "", text))
+    return [line.split() for line in joined.split("\n") if line.strip()]
+
+
+def resembles_ha_cf(text: str) -> bool:
+    """Whether at least half of the lines begin with a directive of ha.cf."""
+    statements = _split_statements(text)
+    return 2 * sum(words[0] in KEYWORDS for words in statements) >= len(statements)
+
+
+def resembles_haresources(text: str) -> bool:
+    """Whether each line is a host's name and resources, for the two nodes that such a cluster can have."""
+    statements = _split_statements(text)
+    nodes = {words[0].lower() for words in statements}
+    if len(nodes) > 2 or nodes & _OTHER_DIRECTIVES:
+        return False
+    return all(re.fullmatch(r"[\w.-]+(?: [\w./-]+(?:::\S*)?)+", " ".join(words)) for words in statements)
 
 
 def read_cluster(source: Source) -> Cluster:

@@ -82,7 +82,7 @@ def _convert_group(
     interface = (interfaces or ["eth0"])[0]
     if len(interfaces) < len(addresses):
         message = (
-            f"heartbeat takes an address's interface from the routing table, which no file has: {interface} is taken"
+            f"heartbeat takes an address's interface from the routing table, which no file has: {interface} is assumed"
         )
         source.warn(OPEN, group.line, message, "set interface to the one that `ip route get ADDRESS` shows")
     if any("/" not in text.partition(" ")[0] for text in addresses):
@@ -90,7 +90,7 @@ def _convert_group(
         source.note(DIFFERENT, group.line, message, "write ADDRESS/LENGTH if the network's route depends on it")
     number = FIRST_ID + at
     source.warn(
-        OPEN, group.line, f"virtual_router_id {number} is taken, as heartbeat has none",
+        OPEN, group.line, f"virtual_router_id {number} was chosen, because heartbeat has none",
         "no other virtual router of the segment may have it: lvs-agent segment shows them",
     )  # fmt: skip
     router: Settings = {"name": f"VI_{at + 1}", "interface": interface, "virtual_router_id": number}

@@ -121,6 +121,7 @@ class Configuration:
 
 def read(source: Source, names: Names) -> Configuration:
     """Parse the file. Raises RefusedError if ldirectord would refuse it."""
+    source.strip_line_ends("ldirectord")
     return _Reader(source, names).read()
 
 
@@ -207,8 +208,6 @@ class _Reader:
         section.lines[word] = at
 
     def _refuse_unknown(self, at: int, word: str, line: str, where: str) -> Exception:
-        if not line.strip():
-            return self.source.refuse(at, "ldirectord refuses a line of blanks in a section", "take the line out")
         if where:
             return self.source.refuse(at, f"ldirectord knows no '{word}' {where}")
         remedy = "quotes are needed" if word in GLOBAL_QUOTED | SECTION_QUOTED else ""
@@ -226,8 +225,7 @@ class _Reader:
             into[word] = str(int(match[1]))
         elif word in choices:
             if value not in ("yes", "no"):
-                hint = " (a carriage return stands behind it)" if value.endswith("\r") else ""
-                raise self.source.refuse(at, f"{word} must be 'yes' or 'no' to the end of the line{hint}")
+                raise self.source.refuse(at, f"{word} must be 'yes' or 'no' to the end of the line")
             into[word] = value
         elif word in quoted:
             match = re.match(r'"(.+)"', value)
@@ -235,7 +233,7 @@ class _Reader:
                 return False
             into[word] = match[1]
         elif word in texts:
-            into[word] = self._text(word, value.rstrip("\r"))
+            into[word] = self._text(word, value)
             if word == "service" and into[word] not in {*SERVICES.values(), "simpletcp", "none"}:
                 raise self.source.refuse(at, f"ldirectord has no check of the service '{into[word]}'")
             if word == "checktype" and not (into[word].isdigit() or into[word] in CHECKTYPES):

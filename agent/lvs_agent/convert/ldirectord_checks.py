@@ -137,7 +137,7 @@ class Checks:
             options.update(receive=server.receive or options.get("receive", ""))
         if service == "none":
             if "service" not in options:
-                remedy = "name the service, or check that a connection is taken: TCP_CHECK"
+                remedy = "name the service, or check that a connection is accepted: TCP_CHECK"
                 self._warn_once(
                     MEANING, "checktype", "ldirectord checks nothing here: it knows no service by this port", remedy
                 )

@@ -20,7 +20,7 @@ UNSUPPORTED = {
     "autoreload": "a reload is asked for: lvs-agent reload, or the play that writes the file",
     "callback": "the play writes the file on every director",
     "execute": "write the other file's services here, or use include",
-    "maintenancedir": "@lvs_agent maintenance_dir has the same files, and lvs-agent drain does it without one",
+    "maintenancedir": "only lvs-agent has maintenance_dir: convert without --engine keepalived",
     "readdquiescent": "",
     "emailalertfreq": "every change is mailed once",
     "emailalertstatus": "every change is mailed once",
@@ -32,14 +32,18 @@ SERVICE_MANAGER_DIRECTIVES = {"supervised", "fork", "logfile"}
 
 def convert_configuration(source: Source, configuration: Configuration, *, keepalived: bool) -> Settings:
     """The document as a mapping."""
+    settings: Settings = {}
     for word, at in configuration.lines.items():
         if word in SERVICE_MANAGER_DIRECTIVES:
             source.note(UNUSED, at, f"{word} is the service manager's matter")
+        elif word == "maintenancedir" and configuration.options[word] and not keepalived:
+            settings["maintenance_dir"] = configuration.options[word]
         elif word in UNSUPPORTED and configuration.options.get(word, "") not in ("", "no", "0"):
             source.warn(LOST, at, f"nothing here does what {word} does", UNSUPPORTED[word])
         elif word == "cleanstop" and configuration.options[word] == "no":
             source.warn(DIFFERENT, at, "a stop removes the services here", "a reload or restart keeps them")
-    result: Settings = _convert_mail(source, configuration)
+    settings.update(_convert_mail(source, configuration))
+    result: Settings = {"global_defs": settings} if settings else {}
     for section in (each for each in configuration.sections if not each.servers):
         source.warn(LOST, section.line, "this service has no real servers, so it is left out", "add its servers")
     result["virtual_servers"] = [
@@ -68,7 +72,7 @@ def _convert_mail(source: Source, configuration: Configuration) -> Settings:
         words["notification_email_from"] = options["emailalertfrom"]
     words["smtp_server"] = options.get("smtp", "127.0.0.1")
     words["smtp_alert_checker"] = True
-    return {"global_defs": words}
+    return words
 
 
 def _convert_service(source: Source, configuration: Configuration, section: Section, keepalived: bool) -> Settings:

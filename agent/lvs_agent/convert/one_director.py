@@ -82,6 +82,9 @@ def _why_priorities_matter(document: model.Document) -> tuple[str, str]:
         return "the instances differ in them, so each may have another master", remedy
     if effective.priority(instances[0]) == OWNER_PRIORITY:
         return "this director owns the addresses", ""
+    if any(effective.state(one) == "MASTER" and (one.nopreempt or one.preempt_delay) for one in instances):
+        remedy = "; or remove both, if nopreempt or preempt_delay is to take effect"
+        return "state MASTER disables nopreempt and preempt_delay, and the derived state BACKUP would not", remedy
     holders: list[model.VrrpInstance | model.VrrpSyncGroup] = [*instances, *document.vrrp_sync_groups]
     for holder in holders:
         weights = [weight for _word, _position, weight in tracked_weights(document, holder)]

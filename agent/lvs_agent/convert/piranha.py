@@ -66,9 +66,7 @@ def read(source: Source) -> Block:
     """Parse the file to blocks. Raises RefusedError at the first invalid line."""
     root = Block("", "", 1)
     open_blocks = [root]
-    if any(line.endswith("\r") for line in source.lines):
-        remedy = "check which file piranha really used; remove the carriage returns, then convert it"
-        raise source.refuse(1, "piranha reads the first line only of a file with Windows' line ends", remedy)
+    source.strip_line_ends("piranha")
     for at, line in enumerate(source.lines, 1):
         text = line.strip()
         if not text or text.startswith("#"):
@@ -163,11 +161,11 @@ def _convert_router(source: Source, root: Block, addresses: list[str]) -> Settin
     words = root.words
     devices = [match[1] for match in (re.search(r" dev (\S+)", line) for line in addresses) if match]
     source.warn(
-        OPEN, 1, f"virtual_router_id {ROUTER_ID} is taken, as piranha has none",
+        OPEN, 1, f"virtual_router_id {ROUTER_ID} was chosen, because piranha has none",
         "no other virtual router of the segment may have it: lvs-agent segment shows them",
     )  # fmt: skip
     if not devices:
-        source.warn(OPEN, 1, "no address names its interface: eth0 is taken", "set interface")
+        source.warn(OPEN, 1, "no address names its interface: eth0 was chosen", "set interface")
     if words.get("primary_private"):
         source.warn(DIFFERENT, root.lines["primary_private"], "the adverts use one network, that of the first address")
     router: Settings = {"name": "VI_1", "interface": (devices or ["eth0"])[0], "virtual_router_id": ROUTER_ID}

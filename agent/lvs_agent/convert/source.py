@@ -47,6 +47,18 @@ class Source:
         column = len(source_line) - len(source_line.lstrip()) + 1
         self.findings.append(Finding(level, code, message, remedy, self.file, line, column, source_line))
 
+    def strip_line_ends(self, tool: str) -> None:
+        """Remove the spaces and carriage returns that an editor has left at the ends of lines, with a note."""
+        stripped = [line.rstrip() for line in self.lines]
+        changed = [number for number, line in enumerate(self.lines, 1) if line != stripped[number - 1]]
+        if not changed:
+            return
+        what = "a carriage return (CRLF)" if self.lines[changed[0] - 1].endswith("\r") else "a space or tab"
+        others = f", and {len(changed) - 1} more lines with white space" if changed[1:] else ""
+        remedy = f"{tool} does not accept that in every line: check that this is the file in use"
+        self.note(UNUSED, changed[0], f"the line ends with {what}{others}; it is converted without", remedy)
+        self.lines = stripped
+
     def refuse(self, line: int, message: str, remedy: str = "", *, code: str = REFUSED) -> RefusedError:
         """Add an error: the old tool would refuse the file at this line. Returns the exception to raise."""
         self._add_finding(ERROR, code, line, message, remedy)

@@ -61,11 +61,11 @@ class Fault(enum.Enum):
     """The fault of a simulated server; the value is its name in the output."""
 
     CLOSED = "closed port"
-    WRONG = "wrong answer"
+    WRONG = "wrong response"
     PAGE = "wrong page"
     NOT_SERVING = "not serving"
-    SILENT = "no answer"
-    SLOW = "dripping answer"
+    SILENT = "no response"
+    SLOW = "very slow response"
 
 
 _WRONG_CONTENT = (Fault.PAGE, Fault.NOT_SERVING)
@@ -262,15 +262,15 @@ def suggest_remedy(proof: Proof) -> str:
     """A hint how a check could detect the faults that it misses."""
     check = proof.check
     if isinstance(check, TcpCheck):
-        return "it sees only that connections are taken: a check that talks sees more"
+        return "it tests only that the port is open: use a check of the protocol, such as HTTP_GET"
     if isinstance(check, HttpCheck):
         if check.urls[0].method == "HEAD":
             return "HEAD gets only the status: GET with digest or regex tests the page"
         return "it tests only the status: digest or regex tests the page"
     if isinstance(check, UdpCheck):
-        return "silence is good for it: require_reply, with the bytes of a good answer, sees more"
+        return "it passes without a reply: add require_reply, with the bytes of a good reply"
     if isinstance(check, SimpletcpCheck):
-        return "receive matches anything: make it the beginning of a good answer"
+        return "receive matches anything: make it the beginning of a good response"
     if isinstance(check, MiscCheck):
-        return "the script ends with 0 where no server can be reached: it asks none"
-    return "it takes anything for an answer"
+        return "the script exits with 0 although no server can be reached"
+    return "it accepts any response"

@@ -38,6 +38,8 @@ _DEFINITION = re.compile(
     r"|~(?:SEQ|LST)\([ \t({]*(?P<of>\w+)(?P<list>[^)\n]*))",
     re.MULTILINE,
 )
+_SYNTAX = frozenset('#!{}"=$\\')
+"""Characters that a message names for their meaning in the language."""
 _WORD = re.compile(r"[^\s\"'{}#!,()$]+")
 _QUOTED = re.compile(r"'([^']*)'")
 _OPEN_USE = re.compile(r"\$\{?(\w+)\b(?!=)")
@@ -188,7 +190,7 @@ def _mask_finding(finding: Finding, secret_words: Sequence[str]) -> Finding:
     if line != finding.source_line:  # quoted words may come from a variable
 
         def quoted(part: re.Match[str]) -> str:
-            return part[0] if part[1] in line or part[1] in homes() else f"'{MASK}'"
+            return part[0] if part[1] in line or part[1] in homes() or part[1] in _SYNTAX else f"'{MASK}'"
 
         message, help_text = _QUOTED.sub(quoted, message), _QUOTED.sub(quoted, help_text)
     message, help_text = without(message, secret_words), without(help_text, secret_words)

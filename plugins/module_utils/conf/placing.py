@@ -11,7 +11,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from .masking import without_secrets
 from .syntax.expand import Expander, Opener
 from .syntax.positions import Positions
 from .syntax.tree import Builder
@@ -25,9 +24,18 @@ _MAX_PLACED = 50
 
 
 def place(
-    findings: Sequence[Finding], text: str, file: str, opener: Opener | None = None, config_id: str | None = None
+    findings: Sequence[Finding],
+    text: str,
+    file: str,
+    opener: Opener | None = None,
+    config_id: str | None = None,
+    *,
+    quote: bool = True,
 ) -> list[Finding]:
-    """The findings, those without a column moved to the line that their message names best."""
+    """The findings, those without a column moved to the line that their message names best.
+
+    quote: show the line, with its secrets masked.
+    """
     unplaced = [number for number, finding in enumerate(findings) if not finding.column][:_MAX_PLACED]
     placed = list(findings)
     if not unplaced:
@@ -41,8 +49,11 @@ def place(
         if score:
             name, line, source = positions.line(node[1])
             column = positions.column(node[1], 0, node[0])
-            located = replace(placed[number], file=name, line=line, column=column, source_line=source)
-            (placed[number],) = without_secrets([located])
+            placed[number] = replace(placed[number], file=name, line=line, column=column)
+            if quote:
+                from .masking import without_secrets  # noqa: PLC0415 - a check of a valid file does not wait for it
+
+                (placed[number],) = without_secrets([replace(placed[number], source_line=source)])
     return placed
 
 

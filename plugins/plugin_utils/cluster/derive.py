@@ -29,12 +29,18 @@ The description can also have these entries, for which keepalived has no keyword
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING, mapping, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors, habits
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import (
+    CHECKS,
+    inherit_checks,
+    is_address,
+    place,
+    summarize_groups,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, unknown_key
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, port_lists
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
@@ -43,7 +49,6 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 OWN = "lvs_real_server"
-CHECKS = ("checks", *(check.keyword for check in model.CHECKS))
 Block = dict[str, Any]
 CONSISTENT_HASHING: Block = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True, "inhibit_on_failure": True}
 """With these, every director chooses the same real server for a connection, whatever failed before: a server that is
@@ -77,14 +82,6 @@ def placed(finding: mapping.PathFinding, places: Mapping[str, str]) -> mapping.P
     return mapping.PathFinding(finding.level, finding.code, finding.message, finding.help, where)
 
 
-def place(path: str, places: Mapping[str, str]) -> str:
-    """The path in the description for a path in the derived mapping."""
-    for length in range(len(path), 0, -1):
-        if path[length : length + 1] in ("", ".", "[") and path[:length] in places:
-            return places[path[:length]] + path[length:]
-    return path
-
-
 class _Deriving:
     def __init__(self, host: str, inventory: Inventory) -> None:
         self.host = host
@@ -96,7 +93,7 @@ class _Deriving:
 
     def derive_config(self, description: Block, path: str) -> Block:
         config = dict(description)
-        self.groups = _groups(description)
+        self.groups = summarize_groups(description)
         for key, block in (("vrrp_instance", model.VrrpInstance), ("virtual_server", model.VirtualServer)):
             for word in (key, f"{key}s"):
                 if config.get(word) and isinstance(config[word], dict) and not habits.is_by_name(block, config[word]):
@@ -214,7 +211,7 @@ class _Deriving:
                 at = f"{path}[{len(servers)}]"
                 self.places[at] = where
                 self.places.update({f"{at}.{word}": place for word, place in places.items()})
-                complete = _with_checks(server, checks) if isinstance(server, dict) else server
+                complete = inherit_checks(server, checks) if isinstance(server, dict) else server
                 if isinstance(server, dict):
                     inherited = [word for word in complete if word not in server]
                     if "port" in service and not _has_port(item) and "port" not in places:
@@ -259,7 +256,7 @@ class _Deriving:
             return {"group": text}
         name, port = habits.split_endpoint(text)
         ports = {"port": int(port)} if port else {}
-        if self.inventory.hosts(name) is not None or not _is_address(name):
+        if self.inventory.hosts(name) is not None or not is_address(name):
             return {"group": name, **ports}
         port_of_service = service.get("port") or self.groups.get(str(service.get("group")), {}).get("port")
         return {"address": name, **(ports or ({"port": port_of_service} if port_of_service else {}))}
@@ -288,41 +285,10 @@ class _Deriving:
         self.findings.append(mapping.PathFinding(ERROR, code, message, help_text, path))
 
 
-def _with_checks(server: Block, checks: Block) -> Block:
-    """A real server without a check of its own gets those of its service, except the kinds that it switches off."""
-    own = [word for word in CHECKS if word in server]
-    if "checks" in own or any(habits.truth(server[word]) is not False for word in own):
-        return server
-    if own and checks.get("checks"):
-        service_checks = habits.as_list(checks["checks"])
-        inherited = [
-            one
-            for one in service_checks
-            if not any(one == word or (isinstance(one, dict) and word in one) for word in own)
-        ]
-        checks = {**checks, "checks": inherited}
-    return {**server, **{word: check for word, check in checks.items() if word not in own}}
-
-
 def _has_port(item: Any) -> bool:
     """Whether an item of real_servers has a port of its own."""
     text = item.get("address", "") if isinstance(item, dict) else item
     return (isinstance(item, dict) and "port" in item) or habits.split_endpoint(str(text))[1] is not None
-
-
-def _groups(description: Block) -> dict[str, Block]:
-    """By the name of each virtual_server_group, the port and the address family that all its members have."""
-    words = ("virtual_server_group", "virtual_server_groups")
-    document, _findings = mapping.from_mapping({word: description[word] for word in words if word in description})
-    groups = {}
-    for group in document.virtual_server_groups if document else ():
-        ports = {member.port for member in group.members}
-        is_ipv6 = {":" in (member.address or "") or member.family == "inet6" for member in group.members} == {True}
-        groups[group.name] = {
-            "port": ports.pop() if len(ports) == 1 else None,
-            "ip_family": "inet6" if is_ipv6 else "inet",
-        }
-    return groups
 
 
 def _family(service: Block) -> int:
@@ -336,11 +302,3 @@ def _router_family(router: Block) -> int:
         address = str(item.get("address") if isinstance(item, dict) else item).strip().partition(" ")[0]
         return 6 if ":" in address else 4
     return 4
-
-
-def _is_address(text: str) -> bool:
-    try:
-        ipaddress.ip_address(text)
-    except ValueError:
-        return False
-    return True

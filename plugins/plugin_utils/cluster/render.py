@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import place
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, includes
 
@@ -72,7 +73,7 @@ def _render_derived(derived: derive.Derivation, path: str) -> Rendering:
     # An error in a host's own variables is reported once, even if the host is in several services.
     errors = list(dict.fromkeys(finding.render() for finding in findings if finding.level == conf.ERROR))
     notes = list(dict.fromkeys(finding.render() for finding in findings if finding.level != conf.ERROR))
-    origins = rendered.origins.translated(lambda path: derive.place(path, derived.places))
+    origins = rendered.origins.translated(lambda path: place(path, derived.places))
     return Rendering(None if errors else rendered.text, errors, notes, origins)
 
 

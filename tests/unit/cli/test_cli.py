@@ -119,10 +119,10 @@ def test_nothing_in_a_file_is_a_traceback(tmp_path, capsys, raw: bytes) -> None:
 @pytest.mark.parametrize(
     ("arguments", "status", "says"),
     [
-        ([], 2, "lvs-agent check FILE"),
-        (["help"], 0, "lvs-agent check FILE"),
+        ([], 2, "lvs-agent check [FILE...]"),
+        (["help"], 0, "lvs-agent check [FILE...]"),
         (["chek"], 2, "no command 'chek'; did you mean 'check'?"),
-        (["keepalived.conf"], 2, "no command 'keepalived.conf'; there are: run, "),
+        (["keepalived.conf"], 2, "to validate a file, run: lvs-agent check keepalived.conf"),
         (["status", "--socket", "/nonexistent/socket"], 3, "no agent answers at /nonexistent/socket"),
         (["reload", "--socket", "/nonexistent/socket"], 3, "no agent answers"),
         (["check", "/nonexistent/file"], 3, "/nonexistent/file: No such file"),

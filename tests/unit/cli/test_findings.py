@@ -17,7 +17,7 @@ from lvs_agent.config.load import load
 
 ROUTER = "vrrp_instance WEB {{\n    interface eth0\n    virtual_router_id 51\n"
 ROUTER += "    virtual_ipaddress {{\n        192.0.2.80\n    }}\n{}\n}}\n"
-SERVICE = "virtual_server 192.0.2.80 80 {{\n    lvs_sched rr\n    lvs_method DR\n    protocol TCP\n{}\n}}\n"
+SERVICE = "virtual_server 192.0.2.80 80 {{\n    lvs_sched rr\n    lvs_method DR\n    protocol TCP\n    delay_loop 5\n{}\n}}\n"
 SERVER = "    real_server 192.0.2.{} 80 {{\n        {}\n        TCP_CHECK {{\n        }}\n    }}\n"
 WEB = SERVICE.format(SERVER.format(11, ""))
 WEAK = ROUTER.format("state MASTER\npriority {}\ntrack_script {\na\n}")
@@ -40,7 +40,7 @@ def check(tmp_path, capfd):
     ("text", "status", "finding"),
     [
         ("global_defs {\n    router_id a\n    dynamic_interfaces\n}\n" + WEB, 0, "conf:3:5: warning[unsupported]"),
-        (WEB + ROUTER.format("    linkbeat_use_polling"), 0, "conf:18:5: warning[unsupported]"),
+        (WEB + ROUTER.format("    linkbeat_use_polling"), 0, "conf:19:5: warning[unsupported]"),
         (ROUTER.format("priority 100") + WEB[:-2], 2, "'virtual_server 192.0.2.80 80' is not closed"),
         (("# comment\n" + WEB).replace("\n", "\r"), 2, "the lines end with CR only"),
         (

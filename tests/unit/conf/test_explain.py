@@ -8,7 +8,7 @@ import re
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, explain, read
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import convert, description
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import advice, convert, description
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
 
 from .examples import expand_placeholders
@@ -26,8 +26,8 @@ _WORDS = {"receive-only", "flag-1", "flag-2", "flag-3", "sh-port", "sh-fallback"
 _WORDS |= {"content-length", "content-type", "keep-alive", "proxy-connection", "transfer-encoding"}  # HTTP headers
 _CODE = re.compile(r'"([a-z0-9]+(?:-[a-z0-9]+)+|unused|contradiction)"')
 SOURCES = [file for file in FOLDER.rglob("*.py") if file.parent.name not in ("explain", "model")]
-# plugins/test_description and convert/test_explanations have those
-OF_YAML = set(re.findall(r"^@ (\S+)$", description.CATALOGUE + convert.CATALOGUE, re.MULTILINE))
+# plugins/test_description, convert/test_explanations and cli/test_forgiving have those
+OF_YAML = set(re.findall(r"^@ (\S+)$", description.CATALOGUE + convert.CATALOGUE + advice.CATALOGUE, re.MULTILINE))
 USED = {code for file in SOURCES for code in _CODE.findall(file.read_text())} - _WORDS
 
 

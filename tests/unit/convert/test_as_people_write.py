@@ -121,8 +121,8 @@ def test_the_files_of_both_directors_give_each_service_once(text: str) -> None:
     [(WEB, "lvs-agent convert"), ("lvs_cluster:\n  global_defs: {}\n", "lvs.cluster.site"), ("x\n", "")],
 )
 def test_check_says_what_reads_a_file_of_another_format(tmp_path, capfd, text: str, hint: str) -> None:
-    (tmp_path / "file").write_text(text)
-    assert cli.main(["check", str(tmp_path / "file")]) == 2
+    (tmp_path / "a.conf").write_text(text)
+    assert cli.main(["check", str(tmp_path / "a.conf")]) == 2
     hints = [line for line in capfd.readouterr().err.splitlines() if "is not a keepalived.conf" in line]
     assert [hint in line for line in hints] == [True] * bool(hint)
 

@@ -32,12 +32,11 @@ def converted(text: str, **options):
 @pytest.mark.parametrize(
     ("text", "line", "says"),
     [
-        ("quiescent=yes \n" + WEB, 1, "'yes' or 'no' to the end"),
-        ("autoreload=no\r\n" + WEB, 1, "carriage return"),
+        ("quiescent=yes # keep\n" + WEB, 1, "'yes' or 'no' to the end"),
         ("logfile=/var/log/x\n" + WEB, 1, "knows no 'logfile"),
         ("checktimeout=0\n", 1, "greater than 0"),
         (WEB + "\n\tservice=http\n", 4, "no part of a section"),
-        (WEB + "\t\t\n", 3, "a line of blanks"),
+        (WEB + "\t\t\n\tservice=http\n", 4, "no part of a section"),
         (WEB + "\tautoreload=no\n", 3, "in a section"),
         ("scheduler=rr\n", 1, "for all services"),
         (WEB + '\treceive=""\n', 3, "knows no 'receive"),

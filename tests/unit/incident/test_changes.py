@@ -38,6 +38,7 @@ def real():
             hosts[name].say(float(second), text, by)
             continue
         event = events.EVENTS[kind]
+        text = re.sub(r"quorum: (\d+) of", r"quorum: total weight \1, required", text)  # recorded in earlier words
         values = re.fullmatch(re.sub("%[sd]", "(.+?)", re.escape(event.line)), text).groups()
         hosts[name].log(float(second), event, *(int(value) if value.isdigit() else value for value in values))
     for host in hosts.values():
@@ -110,7 +111,9 @@ def test_repeated_starts_are_no_lost_quorum():
     d1 = Host()
     for turn in range(1, 7):
         d1.log(10.0 * turn, events.QUORUM_UP, SERVICE, 1, 1)
-    assert [one["what"] for one in build_report(d1=d1)["events"]] == [f"{SERVICE} has its quorum: 1 of 1"]
+    assert [one["what"] for one in build_report(d1=d1)["events"]] == [
+        f"{SERVICE} has its quorum: total weight 1, required 1"
+    ]
 
 
 @pytest.mark.parametrize("is_start_logged", [True, False])

@@ -151,9 +151,9 @@ def test_the_command(tmp_path, capsys, checks, status):
     assert text.endswith(f"1 different check: {1 - status} see every fault, {status} stay green, 0 not proven\n")
     if status:
         assert text.startswith(
-            "stays green\n  TCP_CHECK  wrong answer, no answer, dripping answer\n    under [10.0.0.1]:tcp:80 of "
+            "stays green\n  TCP_CHECK  wrong response, no response, very slow response\n    under [10.0.0.1]:tcp:80 of "
         )
-        assert " and 2 more\n    it sees only that connections are taken" in text
+        assert " and 2 more\n    it tests only that the port is open" in text
     assert cli.main(["prove", "--format", "json", str(path)]) == status
     (report,) = json.loads(capsys.readouterr().out)
     assert len(report["servers"]) == 5

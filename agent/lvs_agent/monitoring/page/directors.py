@@ -74,7 +74,8 @@ def _describe_instance(vrrp: Vrrp, name: str, one: Instance) -> Row:
     place = note(" ", one["interface"], f", vrid {one['virtual_router_id']}", *groups)
     addresses = " ".join([*one["virtual_ipaddress"], *one["virtual_ipaddress_excluded"]])
     lowered = note(f" of {one['priority']}") if one["effective_priority"] != one["priority"] else ""
-    since = [tag("div", "for ", duration(one["since_seconds"]), note(f" ({one['reason']})" if one["reason"] else ""))]
+    reason = "elected: no better master was heard" if one["reason"] == "down timer expired" else one["reason"]
+    since = [tag("div", "for ", duration(one["since_seconds"]), note(f" ({reason})" if reason else ""))]
     if one["state"] == "BACKUP":
         master = f"the master is {one['master']}, priority {one['master_priority']}"
         since.append(tag("div", master if one["master"] else "no master is heard yet"))

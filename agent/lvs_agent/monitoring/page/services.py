@@ -176,7 +176,9 @@ def _list_cells(server: status_types.Server) -> list[object]:
 
 def _describe_weight(server: status_types.Server) -> Html:
     weight, full = server["weight"], server.get("runtime_weight", server["configured_weight"])
-    return join(["\u2013" if weight is None else weight, "" if weight == full else note(f" of {full}")])
+    if weight is None:
+        return note(f"none (set to {full})")
+    return join([weight, "" if weight == full else note(f" of {full}")])
 
 
 def _describe_check(check: status_types.Check) -> Html:

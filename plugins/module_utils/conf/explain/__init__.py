@@ -41,6 +41,7 @@ def explain(code: str) -> Explanation | None:
 def _all() -> dict[str, Explanation]:
     from . import (  # noqa: PLC0415 - read only when somebody asks
         addresses,
+        advice,
         announce,
         checks,
         cluster,
@@ -72,6 +73,7 @@ def _all() -> dict[str, Explanation]:
         cluster,
         convert,
         description,
+        advice,
     ):
         for entry in catalogue.CATALOGUE.split("\n@ ")[1:]:
             one = _entry(entry)

@@ -21,6 +21,7 @@ block if the line opens one. A typing mistake can therefore disable a setting.
 lvs-agent has this keyword, but keepalived does not, and would report it as unknown. Put @lvs_agent before it,
 which is keepalived's own prefix for lines that apply to one machine only: keepalived skips such a line, and the
 agent always reads it. Every line of a block needs the prefix, including the closing brace.
+Another spelling, such as @lvs-agent, names a host: both programs skip the line on all other hosts.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP
 -     real_server 10.0.0.2 80 {

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ...text import is_utf_16
 from ..findings import WARNING, Finding
+from ..suggest import nearest
 from .include_check import change_checks, choose_variant
 from .tree import MAX_LINE_LENGTH, Builder
 from .variables import RecursiveVariable, Sequences, Variables, WrongSequence
@@ -39,6 +40,12 @@ _BRACES = re.compile(r'"[^"]*"?|[{}]')
 _BEFORE_SEQUENCE = re.compile(r'(?:[^"]|"[^"]*")*?\{(?=[ \t]*~(?:SEQ|LST))')
 _TEMPLATE = re.compile(r"\{\{[^{}]*\}\}|\{%[^{}]*%\}")
 _DEFINITION = re.compile(r"\$([A-Za-z_][A-Za-z0-9_]*)=[ \t]*")
+
+
+def is_misspelt_agent(name: str) -> bool:
+    """Whether the name after @ is a misspelling of lvs_agent. A longer or numbered name is that of a host."""
+    letters = re.sub(r"[-_.:]", "", name)
+    return name != AGENT and 6 < len(letters) <= 8 and letters.isalpha() and nearest(letters, ["lvsagent"]) is not None
 
 
 class Line(NamedTuple):
@@ -281,6 +288,11 @@ class Expander:
         negated = word.startswith("@^")
         name = word[2:] if negated else word[1:]
         holds = name in (self.config_id, AGENT)
+        is_misspelt = is_misspelt_agent(name) or (not name and rest.split()[:1] == [AGENT])
+        if is_misspelt and not holds and not self.places.full:
+            message = f"{word} is not @{AGENT}: it names a host, so this line is {'read' if negated else 'skipped'}"
+            help_text = f"write @{'^' * negated}{AGENT}"
+            self.places.findings.append(self._warning(line.place, line.columns[0], "agent-word", message, help_text))
         if holds == negated or not rest.strip():
             return Line("", (), line.place)
         return line.part(len(word)).strip()

@@ -1,0 +1,44 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Notes that only `lvs-agent check` gives. They change no exit status, and neither plays nor the log show them."""
+
+from __future__ import annotations
+
+import os
+from dataclasses import replace
+from typing import TYPE_CHECKING, Callable
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import NOTE, Finding, files_io, model, placing
+
+if TYPE_CHECKING:
+    from ..config.load import Config
+
+DEFAULT_INTERVAL = "default-interval"
+
+
+def note_default_interval(config: Config, read_text: Callable[[str], str]) -> list[Finding]:
+    """One note for all virtual servers with health checks that run at the default delay_loop."""
+    slow = [service for service in config.document.virtual_servers if _has_default_interval(service)]
+    if not slow:
+        return []
+    first = slow[0]
+    name = f"fwmark {first.fwmark}" if first.fwmark else f"group {first.group}" if first.group else first.address
+    if first.port:
+        name = f"{name} {first.port}"
+    subject = f"virtual_server {name}" + (f" and {len(slow) - 1} more" if slow[1:] else "")
+    message = f"{subject}: health checks run every 60 s by default, so a dead server can get clients for a minute"
+    help_text = "set delay_loop in the virtual server, for example to 5"
+    note = Finding(NOTE, DEFAULT_INTERVAL, f"virtual_server {name}", help_text, config.file, 1, 0, "")
+    if config.sha256:  # YAML has none, and no lines of keepalived.conf
+        opener = files_io.Opener(os.path.abspath(config.file))
+        host = files_io.host_id(config.config_id)
+        (note,) = placing.place([note], read_text(config.file), config.file, opener, host, quote=False)
+    return [replace(note, message=message)]
+
+
+def _has_default_interval(service: model.VirtualServer) -> bool:
+    if service.delay_loop is not None:
+        return False
+    servers = [server for server in service.all_servers if server.delay_loop is None]
+    checks = (check for server in servers for check in server.checks if isinstance(check, model.Check))
+    return any(check.delay_loop is None for check in checks)
