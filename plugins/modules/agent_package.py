@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: agent_package
-short_description: Install lvs-agent on a director, or remove it (role step)
+short_description: (Role step) Install lvs-agent on a director, or remove it
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.

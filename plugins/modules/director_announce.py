@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_announce
-short_description: Let BIRD announce the virtual addresses of an LVS director to its routers (role step)
+short_description: (Role step) Let BIRD announce the virtual addresses of an LVS director to its routers
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_commit
-short_description: Change a director, and revert the change if service gets worse (role step)
+short_description: (Role step) Change a director, and revert the change if service gets worse
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_drift_info
-short_description: Check with one task whether a director needs changes (role step)
+short_description: (Role step) Check with one task whether a director needs changes
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.

@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_engine
-short_description: Run either lvs-agent or keepalived on a director (role step)
+short_description: (Role step) Run either lvs-agent or keepalived on a director
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Enables and starts the unit of one program; stops and disables that of the other one.
   - While the agent is the engine, C(keepalived.service) is an alias of C(lvs-agent.service), so that commands,
     dependencies and drop-ins for keepalived apply to the agent. RV(orders) has it as C(alias) and C(unalias).
-  - A running program reads a new configuration by a reload. It is restarted only with O(restart), which interrupts
-    the virtual addresses for a moment.
+  - A running program reads a new configuration by a reload. It is restarted only with O(restart). The agent restarts
+    without an interruption; keepalived gives up the VIPs for a moment.
   - The agent is also reloaded if it runs another configuration than its file has, for example after a play that was
     interrupted. The task fails if the agent refuses the file and keeps the old configuration.
   - If the unit does not start, the message contains the end of its journal.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_firewall
-short_description: Prepare the firewall of an LVS director (role step)
+short_description: (Role step) Prepare the firewall of an LVS director
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.

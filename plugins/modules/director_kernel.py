@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_kernel
-short_description: Set the kernel modules and sysctls of an LVS director, or restore them (role step)
+short_description: (Role step) Set the kernel modules and sysctls of an LVS director, or restore them
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_scripts
-short_description: Install check and notify scripts on a director (role step)
+short_description: (Role step) Install check and notify scripts on a director
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.

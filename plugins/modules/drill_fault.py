@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_fault
-short_description: Cause a failure on a host for a drill, and repair it after a set time (role step)
+short_description: (Role step) Cause a failure on a host for a drill, and repair it after a set time
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.

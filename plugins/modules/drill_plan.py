@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_plan
-short_description: Check the plan of a game day, which is a list of drills (role step)
+short_description: (Role step) Check the plan of a game day, which is a list of drills
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_plan_report
-short_description: Add a drill to the report of a game day (role step)
+short_description: (Role step) Add a drill to the report of a game day
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.

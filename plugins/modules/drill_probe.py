@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_probe
-short_description: Send requests to a virtual address as a client, and record the answers (role step)
+short_description: (Role step) Send requests to a virtual address as a client, and record the answers
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.

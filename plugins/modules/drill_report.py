@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_report
-short_description: Make a report from the log of a drill (role step)
+short_description: (Role step) Make a report from the log of a drill
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/parity.md: first what is different, then every row."""
+"""docs/parity.md: first what is different, then the events that are the same."""
 
 from __future__ import annotations
 
@@ -49,9 +49,15 @@ On this page:
 Differences in options of health checks are in [Health checks](checks.md#differences-from-keepalived). A master also
 [repeats its gratuitous ARP](vrrp.md#announcements) every 5 s, which keepalived does only with `garp_master_refresh`.
 
-## Every row
+## Where keepalived's versions differ
 
-In the last two columns *same* means: as in the column `keepalived`, which is Debian 12's."""
+| Row | What happens | Debian 12's | Debian 13's | lvs-agent |
+|---|---|---|---|---|
+{versions}
+
+## What is the same
+
+The agent does what keepalived does in these cases. `tests/parity/rows` has the file and the events of each."""
 
 
 def render(seen: dict[str, Played]) -> str:
@@ -62,27 +68,27 @@ def render(seen: dict[str, Played]) -> str:
             count=len(seen),
             same=len(seen) - len(unlike),
             missing=_missing(seen),
-            contents="\n".join(_link(title) for title in ("What is different", *SUBJECTS)),
+            contents="\n".join(
+                _link(title)
+                for title in ("What is different", "Where keepalived's versions differ", "What is the same")
+            ),
             different=len(unlike),
             old=ENGINES["debian12"].title.split()[-1],
             new=ENGINES["debian13"].title.split()[-1],
             differences="\n".join(_difference(played) for played in unlike.values()),
+            versions="\n".join(_row(played) for played in seen.values() if _versions_differ(played)),
         )
     ]
     for subject, rows in SUBJECTS.items():
-        lines += [
-            "",
-            f"### {subject}",
-            "",
-            "| Row | What happens | keepalived | Debian 13's | lvs-agent |",
-            "|---|---|---|---|---|",
-        ]
-        lines += [_row(seen[row.name]) for row in rows if row.name in seen]
+        same = [row for row in rows if row.name in seen and row.name not in unlike]
+        lines += ["", f"### {subject}", ""]
+        lines += [f"- {row.what.replace('<', '&lt;')}" for row in same if not _versions_differ(seen[row.name])]
     return "\n".join(lines) + "\n"
 
 
 def _link(title: str) -> str:
-    return f"- [{title}](#{title.lower().replace(',', '').replace(' ', '-')})"
+    anchor = re.sub(r"[^\w ]", "", title.lower()).replace(" ", "-")
+    return f"- [{title}](#{anchor})"
 
 
 def _missing(seen: dict[str, Played]) -> str:
@@ -91,19 +97,14 @@ def _missing(seen: dict[str, Played]) -> str:
     return f"\n\nNot played for this page: {', '.join(names)}." if names else ""
 
 
+def _versions_differ(played: Played) -> bool:
+    return {"debian12", "debian13"} <= set(played.seen) and bool(played.unlike("debian13", "debian12"))
+
+
 def _row(played: Played) -> str:
     row = ROWS[played.row]
-    old = played.seen.get("debian12") or played.seen[played.reference]
-    newer = "debian13" in played.seen and played.unlike("debian13", "debian12")
-    newest = "same" if "debian13" in played.seen else "not played"
-    if newer:
-        newest = _story(played.seen["debian13"])
-    ours = "same"
-    if played.differences():
-        ours = "different"
-    elif newer:
-        ours = f"as {ENGINES[played.reference].title}"
-    cells = (f"`{row.name}`", row.what, _story(old), newest, ours)
+    ours = "different" if played.differences() else f"as {ENGINES[played.reference].title}"
+    cells = (f"`{row.name}`", row.what, _story(played.seen["debian12"]), _story(played.seen["debian13"]), ours)
     return f"| {' | '.join(map(_cell, cells))} |"
 
 

@@ -10,7 +10,7 @@ The template of the page writes them as SVG. Coordinates are in SVG units. Colou
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -18,7 +18,7 @@ from .report import Names, moments
 
 if TYPE_CHECKING:
     from .report_types import Report
-    from .shapes import Band, Flag, Lane, Shape, Tick
+    from .shapes import Band, Flag, Lane, LegendEntry, Shape, Tick
     from .timeline import Attempt, Connection, Timeline
 
 WIDTH, LEFT, RIGHT, TOP, GAP = 1200.0, 210.0, 24.0, 30.0, 10.0
@@ -30,6 +30,14 @@ MAX_LABEL_LENGTH = 25
 """The number of characters of a row's label that fit into LEFT."""
 MAX_LANES = 8
 """The largest number of rows of one kind."""
+LEGEND = {
+    "good": "served",
+    "bad": "lost, or an advert with priority 0",
+    "server": "responses of a real server",
+    "flag": "gratuitous ARP",
+    "cross": "broken connection",
+}
+"""The meaning of each symbol. The colours of hosts need none: each row names its host."""
 
 
 @dataclass(frozen=True)
@@ -91,7 +99,7 @@ def _picture(title: str, timeline: Timeline, report: Report, name: Names, scale:
     return {
         "title": title,
         "width": WIDTH,
-        "height": round(y + 30, 1),
+        "height": round(y + 54, 1),
         "left": LEFT,
         "right": WIDTH - RIGHT,
         "top": top - 6,
@@ -102,7 +110,19 @@ def _picture(title: str, timeline: Timeline, report: Report, name: Names, scale:
         "ticks": _ticks(scale),
         "bands": _bands(report, scale),
         "flags": flags,
+        "legend": _legend({shape.get("class", shape["kind"]) for lane in lanes for shape in lane["shapes"]}),
     }
+
+
+def _legend(symbols: Collection[str]) -> list[LegendEntry]:
+    """One line that explains these symbols. symbols: the classes of rectangles, and the kinds of other shapes."""
+    entries: list[LegendEntry] = []
+    x = LEFT
+    for symbol, label in LEGEND.items():
+        if symbol in symbols:
+            entries.append({"x": x, "symbol": symbol, "label": label})
+            x += 36 + 6.5 * len(label)
+    return entries
 
 
 def _histogram(label: str, attempts: Sequence[Attempt], scale: Scale, height: float, width: float) -> Lane:

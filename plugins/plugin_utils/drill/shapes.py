@@ -42,3 +42,11 @@ class Band(TypedDict):
     x: float
     w: float
     label: str
+
+
+class LegendEntry(TypedDict):
+    """A symbol of the diagram and its meaning. symbol: the CSS class of the shapes that it stands for."""
+
+    x: float
+    symbol: str
+    label: str

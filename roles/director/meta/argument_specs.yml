@@ -38,6 +38,10 @@ argument_specs:
             the host variable C(lvs_real_server). Their port is that of the virtual server by default.
           - A check in a virtual server, such as C(virtual_servers[].TCP_CHECK) or C(checks), applies to each of its
             real servers without a check of its own.
+          - >-
+            Any value can differ by director, as in C(priority: {by_director: {d1: 150, others: 100}}).
+          - Beside this variable, C(lvs_real_servers_group) names the group of the real servers, and C(lvs_fwmarks) lists
+            the addresses of services with a C(fwmark). C(docs/variables.md) lists all variables.
         type: raw
       director_config:
         description:

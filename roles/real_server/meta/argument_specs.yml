@@ -11,6 +11,8 @@ argument_specs:
         Finds the host's services in C(lvs_cluster) or C(director_config) of the directors, by the host's
         address: its variable C(lvs_address) (one address, or a list with one IPv4 and one IPv6 address), else
         C(ansible_host), else its name.
+      - The playbooks run it on the group C(real_servers), or on the one that C(lvs_real_servers_group) names. For a
+        service with a C(fwmark), the host gets the addresses that C(lvs_fwmarks) lists for that mark.
       - O(real_server_state=absent) restores everything that was changed.
     author:
       - lvs.cluster authors (@lvs-cluster)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Puts results into the text of page.md, in the place of each line `<!-- NAME -->`. Pure.
 
-NAME is that of a section, or `headlines`, `targets`, `machine` or `contents`.
+NAME is that of a section, or `headlines`, `machine` or `contents`.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
 from . import figures
-from .figures import Headline, Target, format_number
+from .figures import Headline, format_number
 
 if TYPE_CHECKING:
     from .runs import Result
@@ -30,7 +30,6 @@ def write(text: str, results: Results) -> str:
     links = {place[1]: _link(_HEADING.findall(text, 0, place.start())[-1][1]) for place in PLACE.finditer(text)}
     parts = {name: _write_section(result) for name, result in results.items()}
     parts["headlines"] = _write_headlines(results, links)
-    parts["targets"] = _write_targets(results, links)
     parts["machine"] = _write_machine([result for result in results.values() if result])
     titles = [title for level, title in _HEADING.findall(text) if level == "##"]
     parts["contents"] = "\n".join(f"- [{title}]({_link(title)})" for title in titles)
@@ -71,29 +70,6 @@ def _write_headlines(results: Results, links: Mapping[str, str]) -> str:
     ]
     table = _table(("less is better", "lvs.cluster", "keepalived", "ratio"), *rows)
     return f"![The ratios of the following table, as bars]({CHART})\n\n{table}"
-
-
-def _write_targets(results: Results, links: Mapping[str, str]) -> str:
-    targets = collect(Target, results)
-    rows = [
-        (
-            f"[{one.what}]({links[name]})",
-            f"{'under' if one.strict else 'at most'} {format_number(one.limit)} {one.unit}".rstrip(),
-            f"{_format_value(one)} {one.unit}".rstrip(),
-            "met" if one.is_met else "**missed**",
-        )
-        for name, one in targets
-    ]
-    summary = f"Met: {sum(one.is_met for _name, one in targets)} of {len(targets)}."
-    if lacking := [f"[{name}]({links[name]})" for name, result in results.items() if result is None]:
-        summary += f" Not measured, so their targets are not listed: {', '.join(lacking)}."
-    return f"{summary}\n\n{_table(('figure', 'target', 'measured', 'result'), *rows)}"
-
-
-def _format_value(target: Target) -> str:
-    """With enough digits to tell it from the limit."""
-    texts = [format_number(target.value, digits) for digits in range(3, 10)]
-    return next((text for text in texts if text != format_number(target.limit)), texts[0])
 
 
 def _write_machine(results: list[Result]) -> str:

@@ -25,7 +25,6 @@ from bench.report.sections import MAX_MINUTES, SECTIONS, Section  # noqa: E402
 TEXT = ROOT / "tests" / "bench" / "page.md"
 SMALL_TEXT = """# Benchmarks
 <!-- headlines -->
-<!-- targets -->
 <!-- machine -->
 ## The first
 [a page](../../docs/howto/sizing.md)
@@ -66,15 +65,13 @@ def bench(tmp_path, monkeypatch):
     return state
 
 
-def test_the_page_has_tables_headlines_and_misses(bench):
+def test_the_page_has_tables_and_headlines_and_the_run_names_misses(bench, capsys):
     assert bench.run() == (0, ["one", "two"])
+    assert re.findall(r"missed: (\w+)", capsys.readouterr().out) == ["two"]
     text = bench.page.read_text()
     for part in (
         "`program.py two 1.5004`:\n\n| engine | ms |\n| --- | --- |\n| two | 3 |\n",
         "| [one pause](#the-first) | 3 ms | 600 ms | 0.005 |",
-        "Met: 1 of 2.",
-        "| [one ratio](#the-first) | at most 1.5 times | 1.5 times | met |",
-        "| [two ratio](#the-second) | at most 1.5 times | 1.5004 times | **missed** |",
         "| machine | a machine |",
         "[a page](howto/sizing.md)",
     ):
@@ -150,7 +147,7 @@ def test_bars_point_to_their_side_and_stay_in_the_picture():
 
 
 def test_each_section_has_its_program_and_its_place_and_all_fit_the_time():
-    names = [*(section.name for section in SECTIONS), "headlines", "targets", "machine", "contents"]
+    names = [*(section.name for section in SECTIONS), "headlines", "machine", "contents"]
     assert sorted(page.PLACE.findall(TEXT.read_text())) == sorted(names)
     assert all((runs.BENCH / section.command.split()[0]).exists() for section in SECTIONS)
     assert sum(section.seconds for section in SECTIONS) <= 60 * MAX_MINUTES

@@ -118,3 +118,12 @@ def test_a_long_observation_is_shown_twice():
 @pytest.mark.parametrize(("step", "expected"), [(0.9, 1), (1.0, 1), (1.1, 2), (0.021, 0.05), (60, 100), (0.35, 0.5)])
 def test_nice(step, expected):
     assert picture.nice(step) == pytest.approx(expected)
+
+
+def test_the_legend_explains_what_is_drawn():
+    seen, summary = drawn()
+    whole = picture.pictures(seen, summary, NAMES)[-1]
+    symbols = {shape.get("class", shape["kind"]) for lane in whole["lanes"] for shape in lane["shapes"]}
+    assert {entry["symbol"] for entry in whole["legend"]} == {one for one in symbols if not re.fullmatch(r"n\d", one)}
+    assert ">served</text>" in page(seen, summary, NAMES)
+    assert picture._legend(picture.LEGEND)[-1]["x"] + 150 < picture.WIDTH

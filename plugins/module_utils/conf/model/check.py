@@ -29,7 +29,7 @@ class Check(Declared):
     keyword: ClassVar[str] = ""
     agent: ClassVar[bool] = False  # whether it is lvs-agent's own, unknown to keepalived
 
-    retry: int | None = key(Int(0, _U32), "retries after a failure before the server is down", default=1)
+    retry: int | None = key(Int(0, _U32), "retries before the server is down (DNS_CHECK: 3, MISC_CHECK: 0)", default=1)
     delay_before_retry: float | None = key(Seconds(0), "seconds before a failed check is tried again")
     warmup: float | None = key(Seconds(0), "largest random delay of the first check (default: delay_loop)")
     delay_loop: float | None = key(Seconds(0.000001), "seconds between checks")
@@ -154,7 +154,7 @@ class HttpUrl(Declared):
     regex_stack: tuple[int, ...] | None = key(
         Numbers(1, _U32, 2, 2),
         "initial and largest size of the match stack",
-        ignored="PCRE2 gets as much memory as it needs",
+        ignored="the stack always grows up to 4 MiB",
     )
     method: str | None = key(
         Choice(("GET", "HEAD", "POST", "PUT", "PATCH", "OPTIONS", "PROPFIND"), fold=True),
@@ -183,14 +183,17 @@ class HttpGet(NetworkCheck):
     ip_protocol: ClassVar[str] = "tcp"
 
     retry: int | None = key(
-        Int(0, _U32), "retries after a failure before the server is down", default=1, legacy=("nb_get_retry",)
+        Int(0, _U32),
+        "retries before the server is down (DNS_CHECK: 3, MISC_CHECK: 0)",
+        default=1,
+        legacy=("nb_get_retry",),
     )
     virtualhost: str | None = key(Word(), "Host header of urls without one")
     http_protocol: str | None = key(
         Choice(("1.0", "1.0C", "1.1", "1.0K", "1.1K", "1.0c", "1.0k", "1.1k")), "HTTP version", default="1.0"
     )
     enable_sni: bool | None = key(Flag(), "send the host name in TLS")
-    sni_name: str | None = key(Word(), "name to send in TLS (default: virtualhost)", since="2.4.4")
+    sni_name: str | None = key(Word(), "name to send in TLS (default: virtualhost)", since="after 2.4.3")
     fast_recovery: bool | None = key(Flag(), "after a failure, one successful url is enough")
     http2: bool | None = key(Flag(), "use HTTP/2: without an upgrade in HTTP_GET, by ALPN in SSL_GET", agent=True)
     proxy_protocol: str | None = key(PROXY_VERSION, "begin with the header of the PROXY protocol", agent=True)

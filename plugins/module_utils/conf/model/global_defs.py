@@ -55,7 +55,7 @@ class GlobalDefs(Declared):
         ignored="scripts are always run by their configured path",
     )
     set_supplementary_groups: bool | None = key(
-        OnOff(), "give scripts their user's supplementary groups", since="2.4.4"
+        OnOff(), "give scripts their user's supplementary groups", since="after 2.4.3"
     )
     router_id: str | None = key(Word(), "name of this machine in mails (default: the host name)")
     notification_email_from: str | None = key(Word(), "sender of the mails")
@@ -193,7 +193,7 @@ class GlobalDefs(Declared):
     )
     vrrp_garp_master_repeat: int | None = key(_COUNT, "gratuitous ARPs in a set", default=5)
     vrrp_garp_master_refresh: int | None = key(
-        _COUNT, "seconds between refreshing gratuitous ARPs while MASTER (0: none)", default=0
+        _COUNT, "seconds between repeated gratuitous ARPs of a master (0: none; default: lvs-agent 5, keepalived 0)"
     )
     vrrp_garp_master_refresh_repeat: int | None = key(_COUNT, "gratuitous ARPs in a refresh", default=1)
     vrrp_garp_lower_prio_delay: int | None = key(
@@ -232,7 +232,9 @@ class GlobalDefs(Declared):
         Words(0, 6, 31), "names of the ipsets used with iptables", ignored="nftables is used, in a table of its own"
     )
     nftables: str | None = key(
-        OptionalWord(31), "nftables table for VMACs and no_accept", default="keepalived", first=True
+        OptionalWord(31),
+        "nftables table for VMACs and no_accept (default: lvs_agent; keepalived's is keepalived)",
+        first=True,
     )
     nftables_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "priority of the nftables chains", default=-1)
     nftables_ifindex: bool | None = key(
@@ -252,8 +254,7 @@ class GlobalDefs(Declared):
     )
     nftables_ipvs: str | None = key(
         OptionalWord(31),
-        "nftables table that marks packets of virtual server groups",
-        default="keepalived_ipvs",
+        "mark packets of virtual server groups in this nftables table (bare: keepalived_ipvs)",
         first=True,
     )
     nftables_ipvs_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "its priority")

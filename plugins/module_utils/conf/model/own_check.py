@@ -53,7 +53,7 @@ class TlsCheck(StreamCheck):
 
 @declared
 class SimpletcpCheck(TlsCheck):
-    """SIMPLETCP_CHECK { ... }: what the server says, when it was sent a line, matches."""
+    """SIMPLETCP_CHECK { ... }: the response to a request matches an expression."""
 
     keyword: ClassVar[str] = "SIMPLETCP_CHECK"
 
@@ -74,7 +74,7 @@ class FtpCheck(TlsCheck):
 
 @declared
 class ImapCheck(TlsCheck):
-    """IMAP_CHECK { ... }: the server greets, and takes a login."""
+    """IMAP_CHECK { ... }: the server greets, and accepts a login."""
 
     keyword: ClassVar[str] = "IMAP_CHECK"
 
@@ -84,7 +84,7 @@ class ImapCheck(TlsCheck):
 
 @declared
 class PopCheck(TlsCheck):
-    """POP_CHECK { ... }: the server greets, and takes a login."""
+    """POP_CHECK { ... }: the server greets, and accepts a login."""
 
     keyword: ClassVar[str] = "POP_CHECK"
 
@@ -94,7 +94,7 @@ class PopCheck(TlsCheck):
 
 @declared
 class LdapCheck(TlsCheck):
-    """LDAP_CHECK { ... }: a bind is taken, and an object is found."""
+    """LDAP_CHECK { ... }: a bind succeeds, and an object is found."""
 
     keyword: ClassVar[str] = "LDAP_CHECK"
 
@@ -127,14 +127,14 @@ class SqlCheck(StreamCheck):
 
 @declared
 class MysqlCheck(SqlCheck):
-    """MYSQL_CHECK { ... }: MySQL or MariaDB greets, takes a login, and answers a query."""
+    """MYSQL_CHECK { ... }: MySQL or MariaDB greets, accepts a login, and answers a query."""
 
     keyword: ClassVar[str] = "MYSQL_CHECK"
 
 
 @declared
 class PgsqlCheck(SqlCheck):
-    """PGSQL_CHECK { ... }: PostgreSQL answers, takes a login, and answers a query."""
+    """PGSQL_CHECK { ... }: PostgreSQL answers, accepts a login, and answers a query."""
 
     keyword: ClassVar[str] = "PGSQL_CHECK"
 

@@ -91,9 +91,9 @@ class BfdInstance(Declared):
     name: str
     source_ip: str | None = key(Address(), "own address")
     neighbor_ip: str | None = key(Address(), "address of the other side", required=True, legacy=("neighbour_ip",))
-    min_rx: float | None = key(Milliseconds(1, 4294967), "least seconds between packets received", default=0.01)
-    min_tx: float | None = key(Milliseconds(1, 4294967), "least seconds between packets sent", default=0.01)
-    idle_tx: float | None = key(Milliseconds(1000, 4294967), "seconds between packets while down", default=1.0)
+    min_rx: float | None = key(Milliseconds(1, 4294967), "shortest receive interval in milliseconds", default=0.01)
+    min_tx: float | None = key(Milliseconds(1, 4294967), "shortest transmit interval in milliseconds", default=0.01)
+    idle_tx: float | None = key(Milliseconds(1000, 4294967), "milliseconds between packets while down", default=1.0)
     multiplier: int | None = key(Int(1, 255), "missed packets before down", default=5)
     passive: bool | None = key(Flag(), "wait for the other side")
     ttl: int | None = key(Int(1, 255), "TTL of the packets", default=255, legacy=("hoplimit",))
