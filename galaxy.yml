@@ -6,7 +6,7 @@ version: 1.0.0
 readme: README.md
 authors:
   - lvs.cluster authors
-description: Linux Virtual Server clusters, directors and real servers, from one keepalived.conf.
+description: Highly available load balancers with Linux Virtual Server (LVS), and floating IPs with VRRP.
 license_file: LICENSE
 tags:
   - networking

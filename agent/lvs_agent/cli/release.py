@@ -22,9 +22,7 @@ _SERVES = "a process of the agent serves on and gives its addresses back itself"
 
 def main(arguments: list[str]) -> int:
     """Run `lvs-agent release`."""
-    p = request_parser(
-        "release", "Remove FILE's virtual addresses from this host, unless an agent or keepalived serves here."
-    )
+    p = request_parser("release", "Remove FILE's VIPs from this host, unless an agent or keepalived serves here.")
     p.add_argument("file", help="a keepalived.conf")
     options = p.parse_args(arguments)
     with contextlib.suppress(OSError):

@@ -91,14 +91,14 @@ class GlobalDefs(Declared):
     )
     peers: tuple[AddressPort, ...] = key(
         AddressPortLine(),
-        "another director that runs lvs-agent, and the port (9651) of the link to it: connections are handed over",
+        "another director that runs lvs-agent, and the port (9651) of the peer link: connections are handed over",
         word="peer",
         many=True,
         agent=True,
     )
     peer_key: str | None = key(
         PeerKeyLine(),
-        "key that all directors of the link have (32 to 64 bytes)",
+        "shared key of the peer link (32 to 64 bytes)",
         secret=True,
         agent=True,
         guard=True,
@@ -113,14 +113,14 @@ class GlobalDefs(Declared):
     ping_nodes: tuple[tuple[str, ...], ...] = key(
         AddressesLine(),
         "a node outside, as the gateway, or several that count as one: of two directors the one that reaches fewer of"
-        " these lines gives way",
+        " these lines yields",
         word="ping_node",
         many=True,
         agent=True,
     )
     announce_table: int | None = key(
         Int(1, _U32),
-        "routing table for the virtual addresses that this director can serve: a routing daemon announces them",
+        "routing table for the VIPs that this director can serve: a routing daemon advertises them",
         agent=True,
     )
     announce_delay: float | None = key(
@@ -248,7 +248,7 @@ class GlobalDefs(Declared):
         Flag(), "lock the VRRP process in memory", ignored="the VRRP process is always locked in memory"
     )
     vrrp_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the VRRP process")
-    vrrp_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "processors of the VRRP process")
+    vrrp_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of the VRRP process")
     vrrp_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", default=10000, legacy=("vrrp_rlimit_rtime",)
     )
@@ -271,7 +271,7 @@ class GlobalDefs(Declared):
     checker_priority: int | None = key(_NICE, "nice value of the checker process", default=0)
     checker_no_swap: bool | None = key(Flag(), "lock the checker process in memory")
     checker_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the checker process")
-    checker_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "processors of the checker process")
+    checker_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of the checker process")
     checker_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("checker_rlimit_rtime",)
     )
@@ -280,7 +280,7 @@ class GlobalDefs(Declared):
         Flag(), "lock the BFD process in memory", ignored="BFD runs where VRRP runs, which is locked in memory"
     )
     bfd_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the BFD process")
-    bfd_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "processors of the BFD process")
+    bfd_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of the BFD process")
     bfd_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("bfd_rlimit_rtime",)
     )

@@ -108,9 +108,7 @@ class VirtualServer(Declared):
     snat: bool | None = key(
         Flag(), "NAT replaces the client's address too; the role director writes the rule, for both engines", agent=True
     )
-    snat_address: str | None = key(
-        Address(), "virtual address that snat uses instead of the director's own", agent=True
-    )
+    snat_address: str | None = key(Address(), "VIP that snat uses instead of the director's own", agent=True)
     ports: tuple[tuple[int, int], ...] | None = key(
         Ports(), "ports that get the firewall mark; the role director writes the rule, for both engines", agent=True
     )

@@ -144,11 +144,9 @@ class VrrpInstance(Declared):
     version: int | None = key(Int(2, 3), "VRRP version (default: vrrp_version; IPv6: 3)", first=True, joint=True)
     priority: int | None = key(Int(1, 255), "priority; 255 is the owner of the addresses", default=100)
     advert_int: float | None = key(Seconds(0.01, 255), "seconds between adverts", default=1.0, joint=True)
-    virtual_ipaddress: tuple[VirtualAddress, ...] = key(
-        AddressLines("virtual"), "virtual addresses in the adverts", joint=True
-    )
+    virtual_ipaddress: tuple[VirtualAddress, ...] = key(AddressLines("virtual"), "VIPs in the adverts", joint=True)
     virtual_ipaddress_excluded: tuple[VirtualAddress, ...] = key(
-        AddressLines("virtual"), "virtual addresses that are not in the adverts"
+        AddressLines("virtual"), "VIPs that are not in the adverts"
     )
     no_virtual_ipaddress: bool | None = key(Flag(), "the instance intentionally has no addresses", since="2.2.8")
     promote_secondaries: bool | None = key(Flag(), "keep secondary addresses when the primary one is removed")
