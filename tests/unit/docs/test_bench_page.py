@@ -94,7 +94,7 @@ def test_figures_of_a_busy_machine_are_written_only_on_request(bench):
     assert bench.run("two") == (1, ["two"])
     assert not bench.page.exists()
     assert bench.run("--write") == (0, [])
-    for part in ("other programs used 1.5 cores", "not quiet in 1 of 1", "not listed: [one](#the-first)"):
+    for part in ("other programs used 1.5 cores", "not quiet in 1 of 1", "*Not measured.*"):
         assert part in bench.page.read_text()
     bench.load = 0.0
     assert bench.run() == (0, ["one", "two"])
