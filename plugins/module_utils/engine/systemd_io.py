@@ -25,6 +25,10 @@ Run = Callable[[list[str]], tuple[int, str, str]]
 
 CONTROL = CONTROL_SOCKET
 _ANSWER_TIMEOUT = 20.0  # seconds to wait for an answer of the agent, which may have to ask its child processes first
+RESTART_PATIENCE = 20.0
+"""The time in seconds for which a restart of the agent may make no progress."""
+RESTART_TIMEOUT = 90.0
+"""The longest time in seconds for a restart that makes progress. systemd allows as much for a start."""
 _RELOAD_AGENT: Command = ("reload", ENGINES["agent"])
 _RESTART_AGENT: Command = ("restart", ENGINES["agent"])
 _SHOW_ATTEMPTS = 3
@@ -136,7 +140,8 @@ def _restart_agent(run: Run) -> None:
     An agent that is too old for this command is restarted by systemd.
     """
     # Earlier agents give their addresses up at a restart that also loads a changed file.
-    if is_stale(ask_agent("status")):
+    before = ask_agent("status")
+    if is_stale(before):
         _reload_agent(run)
         ask_agent("status")  # the children answer it after they have applied the file
     answer = ask_agent("restart")
@@ -146,13 +151,52 @@ def _restart_agent(run: Run) -> None:
     if not answer["ok"]:
         refused = "\n".join(answer.get("findings", ()) or [str(answer.get("error"))])
         raise ServiceError(f"lvs-agent goes on as it is, it refuses its configuration:\n{refused}")
-    ends = time.monotonic() + _ANSWER_TIMEOUT
-    while time.monotonic() < ends:
+    status = extract_status(before)
+    _wait_for_restart(status.get("pid", 0) if status else 0)
+
+
+def _wait_for_restart(parent: int) -> None:
+    """Wait until the new agent is ready, as long as its starting processes use the CPU. Raises ServiceError.
+
+    parent: the pid of the agent, which a restart keeps. The old children serve meanwhile.
+    """
+    began = progressed = time.monotonic()
+    first_pids: dict[str, int] = {}  # a child that dies again and again makes no progress
+    seen: set[tuple[str, int]] = set()
+    while True:
         answer = ask_agent("status")
-        if answer and answer.get("ok") and not is_outdated(answer) and _ready(answer["status"]):
+        status = extract_status(answer)
+        if status and not is_outdated(answer) and _ready(status):
             return
+        starting = _list_starting(status) if status else {"parent": parent}
+        usage = {(name, _read_cpu_ticks(first_pids.setdefault(name, pid))) for name, pid in starting.items() if pid}
+        now = time.monotonic()
+        if not usage <= seen:
+            progressed = now
+            seen |= usage
+        if now - progressed > RESTART_PATIENCE or now - began > RESTART_TIMEOUT:
+            waiting = f"not ready: {', '.join(starting)}" if starting else "the old program still runs"
+            raise ServiceError(
+                f"lvs-agent does not come back as the program on disk within {now - began:.0f} s ({waiting}):"
+                " see `journalctl -u lvs-agent` and the load of this director"
+            )
         time.sleep(0.1)
-    raise ServiceError(f"lvs-agent does not come back as the program on disk within {_ANSWER_TIMEOUT:g} s")
+
+
+def _list_starting(status: Status) -> dict[str, int]:
+    """Return the pid of each child that is not ready, or 0 if it has none."""
+    processes = status.get("processes", {})
+    return {name: int(process.get("pid") or 0) for name, process in processes.items() if not process.get("ready")}
+
+
+def _read_cpu_ticks(pid: int) -> int:
+    """Return the CPU time of a process (utime and stime in proc_pid_stat(5)), or 0 if it is gone."""
+    try:
+        with open(f"/proc/{pid}/stat", "rb") as file:
+            fields = file.read().rpartition(b")")[2].split()
+    except OSError:
+        return 0
+    return sum(map(int, fields[11:13]))
 
 
 def _ready(status: Status) -> bool:
