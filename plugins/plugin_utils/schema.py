@@ -3,23 +3,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """voluptuous on the controller, with errors as findings: each has a path, a code and help. Pure.
 
-It validates the structures that have no keyword declaration. Import `vol` from here, which loads the collection's
-wheel.
+It validates the structures that have no keyword declaration. Import `vol` from here: it is the installed one, or
+else that of the collection's wheel.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, InvalidValue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.blocks import PathFinding, join
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import wheels
 
-wheels.load_library(wheels.VOLUPTUOUS)
-
-import voluptuous as vol
+if TYPE_CHECKING:
+    import voluptuous as vol
+else:
+    # Older versions replace our error for an unknown key by their own.
+    vol = wheels.import_library(wheels.VOLUPTUOUS, oldest=(0, 14, 2))
 
 __all__ = [
     "Explain",
