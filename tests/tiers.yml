@@ -223,7 +223,9 @@ tiers:
     "*": all
     test_the_first_play_makes_a_cluster_that_serves: quick
     test_the_second_play_changes_nothing: quick
-  tests/lab/transaction/test_transaction.py: {test_a_rerun_after_an_interruption_ends_on_one_revision: all}
+  tests/lab/transaction/test_transaction.py:
+    test_an_edit_by_hand_is_shown_and_can_be_restored: all
+    test_a_rerun_after_an_interruption_ends_on_one_revision: all
 
   tests/lab/vrrp/test_vrrp_devices.py: all
   tests/lab/vrrp/test_vrrp_link.py: quick

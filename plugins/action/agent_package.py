@@ -5,12 +5,10 @@
 
 from __future__ import annotations
 
-import os
-import tempfile
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive as agent_archive
 
 
@@ -31,25 +29,10 @@ class ActionModule(ActionBase):
             return result
         args["_digest"] = archive.digest
         if args.get("state") == "unpacked" and not self._task.check_mode:
-            args["_archive"] = self._send(archive.compress())
+            args["_archive"] = ansible_private.send_file(self, archive.compress(), "lvs-agent.zip.gz")
         answer = self._execute_module(module_args=args, task_vars=task_vars)
         if answer.pop("wants_archive", False):
-            args["_archive"] = self._send(archive.compress())
+            args["_archive"] = ansible_private.send_file(self, archive.compress(), "lvs-agent.zip.gz")
             answer = self._execute_module(module_args=args, task_vars=task_vars)
         result.update(old_python.explain_failure(answer))
         return result
-
-    def _send(self, data: bytes) -> str:
-        shell = self._connection._shell  # noqa: SLF001 - as every action plugin of Ansible's own
-        if shell.tmpdir is None:
-            self._make_tmp_path()
-        remote: str = shell.join_path(shell.tmpdir, "lvs-agent.zip.gz")
-        handle, local = tempfile.mkstemp(prefix="lvs-agent-")
-        try:
-            with os.fdopen(handle, "wb") as file:
-                file.write(data)
-            self._transfer_file(local, remote)
-        finally:
-            os.unlink(local)
-        self._fixup_perms2((shell.tmpdir, remote))  # type: ignore[no-untyped-call]
-        return remote

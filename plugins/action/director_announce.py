@@ -7,29 +7,26 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH
-from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, director_needs, inventory
+from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, inventory
 
 
-class ActionModule(KeepalivedConfig):
+class ActionModule(ActionBase):
     """Runs the module with the text for this director."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, object] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         description = inventory.plain(args.get("description"))
         if args.get("state", "present") == "present" and isinstance(description, dict) and "announce" in description:
-            rendered = self._render_text(args, variables)
-            host, known = str(variables["inventory_hostname"]), inventory.of_task(variables)
-            checked = director_needs.check(
-                rendered.text or "", PATH, host.split(".", 1)[0], "agent", rendered.render_finding
-            )
-            if rendered.text is None or checked.document is None:
-                result.update(failed=True, msg="\n".join([*rendered.errors, *rendered.notes, *checked.errors]))
-                return result
-            args["content"] = bird_config.of_description(description, checked.document, known.addresses(host))
+            try:
+                config = configuration.read_configuration({"description": args["description"]}, variables)
+            except configuration.ConfigurationError as error:
+                return {**result, "failed": True, "msg": str(error)}
+            addresses = inventory.of_task(variables).addresses(str(variables["inventory_hostname"]))
+            args["content"] = bird_config.of_description(description, config.document, addresses)
         args.pop("description", None)
         result.update(self._execute_module(module_args=args, task_vars=task_vars))
         result.pop("invocation", None)

@@ -1,249 +1,231 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controller side of director_commit: checks the configuration, shows the changes, starts the change and confirms
-it."""
+"""Controller side of director_commit: checks the configuration, previews the change, starts it and confirms it.
+
+plugin_utils/change/turn.py has the decisions, and module_utils/change/messages.py what is sent.
+"""
 
 from __future__ import annotations
 
-import json
 import os
 import secrets
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH, without_texts
-from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
-from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, state_io
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
+from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, messages, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import (
+    ApplyRequest,
+    ApplyResult,
+    Payload,
+    Preview,
+    PreviewRequest,
+    Target,
+    WatchPlan,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
-from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import guard, old_python, steps
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import naming
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, render
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
+    Turn,
+    TurnError,
+    check_confirmation,
+    make_rejection,
+)
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 
 Values = dict[str, Any]
 
 
-class ActionModule(KeepalivedConfig):
+class ActionModule(ActionBase):
     """Reads the state of the director, applies the change and confirms it. In check mode, or without a change, it only
     reads."""
 
+    _variables: Values | None = None
+
     def run(self, tmp: Any = None, task_vars: Values | None = None) -> Values:
         """See the documentation of the module."""
-        result: Values = super(KeepalivedConfig, self).run(tmp, task_vars)
+        self._result: Values = {**super().run(tmp, task_vars), "warnings": []}
         self._play = os.getppid()
-        self._variables = task_vars or {}
-        self._warnings: list[str] = []
-        args = {key: value for key, value in self._task.args.items() if not key.startswith("_")}
-        change = args["change"] = dict(args.get("change") or {})
-        earlier = inventory.plain(change.pop("preview", None))
-        state = args.get("state", "present")
-        self._accepted = inventory.plain(self._templar.template(self._variables.get(acceptance.VARIABLE) or []))
-        if error_message := acceptance.find_error(self._accepted):
-            if state == "present":
-                return {**result, "failed": True, "msg": error_message}
-            self._accepted = []  # a wrong value must not prevent a revert
+        self._variables = variables = task_vars or {}
+        args = configuration.remove_texts(self._task.args)
+        self._options = {name: value for name, value in args.items() if not name.startswith(("_", "private_"))}
+        change = self._options["change"] = dict(args.get("change") or {})
         try:
-            if state == "present":
-                answer = self._install(args, earlier)
-            elif state == "previous":
-                answer = self._commit(without_texts(args), None)
-            else:
-                answer = self._step(None, without_texts(args))
+            answer = self._run_state(args.get("state", "present"), variables)
+        except TurnError as error:
+            answer = {**error.result, "revision": ""}
         except AnsibleConnectionFailure as error:
             if "token" not in change:
                 raise
             # An unreachable host would end the playbook here, and the other directors would not be reverted.
-            answer = {"failed": state != "settled", "lost": True, "msg": f"the connection was lost: {error}"}
+            answer = {
+                "failed": args.get("state") != "settled",
+                "lost": True,
+                "msg": f"the connection was lost: {error}",
+            }
             answer["rejection"] = answer["msg"] if change.get("release") else ""
-        result.update({key: one for key, one in answer.items() if key[0] != "_" or key.startswith("_ansible")})
-        result["warnings"] = self._warnings
         if "token" in change:
-            result["token"] = change["token"]
-        return result
+            answer["token"] = change["token"]
+        return {**self._result, **answer}
 
-    def _install(self, args: Values, earlier: Values | None) -> Values:
-        """Check the description, and complete the options. earlier: a preview from the inspection."""
-        rendered, engine = self._render_text(args, self._variables), str(args.get("engine", "agent"))
-        if rendered.text is None:
-            return {"failed": True, "msg": "\n".join([*rendered.errors, *rendered.notes])}
-        known, passed = self._check(rendered, str(args.get("path") or PATH), engine, self._variables)
-        if not passed:
-            return known
-        if not args["change"].get("revision"):  # otherwise the play has checked this description and warned
-            self._warnings += known["warnings"]
-        args = {**without_texts(args), "_digest": digest(octets(rendered.text))}
-        if args.get("host") is not None:
-            try:
-                scripts = with_content(self, args["host"].get("scripts"), self._variables)
-                args["_version"] = (
-                    (args["change"].get("version") or archive.build().digest) if engine == "agent" else ""
-                )
-            except (AnsibleError, OSError, archive.ArchiveError) as error:
-                return {"failed": True, "msg": str(error)}
-            args.update(host={**args["host"], "scripts": scripts}, _needs=known["needs"])
-            args["change"]["revision"] = args["change"].get("revision") or self._name_revision(rendered.text)
-        answer = self._commit_as_previewed(args, rendered.text, earlier) or self._commit(args, rendered.text)
-        return {"findings": [*rendered.notes, *known["findings"]], **answer}
+    def _run_state(self, state: str, variables: Values) -> Values:
+        """Return the result of the task. Raises TurnError, like all methods below."""
+        earlier = inventory.plain(self._options["change"].pop("preview", None))
+        self._accepted = inventory.plain(self._templar.template(variables.get(acceptance.VARIABLE) or []))
+        if error_message := acceptance.find_error(self._accepted):
+            if state == "present":
+                raise TurnError(error_message)
+            self._accepted = []  # a wrong value must not prevent a revert
+        if state == "present":
+            return self._install(variables, Preview.load(earlier) if earlier else None)
+        if state == "previous":
+            return self._commit(Target(), None)
+        return self._run_step(None)
 
-    def _name_revision(self, text: str) -> str:
-        """The id that the playbook `site` would give the revision. '' if the inventory describes another one."""
-        known, own = inventory.of_task(self._variables), str(self._variables["inventory_hostname"])
+    def _install(self, variables: Values, earlier: Preview | None) -> Values:
+        """Check the configuration, and commit it. earlier: a preview from before the turns."""
         try:
-            hosts = known.clusters().get(known.cluster_name(own), ())
-            texts = {one: render.of_host(known.description(one) or "", one, known, "lvs_cluster").text for one in hosts}
-            digests = {host: digest(octets(one or "")) for host, one in texts.items()}
-            return naming.name_revision(self, self._variables, digests) if texts.get(own) == text else ""
-        except (AnsibleError, OSError):  # the variables of another director cannot be read in this play
-            return ""
+            config = configuration.read_configuration(self._task.args, variables)
+        except configuration.ConfigurationError as error:
+            raise TurnError(str(error)) from error
+        options, change = self._options, self._options["change"]
+        if not change.get("revision"):  # otherwise the play has checked this description and warned
+            self._warn(config.warnings)
+        target = Target(digest(octets(config.text)))
+        if options.get("host") is not None:
+            try:
+                scripts = with_content(self, options["host"].get("scripts"), variables)
+                if options.get("engine", "agent") == "agent":
+                    target = replace(target, version=change.get("version") or archive.build().digest)
+            except (AnsibleError, OSError, archive.ArchiveError) as error:
+                raise TurnError(str(error)) from error
+            options["host"] = {**options["host"], "scripts": scripts}
+            target = replace(target, needs=config.find_needs(variables))
+            change["revision"] = change.get("revision") or naming.name_alone(self, variables, config.text)
+        if earlier and (earlier.digest != target.digest or self._task.check_mode):
+            earlier = None
+        return {"findings": [*config.notes, *config.warnings], **self._commit(target, config.text, earlier)}
 
-    def _commit_as_previewed(self, args: Values, text: str, preview: Values | None) -> Values | None:
-        """Make the change by a preview from before the turns. None if it does not hold; then nothing was done."""
-        if not preview or preview["_wanted_digest"] != args["_digest"] or self._task.check_mode:
-            return None
-        if self._task.diff and not preview["_has_table"]:
-            return None
-        warnings = list(self._warnings)
-        self._warnings += [one for one in preview.pop("warnings") if one not in warnings]
-        change = {**args["change"], "fingerprint": preview["_fingerprint"]}
-        answer = self._commit({**args, "change": change}, text, preview)
-        if answer.get("_is_outdated"):
-            self._warnings = warnings
-            return None
+    def _commit(self, target: Target, text: str | None, earlier: Preview | None = None) -> Values:
+        """Show and make the change. text: the new file, or None for a revision that the director has stored."""
+        variables = self._variables or {}
+        shows_diff = bool(self._task.diff or self._task.check_mode)
+        preview = earlier or self._preview(PreviewRequest(target, shows_diff))
+        self._result.update(orders=list(preview.orders), engine=preview.engine or None)
+        answer: Values = {"changed": preview.changed, "revision": preview.revision}
+        if not preview.changed:
+            return answer
+        turn = Turn.read(preview, configuration.get_path(self._options), configuration.get_config_id(variables), text)
+        answer["diff"] = turn.list_diffs()
+        if turn.needs_table(shows_diff=shows_diff):
+            answer["diff"] += self._compare_table(turn, target)
+        known_warnings = list(self._result["warnings"])
+        self._warn(preview.warnings)
+        plan = self._plan_watch(turn, target)
+        if not self._task.check_mode:
+            fingerprint = earlier.fingerprint if earlier else ""
+            request = ApplyRequest(replace(target, digest=preview.digest), secrets.token_hex(8), plan, fingerprint)
+            applied = self._apply(request, turn)
+            if applied.is_outdated:
+                self._result["warnings"] = known_warnings
+                return self._commit(target, text)
+            answer.update(revision=applied.revision, standing=applied.standing and applied.standing.dump())
+        self._warn([turn.describe_hand_edit(str(variables.get("inventory_hostname")))])
         return answer
 
-    def _commit(self, args: Values, text: str | None, preview: Values | None = None) -> Values:
-        """Show and make the change. text: the new file, or None for a revision that the director has stored."""
-        shows_table = bool(self._task.diff or self._task.check_mode)
-        preview = preview or self._step("look", {**args, "_table": shows_table})
-        if preview.get("failed") or not preview.get("changed"):
-            return {**preview, "engine": preview.get("_engine")}
-        path = str(args.get("path") or PATH)
-        config_id = str(self._variables.get("inventory_hostname", "")).split(".", 1)[0]
-        before, stored = (from_octets(bytes.fromhex(preview[name])) for name in ("_before", "_wanted"))
-        after = stored if text is None else text
-        # Both are masked, so that the secrets do not count as a difference.
-        old, wanted = (guard.document(one, path, config_id) for one in (before, output.masked(after, output.READS)))
-        wanted = wanted or guard.document(after, path, config_id)  # a mask may stand where it is no valid value
-        if wanted is None and text is not None:
-            return {"failed": True, "msg": f"{path} is empty: there is nothing to serve"}
-        preview["engine"] = preview["_engine"]
-        preview["diff"] = [*self._texts(path, (before, after), (old, wanted), preview), *preview["_diffs"]]
-        preview["diff"].append({"prepared": "".join(f"systemctl {order}\n" for order in preview["orders"])})
-        if wanted and preview["orders"] and (shows_table or guard.may_cut_connections(wanted, preview["_connections"])):
-            with_table = preview if shows_table else self._step("look", args)
-            if with_table.get("failed"):
-                return with_table
-            preview["diff"] += self._kernel(old, wanted, with_table)
-        if preview["orders"] or preview["_diffs"] or args["change"].get("hold"):
-            args = {**args, **self._plan_watch(args, old, wanted, preview)}
-            preview["watched"] = float(args["watch"])
-            # With its secrets, so that a check counts as new if its password may have changed.
-            unmasked = None if text is None or self._task.check_mode else guard.document(text, path, config_id)
-            if unmasked and guard.has_checks_to_try(old, unmasked, others=bool(preview["_diffs"])):
-                args["_expected"]["trial_code"] = self._provide_agent_code(args)
-        answer = {} if self._task.check_mode else self._apply(args, text, preview)
-        return {**preview, **answer, **({"revision": ""} if answer.get("failed") else {})}
+    def _preview(self, request: PreviewRequest) -> Preview:
+        return Preview.load(self._run_step(request)[messages.RESPONSE])
 
-    def _provide_agent_code(self, args: Values) -> str:
-        """Return the path of this version's code on the director. Without the agent, send it for this task only."""
-        if args.get("_version"):
-            return layout.version_directory(args["_version"])
-        return self._send(archive.build().compress(), "checks.zip.gz")
+    def _compare_table(self, turn: Turn, target: Target) -> list[Any]:
+        """Return the diff of the kernel's table, and warn of connections that the change cuts."""
+        preview = turn.preview if turn.preview.table else self._preview(PreviewRequest(target, reads_table=True))
+        diff, warnings = turn.compare_table(preview.table, preview.connections)
+        for warning in warnings:
+            # Shown now, because a warning in the task's result would appear after the change.
+            self._display.warning(warning)
+        return diff
 
-    def _plan_watch(self, args: Values, old: Any, wanted: Any, preview: Values) -> Values:
-        """The options that say what to watch, and for how long."""
-        engine, limit = preview["_engine"] or "", int(args.get("watch", 20))
-        if wanted is None:
-            return {"watch": 1, "_expected": {**ExpectedState(engine).as_json(), "listen": []}}
-        others = bool(preview["_diffs"]) or old == wanted
-        seconds, warning = guard.watch_time(old, wanted, restarts=bool(preview["_anew"]), limit=limit, others=others)
-        self._warnings += [warning] if warning else []
-        expected = guard.build_expected_state(wanted, engine)
-        if not preview["_anew"] and not others and guard.changes_only_services(old, wanted):
-            expected = replace(expected, routers=())
-        previous = guard.build_expected_state(old, engine) if old else ExpectedState()
-        removed = guard.list_removed_servers(previous, expected)
-        was_confirmed = args.get("state") == "previous"
-        expected = replace(expected, removed=removed, accepted=tuple(self._accepted), was_confirmed=was_confirmed)
-        if not args["change"].get("discard"):  # a revert has nothing better to return to
-            expected = guard.add_replacements(expected, previous, wanted)
-        listen = previous.interfaces
-        return {"watch": int(seconds + 0.999), "_expected": {**expected.as_json(), "listen": list(listen)}}
+    def _plan_watch(self, turn: Turn, target: Target) -> WatchPlan | None:
+        """Plan the guard's work, and provide the code for its trial. Returns None if only the id is new."""
+        change = self._options["change"]
+        if not (turn.preview.orders or turn.preview.diffs or change.get("hold")):
+            return None
+        limit = int(self._options.get("watch", 20))
+        plan, warning = turn.plan_watch(limit, self._accepted, is_revert=bool(change.get("discard")))
+        self._warn([warning])
+        self._result["watched"] = float(plan.seconds)
+        if self._task.check_mode or not turn.has_checks_to_try():
+            return plan
+        if target.version:
+            return replace(plan, trial_code=layout.version_directory(target.version))
+        return replace(plan, trial_code=ansible_private.send_file(self, archive.build().compress(), "checks.zip.gz"))
 
-    def _apply(self, args: Values, text: str | None, preview: Values) -> Values:
+    def _apply(self, request: ApplyRequest, turn: Turn) -> ApplyResult:
         """Send what the director lacks, start the change, and confirm it unless the director is held."""
-        args = {**args, "_token": secrets.token_hex(8), "_digest": preview["_wanted_digest"]}
-        if preview["_wants_archive"] and not args["change"].get("has_version"):
-            args["_archive"] = self._send(archive.build().compress(), "lvs-agent.zip.gz")
-        sent = None
-        if text is not None:
-            sent = {"data": octets(text).hex(), "scripts": args["host"]["scripts"] if args.get("host") else []}
-            args["host"] = {**args["host"], "scripts": []} if args.get("host") else None
-        answer = self._step("apply", args, sent)
-        if answer.get("failed") or answer.get("_is_outdated") or "_expected" not in args or args["change"].get("hold"):
-            return answer
-        confirmed = self._confirm(args["_token"])
-        return confirmed if confirmed.get("failed") else answer
+        change, host = self._options["change"], self._options.get("host")
+        if turn.preview.wants_archive and not change.get("has_version"):
+            path = ansible_private.send_file(self, archive.build().compress(), "lvs-agent.zip.gz")
+            request = replace(request, archive=path)
+        if turn.text is not None:
+            request = replace(request, payload=Payload(turn.text, inventory.plain(host["scripts"]) if host else ()))
+        applied = ApplyResult.load(self._run_step(request)[messages.RESPONSE])
+        if applied.rejection is not None:
+            raise make_rejection(applied.rejection)
+        if request.watch and not applied.is_outdated and not change.get("hold"):
+            self._confirm(request.token)
+        return applied
 
-    @staticmethod
-    def _texts(path: str, texts: tuple[str, str], documents: tuple[Any, Any], preview: Any) -> list[dict[str, str]]:
-        """The differences of the file and of its meaning."""
-        if not preview["_differ"]:
-            return []
-        meaning = [guard.model_diff(*documents)] if all(documents) else []  # all of a first file is new
-        return [output.diff(path, *texts, differ=True), *meaning]
-
-    def _confirm(self, token: str) -> dict[str, Any]:
-        """Confirm the change to the guard, and return the final state. This runs no module, because that could take too
-        long.
+    def _confirm(self, token: str) -> Values:
+        """Confirm the change to the guard, and return its final state. A module could take too long for this.
 
         Ansible's worker processes have their own sessions and can outlive a play that was killed. Such a worker must
         not confirm.
         """
         if os.getppid() != self._play:
-            return {"failed": True, "msg": "the play is gone: nothing is confirmed, the director takes it back"}
-        command = self._low_level_execute_command(state_io.format_confirmation(token))
-        try:
-            state = json.loads(command["stdout"].strip())
-        except ValueError:
-            return {"failed": True, "msg": f"the guard does not answer: {command['stdout']}{command['stderr']}"}
-        if state.get("state") != "back" and (state.get("state"), state.get("token")) != ("confirmed", token):
-            return {"failed": True, "msg": "the change was not confirmed: its guard hangs, or another play took over"}
-        return state_io.format_result(state)
+            raise TurnError("the play is gone: nothing is confirmed, the director takes it back")
+        output = ansible_private.run_command(self, state_io.format_confirmation(token), self._variables)
+        return dict(check_confirmation(steps.find_objects(output.stdout), token, steps.quote_output(*output)))
 
-    def _kernel(self, old: Any, wanted: Any, preview: dict[str, Any]) -> list[dict[str, str]]:
-        """The changes in the kernel's IPVS table, as a diff."""
-        if preview["_table"] is None:
-            return [{"prepared": "the kernel's IPVS table cannot be read in full: no lvs-agent and no ipvsadm there\n"}]
-        lines = guard.kernel_diff(old, wanted, preview["_table"], preview["_connections"], preview.get("_weights", ()))
-        for warning in guard.cut_connection_warnings(lines):
-            # Shown now, because a warning in the task's result would appear after the change.
-            self._display.warning(warning)
-        shown = "".join(f"{line}\n" for line in lines)
-        return [{"prepared": f"the kernel's IPVS table:\n{shown}"}] if lines else []
-
-    def _step(self, step: str | None, args: Values, sent: Values | None = None) -> Values:
-        """Run a step on the director. sent: the file and the scripts, which can hold keys."""
-        options = {**args, "_step": step} if step else args
+    def _run_step(self, request: PreviewRequest | ApplyRequest | None) -> Values:
+        """Run the module's step on the director, from the agent's directory if it can."""
+        options = dict(self._options)
         if options.get("host"):
-            scripts, contents = split_contents(options["host"].get("scripts") or ())
-            options = {**options, "host": {**options["host"], "scripts": scripts}, "_contents": contents}
-        version = options.get("_version") or options["change"].get("version")
-        answer = steps.run_installed(self, commit_io, version, options, {"_sent": sent})
+            is_in_payload = isinstance(request, ApplyRequest) and request.payload is not None
+            scripts, options["_contents"] = split_contents(
+                () if is_in_payload else options["host"].get("scripts") or ()
+            )
+            options["host"] = {**options["host"], "scripts": scripts}
+        version = (request and request.target.version) or options["change"].get("version")
+        answer = steps.run_installed(self, commit_io, version, options, {messages.REQUEST: request and request.dump()})
         if answer is None:
-            if sent is not None:  # without pipelining, options would lie in a temporary file during the watch
-                options = {**options, "_source": self._send(json.dumps(sent).encode(), "sent")}
-            answer = self._execute_module(module_args=options, task_vars=self._variables)
+            if isinstance(request, ApplyRequest) and request.payload:
+                # Without pipelining, options would lie in a temporary file during the watch.
+                path = ansible_private.send_file(self, request.payload.dump().encode(), "sent")
+                request = replace(request, payload=None, payload_path=path)
+            if request:
+                options[messages.REQUEST] = request.dump()
+            answer = ansible_private.run_module(self, options, self._variables)
         answer.pop("invocation", None)
-        warnings: Any = answer.pop("warnings", ())
-        self._warnings += [one for one in warnings if one not in self._warnings]
-        return old_python.explain_failure(answer)
+        self._warn(answer.pop("warnings", ()))
+        for name in list(answer):
+            if name.startswith(("_ansible", "ansible_facts", "deprecations")):
+                self._result[name] = answer.pop(name)
+        answer = old_python.explain_failure(answer)
+        if answer.get("failed"):
+            raise TurnError(str(answer.get("msg")), **answer)
+        return answer
+
+    def _warn(self, warnings: Iterable[Any]) -> None:
+        for warning in warnings:
+            if warning and warning not in self._result["warnings"]:
+                self._result["warnings"].append(warning)

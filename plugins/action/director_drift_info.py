@@ -10,56 +10,46 @@ import secrets
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH
-from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
+from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_ahead_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
 
-class ActionModule(KeepalivedConfig):
+class ActionModule(ActionBase):
     """Runs the module with the expected state of the director. Without a description, the module only returns the
     state."""
 
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         if args.get("description") is not None:
-            rendered = self._render_text(args, variables)
-            if rendered.text is None:
-                result.update(failed=True, msg="\n".join([*rendered.errors, *rendered.notes]))
-                return result
-            known, passed = self._check(
-                rendered, str(args.get("path") or PATH), str(args.get("engine", "agent")), variables
-            )
-            if not passed:
-                result.update(known)
-                return result
             try:
+                config = configuration.read_configuration(args, variables)
                 version = archive.build().digest if args.get("engine", "agent") == "agent" else ""
-            except archive.ArchiveError as error:
-                result.update(failed=True, msg=str(error))
-                return result
-            args.update(digest=digest(octets(rendered.text)), needs=known["needs"], version=version)
+            except (configuration.ConfigurationError, archive.ArchiveError) as error:
+                return {**result, "failed": True, "msg": str(error)}
+            args.update(digest=digest(octets(config.text)), needs=config.find_needs(variables), version=version)
         args.pop("description", None)
         try:
             args["scripts"], args["_contents"] = split_contents(with_content(self, args.get("scripts"), variables))
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result
-        result.update(steps.run_reading(self, look_ahead_io, args, task_vars, {"_table": bool(self._task.diff)}))
+        result.update(steps.run_reading(self, look_ahead_io, args, task_vars, {"reads_table": bool(self._task.diff)}))
         result.pop("invocation", None)
         if "differs" not in result:
             return result
         if result["standing"] is None:
             info: dict[str, Any] = self._execute_module(
                 module_name="lvs.cluster.director_info",
-                module_args={"path": args.get("path", PATH)},
+                module_args={"path": configuration.get_path(args)},
                 task_vars=task_vars,
             )
             if "standing" not in info:

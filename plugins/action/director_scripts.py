@@ -8,22 +8,26 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
+from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
 
-class ActionModule(KeepalivedConfig):
+class ActionModule(ActionBase):
     """Puts the content of each `src` into the module's options."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, object] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         args = dict(self._task.args)
         if args.get("description") is not None:
-            rendered = self._render_text(args, task_vars or {})
+            rendered = configuration.render_text(args, task_vars or {})
+            args.pop("config", None)
             if rendered.text:  # the task that writes the file reports its mistakes
-                args["config"] = self._bring(rendered.text)
+                args["config"] = ansible_private.send_file(self, octets(rendered.text), "keepalived.conf")
         args.pop("description", None)
         try:
             args["scripts"], args["_contents"] = split_contents(

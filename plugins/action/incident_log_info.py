@@ -22,7 +22,7 @@ class ActionModule(ActionBase):
         args = dict(self._task.args)
         try:
             since, until = times.window(str(args.get("since", "-1h")), str(args.get("until", "now")), time.time())
-            clock = clock_io.measure(lambda words: self._low_level_execute_command(words, sudoable=False))
+            clock = clock_io.measure(self, task_vars)
         except ValueError as error:
             result.update(failed=True, msg=str(error))
             return result

@@ -29,7 +29,7 @@ class ActionModule(ActionBase):
         try:
             if not args.get("interface"):
                 args = segment_interface.complete_options(args, host, inventory.of_task(variables))
-            clock = clock_io.measure(lambda words: self._low_level_execute_command(words, sudoable=False))
+            clock = clock_io.measure(self, task_vars)
         except ValueError as error:
             result.update(failed=True, msg=str(error))
             return result

@@ -26,6 +26,8 @@ description:
     engine at once, or at the next boot before any engine starts. If that was not possible, the next run of this
     module does it first and warns.
   - The task fails with the reasons if the change was reverted.
+  - If the change replaces a file that was edited on the director, the task warns and shows the edit. The director
+    keeps the edited files as a revision.
   - The director stores what was confirmed, for O(state=previous), and what was there before the first change, for
     O(lvs.cluster.keepalived_config#module:state=absent) and O(lvs.cluster.director_engine#module:state=restored).
   - In check mode it shows the difference of the files and of their meaning, the systemctl commands, and the changes
@@ -121,61 +123,49 @@ options:
     type: dict
     default: {}
   private_needs:
-    description:
-      - Set by the action plugin; do not set it.
-      - The kernel modules, sysctls and firewall rules that the file needs.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_needs]
     type: dict
   private_table:
-    description:
-      - Set by the action plugin; do not set it.
-      - Whether to read the kernel's IPVS table.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_table]
     type: bool
     default: true
   private_version:
-    description:
-      - Set by the action plugin; do not set it.
-      - The version of the agent.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_version]
     type: str
   private_archive:
-    description:
-      - Set by the action plugin; do not set it.
-      - The path of the agent's archive on the host.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_archive]
     type: path
   private_token:
-    description:
-      - Set by the action plugin; do not set it.
-      - The name under which the change is confirmed.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_token]
     type: str
   private_step:
-    description:
-      - Set by the action plugin; do not set it.
-      - The current step of the action plugin.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_step]
     type: str
     choices: [look, apply]
   private_expected:
-    description:
-      - Set by the action plugin; do not set it.
-      - What the director should achieve with the new file.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_expected]
     type: dict
   private_digest:
-    description:
-      - Set by the action plugin; do not set it.
-      - The digest of the new file, which is compared with that of the current one.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_digest]
     type: str
   private_source:
-    description:
-      - Set by the action plugin; do not set it.
-      - The path of the new file on the host.
+    description: Has no effect. Earlier versions of the action plugin set it.
     aliases: [_source]
     type: path
+  private_request:
+    description:
+      - Set by the action plugin; do not set it.
+      - The request to preview or to apply the change.
+    aliases: [_request]
+    type: dict
   private_contents:
     description:
       - Set by the action plugin; do not set it.
@@ -207,7 +197,7 @@ orders:
   returned: O(state=present) or O(state=previous)
   sample: [reload lvs-agent.service]
 reasons:
-  description: The reasons why the change was reverted.
+  description: The reasons why the change was reverted. A long list is shortened; the director's journal has all.
   type: list
   elements: str
   returned: the change was taken back
@@ -220,7 +210,7 @@ findings:
   description: The warnings about the configuration.
   type: list
   elements: str
-  returned: O(state=present) or O(state=previous)
+  returned: success with O(state=present)
 revision:
   description: The id of the revision that the director runs afterwards. Empty if the change failed.
   type: str

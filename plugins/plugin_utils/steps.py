@@ -7,18 +7,20 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
-from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import STARTED
-from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
+from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import RESULT, STARTED
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 
 if TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
     from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import Values
+
+_QUOTED_LENGTH = 400
 
 
 def run_installed(
@@ -29,20 +31,18 @@ def run_installed(
     That is so if the host lacks this version of the agent or cannot start it, if the connection does not pass standard
     input (no pipelining), or if the options are invalid. extra: options that a module would get as a file.
     """
-    task: Any = action
-    if not re.fullmatch("[0-9a-f]+", str(version or "")) or not task._is_pipelining_enabled("new"):  # noqa: SLF001
+    if not re.fullmatch("[0-9a-f]+", str(version or "")):
         return None
     checked = ArgumentSpecValidator(step.OPTIONS).validate(inventory.plain(args))  # type: ignore[no-untyped-call]
     options = checked.validated_parameters
     if checked.error_messages or re.search("[~$]", str(args.get("path", ""))):  # only the host can expand a path
         return None
-    request = json.dumps({"options": {**options, **(extra or {})}, "check_mode": bool(task._task.check_mode)})  # noqa: SLF001
+    request = json.dumps({"options": {**options, **(extra or {})}, "check_mode": bool(action._task.check_mode)})  # noqa: SLF001
     program = f"{layout.version_directory(str(version))}/{layout.STEP_PROGRAM}"
     name = step.__name__.rpartition(".")[2].removesuffix("_io")
     # `cat` takes a request that was not read, because ssh would count that as a lost connection.
-    command = f"{task._compute_environment_string()} {program} {name} || cat >/dev/null"  # noqa: SLF001
-    output = task._low_level_execute_command(command, in_data=request.encode())  # noqa: SLF001
-    return parse_output(output["stdout"], output["stderr"])
+    output = ansible_private.pipe_into_command(action, f"{program} {name} || cat >/dev/null", request.encode())
+    return parse_output(*output) if output else None
 
 
 def run_reading(
@@ -54,17 +54,33 @@ def run_reading(
     """
     answer = run_installed(action, step, args.get("version"), args, extra)
     if answer is None or answer.get("failed"):
-        return old_python.explain_failure(action._execute_module(module_args=args, task_vars=variables))  # noqa: SLF001
+        return old_python.explain_failure(ansible_private.run_module(action, args, variables))
     return answer
 
 
 def parse_output(stdout: str, stderr: str) -> Values | None:
     """The result in the output of a step. None if it has not started."""
-    _banner, started, rest = stdout.partition(f"{STARTED}\n")
-    if not started:
+    if STARTED not in stdout:
         return None
-    try:
-        result: Values = json.JSONDecoder().raw_decode(rest)[0]
-    except ValueError:
-        return {"failed": True, "msg": f"the step has ended without a result: {(rest + stderr).strip()}"}
-    return result
+    for document in find_objects(stdout):
+        if RESULT in document:
+            return dict(document[RESULT])
+    return {"failed": True, "msg": f"the step has ended without a result: {quote_output(stdout, stderr)}"}
+
+
+def find_objects(output: str) -> Iterator[Values]:
+    """Find the JSON objects in a command's output, which a login and sudo may surround with any text."""
+    decoder, start = json.JSONDecoder(), output.find("{")
+    while start >= 0:
+        try:
+            document, end = decoder.raw_decode(output, start)
+        except ValueError:
+            end = start + 1
+        else:
+            yield document
+        start = output.find("{", end)
+
+
+def quote_output(stdout: str, stderr: str) -> str:
+    """Return the end of a command's output as one line, for an error message."""
+    return " ".join(f"{stdout} {stderr}".split())[-_QUOTED_LENGTH:] or "no output"

@@ -10,11 +10,12 @@ import os
 import subprocess
 import sys
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io, look_ahead_io, look_io, probe_io
-from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import STARTED
+from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import RESULT, STARTED
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 
@@ -93,7 +94,28 @@ def test_the_module_is_run_instead(installed, case):
 def test_a_step_that_has_started_is_not_run_again(installed):
     result = run(installed, {}, "crash")
     assert result["failed"]
-    assert "KeyError: 'why'" in result["msg"]
+    assert result["msg"] == "the step crash has failed: KeyError: 'why'"
+
+
+@pytest.mark.parametrize(
+    "method", ["_is_pipelining_enabled", "_compute_environment_string", "_low_level_execute_command"]
+)
+@pytest.mark.parametrize("error", [AssertionError("should never be called"), AttributeError("gone"), TypeError()])
+def test_the_module_is_run_if_a_private_method_fails(installed, method, error):
+    action = Action()
+    setattr(action, method, Mock(side_effect=error))
+    assert run(installed, {}, action=action) is None
+
+
+@pytest.mark.parametrize("noise", ["", "Welcome", 'sudo: {"unable": 1} {\r\n'])
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+def test_the_result_is_found_among_other_output(noise, newline):
+    output = f'{noise}{newline}{STARTED}{newline}{noise}{{"{RESULT}": {{"changed": true}}}}{newline}{noise}'
+    assert steps.parse_output(output, noise) == {"changed": True}
+
+
+def test_a_step_that_was_killed_has_failed():
+    assert "Killed" in steps.parse_output(f'{STARTED}\r\n{{"{RESULT}": {{"a": {{}}, ', "Killed")["msg"]
 
 
 @pytest.mark.parametrize("step", [commit_io, look_ahead_io, look_io, probe_io])

@@ -67,9 +67,12 @@ def capture(director: DirectorState, history: Sequence[Revision], wanted: Revisi
         keepalived=original_state.Service.of(keepalived) if keepalived else None,
         created=time.time(),
     )
-    if not history or not history_io.is_in_place(history[0], director.engine):
+    if not history:
         return _name(present, history)
     last = history[0]
+    if not history_io.is_in_place(last, director.engine):
+        # An edit on the director has not changed the real servers, so a rollback to it needs the same settings there.
+        return _name(replace(present, real_servers=last.real_servers), history)
     return replace(present, id=last.id, created=last.created, routers=last.routers, real_servers=last.real_servers)
 
 

@@ -15,6 +15,7 @@ from ..director_files import file_io, output, scripts
 from ..engine import install_io as package
 from ..engine import layout
 from ..host import connection_table, connection_table_io, firewall_choice, linux_io, settings, sysctl_order
+from ..host import diff as host_diff
 from ..host import director as kernel
 from ..host.learned_routes_io import keep_learned_routes
 from . import adverts, install_io, present_io
@@ -25,19 +26,20 @@ from .state_io import ChangeError
 
 if TYPE_CHECKING:
     from ..director_files.original_state import File
+    from .messages import Target
     from .observer import DirectorState
 
 Options = Mapping[str, Any]
 
 
-def describe(options: Options, data: bytes, warn: Callable[[str], None]) -> Revision:
+def describe(options: Options, target: Target, data: bytes, warn: Callable[[str], None]) -> Revision:
     """The revision with the file `data` that the options ask for, without an id. Raises ChangeError."""
     path = options["path"]
     revision = Revision("", path, options["engine"], {path: install_io.make_file(data)}, created=time.time())
     host = options["host"]
     if host is None:
         return revision
-    needs, files = options["_needs"], dict(revision.files)
+    files = dict(revision.files)
     for script in host["scripts"]:
         name = script.get("dest") or script.get("src")
         if not str(script.get("dest")).startswith("/") or script.get("content") is None:
@@ -52,8 +54,8 @@ def describe(options: Options, data: bytes, warn: Callable[[str], None]) -> Revi
             warn(warning)
         for name, text in package.small_files(sys.executable, path, systemd=True).items():
             own[name] = install_io.make_file(text.encode(), 0o755 if name in layout.PROGRAMS else 0o644)
-    wants = _describe_settings(host, needs, warn)
-    return replace(revision, files=files, own_files=own, wants=wants, program=options["_version"] or "")
+    wants = _describe_settings(host, target.needs, warn)
+    return replace(revision, files=files, own_files=own, wants=wants, program=target.version)
 
 
 def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None]) -> dict[str, settings.Desired]:
@@ -108,7 +110,7 @@ def make_change(options: Options, director: DirectorState, wanted: Revision, dig
         marker = install_io.make_file(format_marker(wanted.id, digest).encode(), 0o644)
         wanted = replace(wanted, own_files={**wanted.own_files, MARKER: marker})
     hold, discard = Hold.load(request.get("hold")), bool(request.get("discard"))
-    return Change(before, wanted, history, options["_token"] or "", hold, options["restart"], discard)
+    return Change(before, wanted, history, hold=hold, restart=options["restart"], discard=discard)
 
 
 def list_diffs(change: Change) -> list[dict[str, str]]:
@@ -119,13 +121,12 @@ def list_diffs(change: Change) -> list[dict[str, str]]:
         for path in install_io.list_differing(wanted.files)
         if path != wanted.path
     ]
-    diffs += settings.diffs(install_io.plan_settings(wanted)[0])
+    diffs += host_diff.list_diffs(install_io.plan_settings(wanted)[0])
     if wanted.program and wanted.program != before.program:
         diffs.append({"prepared": f"lvs-agent {before.program or 'not installed'} -> {wanted.program}\n"})
-    for path in install_io.list_differing(wanted.own_files):
-        old, new = before.own_files[path], wanted.own_files[path]
-        if path != MARKER:
-            diffs.append(output.diff_file(path, old, new) if old.content else {"prepared": f"new file {path}\n"})
+    own = [path for path in install_io.list_differing(wanted.own_files) if path != MARKER]
+    diffs += host_diff.name_generated("written", (path for path in own if wanted.own_files[path].content is not None))
+    diffs += host_diff.name_generated("removed", (path for path in own if wanted.own_files[path].content is None))
     return diffs
 
 

@@ -141,13 +141,3 @@ def settle(*, release: bool, wanted: str = "") -> str:
         return "a change was there that nobody confirmed, its guard was gone: it was taken back first"
     outcome = "finished" if read_state().get("state") == watch.CONFIRMED else "reverted"
     return f"an earlier change was not confirmed: it was {outcome} first" if was_ordered else ""
-
-
-def format_result(state: Mapping[str, Any]) -> dict[str, object]:
-    """The result of the module for a state of a change."""
-    if state.get("state") != watch.BACK:
-        return {"changed": True}
-    reasons = [str(reason) for reason in state.get("reasons", ())]
-    listed = "".join(f"\n  - {reason}" for reason in reasons)
-    message = f"The change was taken back by the director itself:{listed}"
-    return {"failed": True, "changed": False, "msg": message, "reasons": reasons}

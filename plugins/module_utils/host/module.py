@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Optional
 
 from ..programs_io import C_LOCALE
 from . import firewalls, linux_io, settings, sysctl_order
+from .diff import list_diffs
 from .settings import (
     ConflictError,
     Desired,
@@ -94,7 +95,7 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[DesiredBy
                 linux_io.forget_units(run, list_removed_units(planned.steps))
     except (linux_io.HostError, RecordError, ConflictError) as error:
         module.fail_json(msg=str(error), **results)
-    module.exit_json(changed=differs, diff=settings.diffs(planned), **results)
+    module.exit_json(changed=differs, diff=list_diffs(planned), **results)
 
 
 def differs(run: linux_io.Run, record: Record, desired_by_owner: DesiredByOwner) -> bool:

@@ -10,8 +10,6 @@ as one of them needs it. The record has the value of each setting from before th
 longer needs the setting, that value is restored.
 
 This file contains nothing about LVS, Ansible or keepalived. linux_io.py reads and changes the host.
-
-Converts a plan to the format of Ansible's --diff.
 """
 
 from __future__ import annotations
@@ -284,37 +282,3 @@ def _settings(rows: Any) -> dict[Setting, Value]:
             raise RecordError(f"not a setting: {[kind, name, value]!r}")
         values[Setting(Kind[kind], name)] = value
     return values
-
-
-def diffs(plan: Plan) -> list[dict[str, str]]:
-    """One diff for the settings of the running host, and one for each file."""
-    live = [step for step in plan.steps if step.setting.kind is not Kind.FILE and step.now != step.value]
-    lines = [
-        {
-            "before_header": "host",
-            "after_header": "host",
-            "before": "".join(_line(step, step.now) for step in live),
-            "after": "".join(_line(step, step.value) for step in live),
-        }
-    ]
-    return (lines if live else []) + [
-        {
-            "before_header": step.setting.name,
-            "after_header": step.setting.name,
-            "before": step.now or "",
-            "after": step.value or "",
-        }
-        for step in plan.steps
-        if step.setting.kind is Kind.FILE
-    ]
-
-
-def _line(step: Step, value: Value) -> str:
-    kind, name = step.setting
-    if value is None:
-        return ""
-    if kind is Kind.SYSCTL:
-        return f"{name} = {value}\n"
-    if kind is Kind.SYMLINK:
-        return f"{name} -> {value}\n"
-    return f"{kind.name.lower()} {name} {value}\n"

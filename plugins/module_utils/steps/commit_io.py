@@ -15,6 +15,7 @@ from ..change import (
     director_io,
     history_io,
     install_io,
+    messages,
     observer,
     present_io,
     request_io,
@@ -22,7 +23,18 @@ from ..change import (
     undo,
     watch,
 )
-from ..change.judge import FAULT, ExpectedState, describe_instance
+from ..change.judge import FAULT, describe_instance
+from ..change.messages import (
+    ApplyRequest,
+    ApplyResult,
+    HandEdit,
+    KernelTable,
+    Payload,
+    Preview,
+    PreviewRequest,
+    Target,
+    WatchPlan,
+)
 from ..change.observer import DirectorState
 from ..director_files import file_io, output, scripts, validate
 from ..drain import records_io
@@ -56,6 +68,9 @@ OPTIONS: Values = {
     "host": {"type": "dict", "options": _HOST_OPTIONS},
     "change": {"type": "dict", "default": {}},
     # Documented under the alias, because ansible-doc lists names with an underscore first.
+    messages.REQUEST: {"type": "dict", "aliases": ["private_request"]},
+    "_contents": {"type": "str", "no_log": True, "aliases": ["private_contents"]},
+    # Earlier versions sent these. They are accepted, and have no effect.
     "_needs": {"type": "dict", "aliases": ["private_needs"]},
     "_version": {"type": "str", "aliases": ["private_version"]},
     "_archive": {"type": "path", "aliases": ["private_archive"]},
@@ -65,7 +80,6 @@ OPTIONS: Values = {
     "_digest": {"type": "str", "aliases": ["private_digest"]},
     "_source": {"type": "path", "aliases": ["private_source"]},
     "_table": {"type": "bool", "default": True, "aliases": ["private_table"]},
-    "_contents": {"type": "str", "no_log": True, "aliases": ["private_contents"]},
 }
 
 GUARD_TIMEOUT = 200.0
@@ -88,121 +102,125 @@ def end_pending(task: Task) -> list[str]:
 
 def mask(data: bytes | None) -> str:
     """A configuration for the action plugin, with its secrets masked so that it can still be parsed without errors."""
-    return octets(output.masked(from_octets(data or b""), output.READS)).hex()
+    return output.masked(from_octets(data or b""), output.READS)
 
 
-def inspect_step(task: Task) -> Values:
-    """Return what the change would do, so that the action plugin can show it and decide how to watch it."""
-    end_pending(task)
-    return preview_change(task, DirectorState(install_io.run_tool, task.options["path"]))
-
-
-def preview_change(task: Task, director: DirectorState) -> Values:
-    """What the change would do to a director without a pending change."""
-    options = task.options
+def preview_change(task: Task, request: PreviewRequest, director: DirectorState) -> Preview:
+    """Find what the change would do to a director without a pending change."""
+    options, target = task.options, request.target
     if options["state"] == "previous":
         wanted = request_io.find_previous(options, director)
-        digest = request_io.digest_of(wanted)
+        target = replace(target, digest=request_io.digest_of(wanted))
     else:
-        digest = options["_digest"]
         # The new text is not here yet. A comment stands for it.
-        data = f"# {digest}\n".encode() if director.differs(digest) else director.before or b""
-        wanted = request_io.describe(options, data, task.warn)
+        data = f"# {target.digest}\n".encode() if director.differs(target.digest) else director.before or b""
+        wanted = request_io.describe(options, target, data, task.warn)
     if wanted.engine == "keepalived":
         texts = {path: records_io.text(path) or "" for path in service_options.FILES}
-        for other in filter(None, [service_options.other_file(texts, options["path"])]):
-            task.warn(other)
-    preview = summarize(options, request_io.make_change(options, director, wanted, digest), director, digest)
-    shows_table = preview["orders"] and options["_table"]
-    return {
-        **preview,
-        "_fingerprint": fingerprint(preview),
-        "_wanted": mask(wanted.data),
-        "_table": observer.saved_table() if shows_table else "",
-        "_weights": observer.read_weights() if shows_table and wanted.engine == "agent" else [],
-        "_connections": observer.connections(),
-    }
+        if warning := service_options.other_file(texts, options["path"]):
+            task.warn(warning)
+    preview = summarize(request_io.make_change(options, director, wanted, target.digest), director, target)
+    table = None
+    if preview.orders and request.reads_table:
+        table = KernelTable(observer.saved_table(), observer.read_weights() if wanted.engine == "agent" else ())
+    return replace(preview, stored=mask(wanted.data), table=table, connections=observer.connections())
 
 
-def summarize(options: Values, change: director_io.Change, director: DirectorState, digest: str) -> Values:
-    """The part of a preview by which the action plugin decides what to send and how to watch."""
+def summarize(change: director_io.Change, director: DirectorState, target: Target) -> Preview:
+    """Make the part of a preview by which the action plugin decides what to send and how to watch."""
     wanted = change.wanted
     files, diffs = install_io.list_differing(wanted.files), request_io.list_diffs(change)
-    orders = install_io.plan_commands(wanted, director, files, restart=options["restart"])
+    orders = install_io.plan_commands(wanted, director, files, restart=change.restart)
     is_recorded = not install_io.list_differing(wanted.own_files) and bool(history_io.read_history())
     is_running = director.engine == "agent"  # if not, its files may be damaged
     differs = bool(orders or files or diffs or change.hold or install_io.plan_settings(wanted)[1])
-    return {
-        "changed": differs or not is_recorded,
-        "orders": [" ".join(order) for order in orders],
-        "revision": wanted.id,
-        "_before": mask(director.before),
-        "_wanted_digest": digest,
-        "_engine": wanted.engine,
-        "_differ": director.differs(digest),
-        "_diffs": diffs,
-        "_anew": any(order[0] in ("start", "restart") for order in orders),
-        "_wants_archive": bool(options["_version"])
-        and (options["_version"] != package.read_installed_digest() or not is_running),
-    }
+    summary = Preview(
+        changed=differs or not is_recorded,
+        revision=wanted.id,
+        engine=wanted.engine or "",
+        digest=target.digest,
+        orders=[" ".join(order) for order in orders],
+        before=mask(director.before),
+        file_differs=director.differs(target.digest),
+        diffs=diffs,
+        starts_engine=any(order[0] in ("start", "restart") for order in orders),
+        wants_archive=bool(target.version) and (target.version != package.read_installed_digest() or not is_running),
+        hand_edit=find_hand_edit(change),
+    )
+    return replace(summary, fingerprint=file_io.digest(json.dumps(summary.dump(), sort_keys=True).encode()))
 
 
-def fingerprint(summary: Values) -> str:
-    """A digest of a result of `summarize`."""
-    return file_io.digest(json.dumps(summary, sort_keys=True).encode())
+def find_hand_edit(change: director_io.Change) -> HandEdit | None:
+    """Find the files that differ from the last confirmed revision, and that the change replaces."""
+    if not change.history:
+        return None
+    confirmed, before = change.history[0], change.before
+    paths = []
+    for path, wanted in change.wanted.files.items():
+        if path in confirmed.files and before.files[path].content not in (
+            None,
+            confirmed.files[path].content,
+            wanted.content,
+        ):
+            paths.append(path)
+    if not paths:
+        return None
+    is_kept = before.entry.runs and not change.discard
+    return HandEdit(paths, mask(confirmed.data), before.id if is_kept else "")
 
 
-def read_change(task: Task, director: DirectorState) -> director_io.Change:
-    """The change that the action plugin has sent, or the one to a stored revision."""
-    options = task.options
-    sent = json.loads(file_io.consume(options["_source"])) if options["_source"] else options.get("_sent")
-    if sent is None:
+def read_change(options: Values, request: ApplyRequest, director: DirectorState) -> director_io.Change:
+    """Return the change that the action plugin has sent, or the one to a stored revision."""
+    target = request.target
+    payload = Payload.load(file_io.consume(request.payload_path)) if request.payload_path else request.payload
+    if payload is None:
         wanted = request_io.find_previous(options, director)
     else:
-        host = options["host"] and {**options["host"], "scripts": sent["scripts"]}
-        wanted = request_io.describe({**options, "host": host}, bytes.fromhex(sent["data"]), lambda _text: None)
-    if request_io.digest_of(wanted) != options["_digest"]:
+        host = options["host"] and {**options["host"], "scripts": payload.scripts}
+        wanted = request_io.describe({**options, "host": host}, target, octets(payload.text), lambda _text: None)
+    if request_io.digest_of(wanted) != target.digest:
         raise state_io.ChangeError("the configuration to go back to was changed meanwhile; run it again")
-    if options["_archive"]:
-        package.unpack(options["_archive"], options["_version"])
-    return request_io.make_change(options, director, wanted, options["_digest"])
+    if request.archive:
+        package.unpack(request.archive, target.version)
+    return replace(request_io.make_change(options, director, wanted, target.digest), token=request.token)
 
 
-def apply_step(task: Task) -> Values:
-    """Start the guard, which makes the change, and wait for its result.
-
-    If the request was planned from an earlier preview that no longer holds, the result is only `_is_outdated`.
-    """
-    options = task.options
-    director = DirectorState(install_io.run_tool, options["path"])
-    change, planned = read_change(task, director), options["change"].get("fingerprint")
-    present = planned and fingerprint(summarize(options, change, director, options["_digest"]))
-    if planned and (planned != present or state_io.is_pending()):
-        return {"_is_outdated": True}
-    answer: Values = {"changed": True, "revision": change.wanted.id}
-    if options["state"] == "previous":
+def apply_change(task: Task, request: ApplyRequest) -> ApplyResult:
+    """Start the guard, which makes the change, and wait for its result."""
+    director = DirectorState(install_io.run_tool, task.options["path"])
+    change = read_change(task.options, request, director)
+    if request.fingerprint:
+        present = summarize(change, director, request.target)
+        if present.fingerprint != request.fingerprint or state_io.is_pending():
+            return ApplyResult(is_outdated=True)
+    if task.options["state"] == "previous":
         undo.log_revert("another director rejected it" if change.discard else "a rollback was requested")
-    if options["_expected"] is None:  # only the id is new
+    if request.watch is None:
         install_io.install(change.wanted)
         change.save()
     else:
-        expected = ExpectedState.of(options["_expected"])
-        confirm = change.hold.seconds if change.hold else max(8.0, float(options["confirm_within"] - options["watch"]))
-        interfaces = tuple(dict.fromkeys((*expected.interfaces, *options["_expected"]["listen"])))
-        change = replace(change, trial_code=options["_expected"].get("trial_code", ""))
-        director_io.begin(change, expected, interfaces, watch.Times(float(options["watch"]), confirm))
-        state = state_io.follow(options["watch"] + 6 * expected.advert_int + GUARD_TIMEOUT, (watch.GOOD, watch.BACK))
-        for warning in state.get("warnings", ()):
-            task.warn(warning)
-        answer.update(state_io.format_result(state))
-        if answer.get("failed"):
-            return answer
+        rejection = run_guard(task, change, request.watch)
+        if rejection is not None:
+            return ApplyResult(rejection=rejection)
         if not change.before.engine and not change.hold:
             warn_of_faults(task)
     standing = state_io.make_standing(change.wanted, change.next_history, observer.own_addresses())
     if not change.hold:
         standing = replace(standing, pending=False)  # the action plugin fails if it cannot confirm
-    return {"standing": standing.dump(), **answer}
+    return ApplyResult(change.wanted.id, standing)
+
+
+def run_guard(task: Task, change: director_io.Change, plan: WatchPlan) -> list[str] | None:
+    """Make a change under its guard. Returns the reasons if it was reverted, and None if it is good."""
+    expected = plan.expected
+    confirm = change.hold.seconds if change.hold else max(8.0, float(task.options["confirm_within"] - plan.seconds))
+    interfaces = tuple(dict.fromkeys((*expected.interfaces, *plan.old_interfaces)))
+    times = watch.Times(float(plan.seconds), confirm)
+    director_io.begin(replace(change, trial_code=plan.trial_code), expected, interfaces, times)
+    state = state_io.follow(plan.seconds + 6 * expected.advert_int + GUARD_TIMEOUT, (watch.GOOD, watch.BACK))
+    for warning in state.get("warnings", ()):
+        task.warn(warning)
+    return list(state.get("reasons", ())) if state["state"] == watch.BACK else None
 
 
 def warn_of_faults(task: Task) -> None:
@@ -236,7 +254,16 @@ def forget(task: Task) -> Values:
     return {"changed": bool(there), "diff": diff}
 
 
-STEPS = {"look": inspect_step, "apply": apply_step, "absent": forget, "settled": settle}
+def answer_request(task: Task, request: PreviewRequest | ApplyRequest) -> Values:
+    """Return the result of the module for a request of the action plugin."""
+    if request.target.version and sys.version_info < layout.OLDEST_PYTHON:
+        message = f"lvs-agent needs Python 3.9 or newer: set ansible_python_interpreter, not {sys.executable}"
+        return {"failed": True, "msg": message}
+    if isinstance(request, ApplyRequest):
+        return {messages.RESPONSE: apply_change(task, request).dump()}
+    end_pending(task)
+    director = DirectorState(install_io.run_tool, task.options["path"])
+    return {messages.RESPONSE: preview_change(task, request, director).dump()}
 
 
 def run(task: Task) -> Values:
@@ -244,10 +271,11 @@ def run(task: Task) -> Values:
     options = task.options
     if options["host"]:
         options["host"]["scripts"] = scripts.join_contents(options["host"]["scripts"], options["_contents"])
-    if options["_version"] and sys.version_info < layout.OLDEST_PYTHON:
-        message = f"lvs-agent needs Python 3.9 or newer: set ansible_python_interpreter, not {sys.executable}"
-        return {"failed": True, "msg": message}
     try:
-        return STEPS[options["_step"] or options["state"]](task)
+        if options["state"] == "absent":
+            return forget(task)
+        if options["state"] == "settled":
+            return settle(task)
+        return answer_request(task, messages.load_request(options[messages.REQUEST]))
     except (*install_io.ERRORS, state_io.ChangeError, undo.UndoError) as error:
         return {"failed": True, "msg": validate.without_secrets(str(error), options["path"])}

@@ -9,9 +9,11 @@ still holds. Only a director that has the code runs it: as a module it would be 
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ..change import install_io, state_io
+from ..change.messages import PreviewRequest, Target
 from . import commit_io, look_io
 from .task import Task
 
@@ -22,24 +24,23 @@ OPTIONS = look_io.OPTIONS
 
 
 def run(task: Task) -> Values:
-    """The result of director_drift_info, and `preview` if there is one. The extra option `_table` is for --diff."""
+    """The result of director_drift_info, and `preview` if there is one. The option `reads_table` is for --diff."""
     result, director = look_io.examine(task)
     options = task.options
     if director is None or not options["revision"] or options["service_manager"] != "systemd":
         return result
     if "file" not in result["differs"] or set(result["differs"]) - {"file", "revision", "service"}:
         return result
-    request = {
+    commit_options = {
         **{name: option.get("default") for name, option in commit_io.OPTIONS.items()},
         **{name: options[name] for name in ("path", "engine")},
-        **{f"_{name}": options[name] for name in ("needs", "digest", "version")},
         "host": {name: options[name] for name in commit_io.OPTIONS["host"]["options"]},
         "change": {"revision": options["revision"]},
-        "_table": options["_table"],
     }
+    request = PreviewRequest(Target(options["digest"], options["version"], options["needs"]), options["reads_table"])
     warnings: list[str] = []
     try:
-        preview = commit_io.preview_change(Task(request, True, warnings.append), director)
+        preview = commit_io.preview_change(Task(commit_options, True, warnings.append), request, director)
     except (*install_io.ERRORS, state_io.ChangeError):
         return result  # the turn reports the error
-    return {**result, "preview": {**preview, "_has_table": options["_table"], "warnings": warnings}}
+    return {**result, "preview": replace(preview, warnings=warnings).dump()}

@@ -4,7 +4,7 @@
 """Runs a step from the agent's folder on a director, where its code is already compiled.
 
 Ansible would pack, send and compile that code for each task. The request is one JSON document on the standard input,
-and the result is the line after STARTED. plugin_utils/steps.py is the controller's side.
+and the result is another one after STARTED. plugin_utils/steps.py is the controller's side.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ import importlib
 import json
 import sys
 
-from .task import STARTED, Task
+from .task import RESULT, STARTED, Task
 
 
 def main() -> None:
@@ -27,5 +27,11 @@ def main() -> None:
     sys.stdout.write(f"\n{STARTED}\n")
     sys.stdout.flush()
     warnings: list[str] = []
-    result = step.run(Task(request["options"], request["check_mode"], warnings.append))
-    sys.stdout.write(json.dumps({**result, "warnings": warnings}) + "\n")
+    try:
+        result = step.run(Task(request["options"], request["check_mode"], warnings.append))
+    except Exception as error:  # noqa: BLE001 - a bug, for which Ansible shows the traceback with -vvv
+        import traceback  # noqa: PLC0415 - this import takes time
+
+        message = f"the step {sys.argv[1]} has failed: {type(error).__name__}: {error}"
+        result = {"failed": True, "msg": message, "exception": traceback.format_exc()}
+    sys.stdout.write(json.dumps({RESULT: {**result, "warnings": warnings}}) + "\n")

@@ -12,6 +12,8 @@ Values = dict[str, Any]
 """Options or a result, as JSON has them."""
 STARTED = "lvs-step: started"
 """The line that program_io.py prints before it runs a step. Without it, nothing was done."""
+RESULT = "lvs_step_result"
+"""The only key of the JSON object that program_io.py prints afterwards."""
 
 
 class Task(NamedTuple):

@@ -10,9 +10,12 @@ import json
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, render
 
 if TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
@@ -43,3 +46,18 @@ def name_revision(action: ActionBase, task_vars: Mapping[str, Any], digests: Map
         parts[host] = [digest, values, values["director_engine"]]
     version = archive.build().digest if any(part[-1] == "agent" for part in parts.values()) else ""
     return hashlib.sha256(json.dumps([parts, version], sort_keys=True).encode()).hexdigest()[:12]
+
+
+def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> str:
+    """Return the id that the playbook `site` would give, for a role that runs without it.
+
+    text: the file of the task's host. If the inventory describes another one, the id is ''.
+    """
+    known, own = inventory.of_task(task_vars), str(task_vars["inventory_hostname"])
+    try:
+        hosts = known.clusters().get(known.cluster_name(own), ())
+        texts = {host: render.of_host(known.description(host) or "", host, known, "lvs_cluster").text for host in hosts}
+        digests = {host: file_io.digest(octets(texts[host] or "")) for host in hosts}
+        return name_revision(action, task_vars, digests) if texts.get(own) == text else ""
+    except (AnsibleError, OSError):  # the variables of another director cannot be read in this play
+        return ""

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_scripts
 
 if TYPE_CHECKING:
@@ -24,7 +25,7 @@ def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any])
     for index, script in enumerate(scripts or ()):
         if isinstance(script, dict) and script.get("src"):
             try:
-                path = _find(action, str(script["src"]), variables.get("inventory_dir"))
+                path = _find(action, str(script["src"]), variables)
                 text = path.read_bytes().decode("utf-8", "surrogateescape")
             except (AnsibleError, OSError) as error:
                 help_text = "name a file in files/ beside the inventory, or give its absolute path"
@@ -35,11 +36,12 @@ def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any])
     return completed
 
 
-def _find(action: ActionBase, src: str, inventory_dir: str | None) -> pathlib.Path:
+def _find(action: ActionBase, src: str, variables: Mapping[str, Any]) -> pathlib.Path:
     """Search like `copy`, then beside the inventory: the collection's playbooks are not in the user's folder."""
     try:
-        return pathlib.Path(action._find_needle("files", src))  # type: ignore[no-untyped-call]  # noqa: SLF001
+        return ansible_private.find_file(action, src, variables)
     except AnsibleError as error:
+        inventory_dir = variables.get("inventory_dir")
         if not inventory_dir:
             raise
         path = pathlib.Path(str(inventory_dir), "files", src)

@@ -18,17 +18,11 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import WARNING, mapping, masking
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.plugin_utils.ansible_private import Position, find_position
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, fwmarks
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
-
-try:
-    from ansible._internal._datatag._tags import Origin
-except ImportError:
-    HAS_ORIGIN = False
-else:
-    HAS_ORIGIN = True
 
 _OCTAL = re.compile(r"[-+]?0[0-7_]+")
 _NUMBER = re.compile(r"[-+]?\.?\d[\w.:+-]*")
@@ -37,19 +31,11 @@ _ODD_NUMBER = re.compile(r"(?<![\w.:/\"'-])[-+]?(?:0\w+|\d+(?:[:_]\d+)+|\d*\.\d*
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
-class _Position(NamedTuple):
-    """line and column count from 1."""
-
-    file: str
-    line: int
-    column: int
-
-
 class _File(NamedTuple):
     """The nodes of a file's values, by their own positions and by those of their keys."""
 
-    values: dict[_Position, yaml.Node]
-    of_keys: dict[_Position, yaml.Node]
+    values: dict[Position, yaml.Node]
+    of_keys: dict[Position, yaml.Node]
 
 
 def find_changed_numbers(variables: Iterable[tuple[str, object]]) -> list[str]:
@@ -87,7 +73,7 @@ class _Search:
         if isinstance(item, dict):
             for key, part in item.items():
                 if isinstance(part, (dict, list, tuple, int, float)):
-                    position = _position(key)
+                    position = find_position(key)
                     inner = self._file(position.file).of_keys.get(position) if position else None
                     hidden = secret or key == "password" or key in masking.keys()  # noqa: SIM118 - it is a function
                     self.visit(part, f"{path}.{key}", inner, secret=hidden)
@@ -96,7 +82,7 @@ class _Search:
             for number, part in enumerate(item):
                 self.visit(part, f"{path}[{number}]", node.value[number] if node and has_nodes else None, secret=secret)
         elif habits.is_number(item):
-            position = _position(item)
+            position = find_position(item)
             own = self._file(position.file).values.get(position) if position else None
             self._check(item, path, own or node, secret=secret)
 
@@ -126,14 +112,6 @@ class _Search:
         return self.files[name]
 
 
-def _position(value: object) -> _Position | None:
-    if not HAS_ORIGIN:
-        position = getattr(value, "ansible_pos", None)
-        return _Position(*position) if position and position[0] else None
-    origin = Origin.get_tag(value)
-    return _Position(origin.path, origin.line_num or 0, origin.col_num or 0) if origin and origin.path else None
-
-
 def _read_file(name: str) -> _File:
     parsed, path = _File({}, {}), Path(name)
     try:
@@ -145,8 +123,8 @@ def _read_file(name: str) -> _File:
         return parsed
     visited = set()  # an alias is the node of its anchor
 
-    def position(node: yaml.Node) -> _Position:
-        return _Position(name, node.start_mark.line + 1, node.start_mark.column + 1)
+    def position(node: yaml.Node) -> Position:
+        return Position(name, node.start_mark.line + 1, node.start_mark.column + 1)
 
     while waiting:
         node = waiting.pop()

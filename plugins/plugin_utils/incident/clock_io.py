@@ -6,20 +6,24 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Mapping
-from typing import Callable
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 
 from . import clocks
+
+if TYPE_CHECKING:
+    from ansible.plugins.action import ActionBase
 
 SAMPLES = 5
 
 
-def measure(execute: Callable[[str], Mapping[str, object]]) -> clocks.Clock:
-    """The host's clock. execute: runs a command there, and returns its stdout. Raises ValueError."""
+def measure(action: ActionBase, variables: object) -> clocks.Clock:
+    """Measure the clock of the action's host. Raises ValueError."""
 
     def take_sample() -> tuple[float, str, float]:
         before = time.time()
-        answer = execute("date +%s.%N")
-        return before, str(answer.get("stdout", "")), time.time()
+        output = ansible_private.run_command(action, clocks.COMMAND, variables, become=False)
+        return before, output.stdout, time.time()
 
     return clocks.best([take_sample() for _number in range(SAMPLES)])

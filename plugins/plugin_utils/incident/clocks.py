@@ -18,7 +18,9 @@ if TYPE_CHECKING:
 
 STEP = 0.5
 """The smallest change of a clock in seconds that is reported."""
-_DATE = re.compile(r"^(\d{1,11}(?:\.\d+)?)\s*$", re.MULTILINE)
+COMMAND = "date +lvs-time=%s.%N"
+"""Prints the time with a label, because a login may print numbers too."""
+_DATE = re.compile(r"lvs-time=(\d{1,11}(?:\.\d+)?)")
 
 
 class Clock(NamedTuple):
@@ -32,11 +34,11 @@ class Clock(NamedTuple):
 def best(samples: Iterable[tuple[float, str, float]]) -> Clock:
     """The most exact of several measurements, which is the fastest one. Raises ValueError if none has a valid time.
 
-    Each measurement is (controller's clock before, output of `date` on the host, controller's clock after).
+    Each measurement is (controller's clock before, output of COMMAND on the host, controller's clock after).
     """
     candidates = []
     for before, remote, after in samples:
-        dates = _DATE.findall(remote)  # there may be a login banner before the time
+        dates = _DATE.findall(remote)
         if dates:
             part = 0.0 if "." in dates[-1] else 0.5  # whole seconds only
             offset = float(dates[-1]) + part - (before + after) / 2

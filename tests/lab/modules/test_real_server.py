@@ -244,7 +244,12 @@ def test_clusters_that_are_not_named_any_more_leave(hosts):
 def shown(answer):
     """What a diff has of addresses: those before, those after."""
     return tuple(
-        " ".join(line.split()[1] for each in answer["diff"] for line in each[key].splitlines() if "address 10." in line)
+        " ".join(
+            line.split()[1]
+            for each in answer["diff"]
+            for line in each.get(key, "").splitlines()
+            if "address 10." in line
+        )
         for key in ("before", "after")
     )
 

@@ -87,6 +87,19 @@ def test_a_change_that_only_requests_show_to_be_harmful_is_reverted_everywhere(s
     assert site.serves()
 
 
+def test_an_edit_by_hand_is_shown_and_can_be_restored(site):
+    path = "/etc/keepalived/keepalived.conf"
+    site.cluster.ssh("d2", f"sed -i 's/weight 1$/weight 0/' {path} && lvs-agent reload")
+    edited = site.read(path)
+    output = " ".join(site.change().split())
+    assert "weight = 0 (was 1)" in output, output
+    assert "`lvs.cluster.rollback --limit d2` restores it" in output, output
+    play = site.start("rollback", "--limit", "d2")
+    assert play.good, play.output
+    assert site.read(path) == edited, play.output
+    site.change()
+
+
 def test_a_rerun_after_an_interruption_ends_on_one_revision(site):
     with site.undisturbed(lost=2 * IN_FLIGHT):
         play = site.start(servers=["r2"])

@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState, View, complaints
-from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 
 VIP, SECOND_VIP, TYPO = "192.0.2.80", "192.0.2.81", "192.0.2.8"
 

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, judge
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
-from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 
 V4, V6 = "10.0.0.1", "fd00::1"
 IN_PROC = {V4: "0A000001", V6: "[fd00:0000:0000:0000:0000:0000:0000:0001]", "DR": "Route", "TUN": "Tunnel"}

@@ -11,7 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, rea
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import keywords
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import secrets
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import READS, diff, masked, masked_as_in
-from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import subprocess
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import clocks, times
@@ -47,15 +48,21 @@ def test_a_host_is_asked_by_its_own_clock():
 
 
 def test_the_quickest_look_counts():
-    looks = [(100.0, "141.0\n", 101.0), (102.0, "142.055000000\n", 102.1), (103.0, "", 103.0)]
+    looks = [(100.0, "lvs-time=141.0\n", 101.0), (102.0, "lvs-time=142.055000000\n", 102.1), (103.0, "", 103.0)]
     clock = clocks.best(looks)
     assert clock.offset == pytest.approx(40.005)
     assert clock.uncertainty == pytest.approx(0.05)
 
 
 def test_whole_seconds_are_less_sure():
-    clock = clocks.best([(1_765_000_000.0, "banner\n1765000040\n", 1_765_000_000.1)])
+    clock = clocks.best([(1_765_000_000.0, "banner\nlvs-time=1765000040\n", 1_765_000_000.1)])
     assert (clock.offset, clock.uncertainty) == (pytest.approx(40.45), pytest.approx(0.55))
+
+
+@pytest.mark.parametrize("output", ["Welcome{}\r\n", "7\n{}\n", "{}\r\n42\r\n"])
+def test_the_output_of_a_login_is_no_time(output):
+    printed = subprocess.check_output([*clocks.COMMAND.split(), "--date=@140.5"], text=True).strip()
+    assert clocks.best([(100.0, output.format(printed), 101.0)]).offset == 40.0
 
 
 def test_a_host_without_a_clock():

@@ -7,8 +7,7 @@ from __future__ import annotations
 import shlex
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls
-from ansible_collections.lvs.cluster.plugins.module_utils.host import settings as show
+from ansible_collections.lvs.cluster.plugins.module_utils.host import diff, firewalls
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
     Kind,
     Record,
@@ -78,6 +77,14 @@ def test_a_command_prints_its_number_without_a_decimal_comma(monkeypatch):
     assert program_io.first_line(["printenv", "LC_NUMERIC"]).strip() == b"C"
 
 
+def test_the_diff_has_the_options_and_not_the_program():
+    first, _record, _facts = run(Record(), {}, want(source="import this\n"))
+    shown = str(diff.list_diffs(first))
+    assert "--port 3333" in shown
+    assert "import this" not in shown
+    assert "ProtectClock" not in shown
+
+
 def test_a_second_run_changes_nothing_and_leaving_takes_all():
     first, record, facts = run(Record(), {}, want())
     assert first.steps[-1] == (UNIT, None, "active")
@@ -94,7 +101,7 @@ def test_another_program_or_setting_starts_it_anew(other):
     changed, record, facts = run(record, facts, other)
     assert changed.steps[-1] == (UNIT, "active", "active")
     assert ["systemctl", "restart", service.UNIT] in firewalls.plan_commands(UNIT, "active")
-    assert "host" not in [diff["after_header"] for diff in show.diffs(changed)]
+    assert "host" not in [shown.get("after_header") for shown in diff.list_diffs(changed)]
     assert run(record, facts, other)[0].steps == ()
 
 

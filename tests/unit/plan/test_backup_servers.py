@@ -13,7 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
 from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
-from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs, real_server_plan
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 from health.clusters import WEB, Cluster, router

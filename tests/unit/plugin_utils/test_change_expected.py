@@ -9,7 +9,7 @@ import difflib
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
-from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, guard
 
 TEXT = """\
 vrrp_instance V {
@@ -89,12 +89,12 @@ def test_cut_connections_are_reported_for_every_kind_of_service(head, option, co
     text = f"virtual_server {head}\nlvs_sched rr\nlvs_method NAT\nreal_server {address} 80 {{\n}}\n}}\n"
     saved = f"-A {option} -s rr\n-a {option} -r {server}:80 -m -w 1\n"
     wanted = document(text.replace(address, address[:-1] + "2"))
-    lines = guard.kernel_diff(document(text), wanted, saved, {f"{counted} -> {server}:80": (7, 0)})
-    (warning,) = guard.cut_connection_warnings(lines)
+    lines = diffs.kernel_diff(document(text), wanted, saved, {f"{counted} -> {server}:80": (7, 0)})
+    (warning,) = diffs.cut_connection_warnings(lines)
     assert warning.startswith(f"{server}:80 leaves {service} with 7 active connections")
     assert warning.endswith(f"drain_server={address})")
     for new, active, expected in ((wanted, 7, True), (wanted, 0, False), (document(text), 7, False)):
-        assert guard.may_cut_connections(new, {f"{counted} -> {server}:80": (active, 3)}) == expected
+        assert diffs.may_cut_connections(new, {f"{counted} -> {server}:80": (active, 3)}) == expected
 
 
 def test_behind_routers_every_director_has_the_address():
@@ -171,7 +171,7 @@ def test_a_track_check_that_is_slower_than_the_watch_gets_a_warning():
 
 
 def test_the_diff_of_what_the_file_means():
-    diff = guard.model_diff(document(), document(TEXT.replace("lb_algo wrr", "lb_algo rr").replace("geheim", "anders")))
+    diff = diffs.model_diff(document(), document(TEXT.replace("lb_algo wrr", "lb_algo rr").replace("geheim", "anders")))
     lines = list(difflib.ndiff(diff["before"].splitlines(), diff["after"].splitlines()))
     assert [line for line in lines if line[0] in "+-"] == [
         "- virtual_servers[192.0.2.80 80].lvs_sched = wrr",
@@ -198,7 +198,7 @@ def test_the_diff_of_what_the_file_means():
     ],
 )  # fmt: skip
 def test_what_changes_in_the_kernel_and_the_connections_it_touches(new, lines):
-    assert list(map(str, guard.kernel_diff(document(), document(new), SAVED, COUNTS))) == lines
+    assert list(map(str, diffs.kernel_diff(document(), document(new), SAVED, COUNTS))) == lines
 
 
 def test_a_served_address_that_no_instance_has_any_more_is_watched():
@@ -214,8 +214,8 @@ def test_a_served_address_that_no_instance_has_any_more_is_watched():
 
 
 def test_connections_that_a_removed_server_still_has():
-    gone = guard.kernel_diff(document(), document(TEXT.replace("192.0.2.11", "192.0.2.13")), SAVED, COUNTS)
-    (warning,) = guard.cut_connection_warnings(gone)
+    gone = diffs.kernel_diff(document(), document(TEXT.replace("192.0.2.11", "192.0.2.13")), SAVED, COUNTS)
+    (warning,) = diffs.cut_connection_warnings(gone)
     assert warning.startswith("192.0.2.11:80 leaves 192.0.2.80:80 with 12 active connections")
     assert "-e drain_server=192.0.2.11" in warning
-    assert guard.cut_connection_warnings([change._replace(active=0) for change in gone]) == []
+    assert diffs.cut_connection_warnings([change._replace(active=0) for change in gone]) == []

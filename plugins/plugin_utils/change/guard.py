@@ -1,29 +1,23 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a new configuration of a director should achieve, how long to watch it, and what it changes; pure."""
+"""What a new configuration of a director should achieve, and how long its guard watches it; pure."""
 
 from __future__ import annotations
 
 import socket
-from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState, RouterKey
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
-from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey, format_destination
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Weight
-
-    from lvs_agent.ipvs.diff import Change
-    from lvs_agent.ipvs.table import Table
+    from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 MAX_WATCHED_SERVICES = 50
 """The largest number of watched service addresses that no virtual router has. Each costs ARP requests on the
@@ -186,110 +180,3 @@ def _attempt_time(check: object) -> float:
     """The longest time in seconds that one attempt of a check can take."""
     endpoint = getattr(check, "endpoint", None)
     return float(endpoint.timeout if endpoint is not None else getattr(check, "timeout", 0.0))
-
-
-def model_diff(old: model.Document | None, new: model.Document) -> dict[str, str]:
-    """The difference between two documents for --diff, with one line for each value and its path. Secrets are
-    masked."""
-    before, after = ([] if one is None else lines(mapping.to_mapping(one, mask=True)) for one in (old, new))
-    return {
-        "before_header": "what the file means",
-        "after_header": "what the file means",
-        "before": "".join(f"{line}\n" for line in before),
-        "after": "".join(f"{line}\n" for line in after),
-    }
-
-
-NAMES = ("name", "address", "group", "fwmark", "port")
-
-
-def lines(value: object, path: str = "") -> list[str]:
-    """One line for each value, such as `virtual_servers[192.0.2.1 80].lvs_sched = wrr`.
-
-    Blocks in a list are shown by their name or address, not by their position.
-    """
-    if isinstance(value, dict):
-        nested = [lines(part, f"{path}.{key}" if path else key) for key, part in value.items()]
-        return [line for each in nested for line in each] or [f"{path} = {{}}"]
-    if isinstance(value, list):
-        nested = [lines(part, f"{path}[{_block_name(part, number)}]") for number, part in enumerate(value)]
-        return [line for each in nested for line in each]
-    return [f"{path} = {value}"]
-
-
-def _block_name(part: object, number: int) -> str:
-    if not isinstance(part, dict):
-        return str(number)
-    words = [str(part[name]) for name in NAMES if name in part]
-    return " ".join(words) or (next(iter(part)) if len(part) == 1 else str(number))
-
-
-class TableChange(NamedTuple):
-    """One change in a director's IPVS table, with the numbers of the connections that it affects."""
-
-    change: Change
-    active: int
-    inactive: int
-
-    def __str__(self) -> str:
-        if self.active or self.inactive:
-            return f"{self.change.describe()}  # {self.active} active, {self.inactive} inactive connections"
-        return self.change.describe()
-
-
-def kernel_diff(
-    old: model.Document | None,
-    new: model.Document,
-    saved: str,
-    counts: Mapping[str, Sequence[int]],
-    weights: Iterable[Weight] = (),
-) -> list[TableChange]:
-    """List the changes in the director's IPVS table.
-
-    saved: the table as `ipvsadm -Sn` prints it. counts: active and inactive connections by `service -> destination`.
-    weights: those that the agent has from `lvs-agent weight`.
-    """
-    preview, restore = bridge.table_diff, bridge.restore
-    running = preview.Running() if old is None else preview.Running.of(preview.places(old))
-    table = restore.read(saved)
-    changes = preview.list_changes(new, table, running, weights=weights)
-    return [_count_connections(change, table, counts) for change in changes]
-
-
-def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]) -> bool:
-    """Whether a server has active connections and gets no clients under `new`. counts: as for `kernel_diff`."""
-    busy = {name for name, (active, _inactive) in counts.items() if active}
-    if busy and any(server.backup_real_servers for server in new.virtual_servers):
-        return True  # which of two pools gets clients follows from the table
-    servers = build_expected_state(new, "").servers if busy else {}
-    return bool(busy - {format_destination(key, server) for key, names in servers.items() for server in names})
-
-
-def cut_connection_warnings(changes: Iterable[TableChange]) -> list[str]:
-    """Warn of each removed real server that still has connections."""
-    warnings = []
-    for change, active, _inactive in changes:
-        key, server = change.service.key, change.destination
-        if change.verb is bridge.Verb.DEL_DEST and server is not None and active:
-            service = f"firewall mark {key.fwmark}" if key.fwmark else format_endpoint(key.address, key.port)
-            warnings.append(
-                f"{format_endpoint(*server.key)} leaves {service} with {active} active connections, which are cut:"
-                f" drain it before it leaves the description (lvs.cluster.drain -e drain_server={server.address})"
-            )
-    return warnings
-
-
-def _count_connections(change: Change, table: Table, counts: Mapping[str, Sequence[int]]) -> TableChange:
-    """Add its connections to a change. Those of a service are the sum over its real servers."""
-    key = change.service.key
-    if key not in table:
-        return TableChange(change, 0, 0)
-    keys = [key]
-    # The counts come from /proc/net/ip_vs, where a mark with tunnels to the other family looks like its twin.
-    twin = ServiceKey.for_mark(key.fwmark, 4 if key.ip_version == 6 else 6)
-    if key.fwmark and twin not in table:
-        keys.append(twin)
-    servers = table[key].destinations if change.destination is None else [change.destination]
-    names = [format_destination(service, format_endpoint(*server.key)) for service in keys for server in servers]
-    affected = [counts[name] for name in names if name in counts]
-    return TableChange(change, sum(count[0] for count in affected), sum(count[1] for count in affected))

@@ -1,0 +1,109 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The only file that uses parts of Ansible beyond the documented interface of action plugins.
+
+Such a part may change with any release, and Mitogen replaces several. Each function says what it does then. An
+AnsibleError, such as a lost connection, is always passed on.
+"""
+
+from __future__ import annotations
+
+import pathlib
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from ansible.errors import AnsibleError
+
+try:
+    from ansible._internal._datatag._tags import Origin
+except ImportError:
+    HAS_ORIGIN = False
+else:
+    HAS_ORIGIN = True
+
+
+class Output(NamedTuple):
+    """What a command has printed, among the messages of the login and of sudo. A terminal ends lines with CRLF."""
+
+    stdout: str
+    stderr: str
+
+
+class Position(NamedTuple):
+    """A place in a file. Line and column count from 1."""
+
+    file: str
+    line: int
+    column: int
+
+
+def run_module(action: Any, args: Mapping[str, object], variables: object, name: str | None = None) -> dict[str, Any]:
+    """Run a module in the documented way. name: None for the task's own module."""
+    return dict(action._execute_module(module_name=name, module_args=dict(args), task_vars=variables))
+
+
+def pipe_into_command(action: Any, command: str, data: bytes) -> Output | None:
+    """Run a shell command in the task's environment, with data on its standard input.
+
+    Returns None if the connection or this Ansible cannot do that. The caller then runs a module.
+    """
+    try:
+        if not action._is_pipelining_enabled("new"):
+            return None
+        result = action._low_level_execute_command(f"{action._compute_environment_string()} {command}", in_data=data)
+        return Output(result["stdout"], result["stderr"])
+    except AnsibleError:
+        raise
+    except Exception:  # noqa: BLE001 - Mitogen raises AssertionError, another signature TypeError
+        return None
+
+
+def run_command(action: Any, command: str, variables: object = None, *, become: bool = True) -> Output:
+    """Run a shell command, which must be safe to repeat, without the delay of a module. If that fails, use a module."""
+    try:
+        result = action._low_level_execute_command(command, sudoable=become)
+        return Output(result["stdout"], result["stderr"])
+    except AnsibleError:
+        raise
+    except Exception:  # noqa: BLE001 - as above
+        result = run_module(action, {"argv": ["/bin/sh"], "stdin": command}, variables, "ansible.legacy.command")
+        return Output(result.get("stdout", ""), result.get("stderr") or result.get("msg", ""))
+
+
+def send_file(action: Any, data: bytes, name: str) -> str:
+    """Write a file in the host's temporary directory for this task, which Ansible removes. Returns its path.
+
+    This is how Ansible's own `copy` does it. No module can take its place, because their options are logged.
+    """
+    shell = action._connection._shell
+    if not shell.tmpdir:
+        action._make_tmp_path()
+    path: str = shell.join_path(shell.tmpdir, name)
+    action._transfer_data(path, data)
+    action._fixup_perms2((shell.tmpdir, path))
+    return path
+
+
+def find_file(action: Any, name: str, variables: Mapping[str, Any]) -> pathlib.Path:
+    """Find a file on the controller like `copy`, or else along `ansible_search_path`. Raises AnsibleError."""
+    try:
+        return pathlib.Path(action._find_needle("files", name))
+    except (AttributeError, TypeError):
+        for directory in variables.get("ansible_search_path") or ["."]:
+            for path in (pathlib.Path(directory, "files", name), pathlib.Path(directory, name)):
+                if path.is_file():
+                    return path
+        raise AnsibleError(f"Could not find or access '{name}'") from None
+
+
+def find_position(value: object) -> Position | None:
+    """Return where Ansible has read a value, or None if it does not tell."""
+    try:
+        if HAS_ORIGIN:
+            origin = Origin.get_tag(value)
+            return Position(origin.path, origin.line_num or 0, origin.col_num or 0) if origin and origin.path else None
+        position = getattr(value, "ansible_pos", None)
+        return Position(*position) if position and position[0] else None
+    except (AttributeError, TypeError):
+        return None

@@ -1,0 +1,148 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Shows what a change does to the meaning of a director's file, and to its IPVS table; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey, format_destination
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.guard import build_expected_state
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Weight
+
+    from lvs_agent.ipvs.diff import Change
+    from lvs_agent.ipvs.table import Table
+
+
+def model_diff(old: model.Document | None, new: model.Document) -> dict[str, str]:
+    """The difference between two documents for --diff, with one line for each value and its path. Secrets are
+    masked."""
+    before, after = ([] if one is None else lines(mapping.to_mapping(one, mask=True)) for one in (old, new))
+    return {
+        "before_header": "what the file means",
+        "after_header": "what the file means",
+        "before": "".join(f"{line}\n" for line in before),
+        "after": "".join(f"{line}\n" for line in after),
+    }
+
+
+NAMES = ("name", "address", "group", "fwmark", "port")
+
+
+def lines(value: object) -> list[str]:
+    """One line for each value, such as `virtual_servers[192.0.2.1 80].lvs_sched = wrr`.
+
+    Blocks in a list are shown by their name or address, not by their position.
+    """
+    return [f"{path} = {text}" for path, text in _list_values(value)]
+
+
+def _list_values(value: object, path: str = "") -> list[tuple[str, str]]:
+    values = []
+    if isinstance(value, dict):
+        for key, part in value.items():
+            values += _list_values(part, f"{path}.{key}" if path else key)
+        return values or [(path, "{}")]
+    if isinstance(value, list):
+        for number, part in enumerate(value):
+            values += _list_values(part, f"{path}[{_block_name(part, number)}]")
+        return values
+    return [(path, str(value))]
+
+
+def _block_name(part: object, number: int) -> str:
+    if not isinstance(part, dict):
+        return str(number)
+    words = [str(part[name]) for name in NAMES if name in part]
+    return " ".join(words) or (next(iter(part)) if len(part) == 1 else str(number))
+
+
+class TableChange(NamedTuple):
+    """One change in a director's IPVS table, with the numbers of the connections that it affects."""
+
+    change: Change
+    active: int
+    inactive: int
+
+    def __str__(self) -> str:
+        if self.active or self.inactive:
+            return f"{self.change.describe()}  # {self.active} active, {self.inactive} inactive connections"
+        return self.change.describe()
+
+
+def kernel_diff(
+    old: model.Document | None,
+    new: model.Document,
+    saved: str,
+    counts: Mapping[str, Sequence[int]],
+    weights: Iterable[Weight] = (),
+) -> list[TableChange]:
+    """List the changes in the director's IPVS table.
+
+    saved: the table as `ipvsadm -Sn` prints it. counts: active and inactive connections by `service -> destination`.
+    weights: those that the agent has from `lvs-agent weight`.
+    """
+    preview, restore = bridge.table_diff, bridge.restore
+    running = preview.Running() if old is None else preview.Running.of(preview.places(old))
+    table = restore.read(saved)
+    changes = preview.list_changes(new, table, running, weights=weights)
+    return [_count_connections(change, table, counts) for change in changes]
+
+
+def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]) -> bool:
+    """Whether a server has active connections and gets no clients under `new`. counts: as for `kernel_diff`."""
+    busy = {name for name, (active, _inactive) in counts.items() if active}
+    if busy and any(server.backup_real_servers for server in new.virtual_servers):
+        return True  # which of two pools gets clients follows from the table
+    servers = build_expected_state(new, "").servers if busy else {}
+    return bool(busy - {format_destination(key, server) for key, names in servers.items() for server in names})
+
+
+def cut_connection_warnings(changes: Iterable[TableChange]) -> list[str]:
+    """Warn of each removed real server that still has connections."""
+    warnings = []
+    for change, active, _inactive in changes:
+        key, server = change.service.key, change.destination
+        if change.verb is bridge.Verb.DEL_DEST and server is not None and active:
+            service = f"firewall mark {key.fwmark}" if key.fwmark else format_endpoint(key.address, key.port)
+            warnings.append(
+                f"{format_endpoint(*server.key)} leaves {service} with {active} active connections, which are cut:"
+                f" drain it before it leaves the description (lvs.cluster.drain -e drain_server={server.address})"
+            )
+    return warnings
+
+
+def _count_connections(change: Change, table: Table, counts: Mapping[str, Sequence[int]]) -> TableChange:
+    """Add its connections to a change. Those of a service are the sum over its real servers."""
+    key = change.service.key
+    if key not in table:
+        return TableChange(change, 0, 0)
+    keys = [key]
+    # The counts come from /proc/net/ip_vs, where a mark with tunnels to the other family looks like its twin.
+    twin = ServiceKey.for_mark(key.fwmark, 4 if key.ip_version == 6 else 6)
+    if key.fwmark and twin not in table:
+        keys.append(twin)
+    servers = table[key].destinations if change.destination is None else [change.destination]
+    names = [format_destination(service, format_endpoint(*server.key)) for service in keys for server in servers]
+    affected = [counts[name] for name in names if name in counts]
+    return TableChange(change, sum(count[0] for count in affected), sum(count[1] for count in affected))
+
+
+def list_edited_values(old: model.Document, new: model.Document) -> list[str]:
+    """List the values that only `new` has, and then those that it no longer has. Secrets are masked."""
+    before, after = (dict(_list_values(mapping.to_mapping(document, mask=True))) for document in (old, new))
+    edits = []
+    for path, value in after.items():
+        if path not in before:
+            edits.append(f"{path} = {value}")
+        elif before[path] != value:
+            edits.append(f"{path} = {value} (was {before[path]})")
+    return edits + [f"{path} removed" for path in before if path not in after]
