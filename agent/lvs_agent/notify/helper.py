@@ -24,7 +24,7 @@ import subprocess
 import time
 from collections import deque
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Callable, Optional
 
 from ..paths import SEARCH_PATH
@@ -69,6 +69,8 @@ class _Running:
     process: subprocess.Popen[bytes]
     deadline: float
     capture: Capture | None = None
+    limit: float = float("inf")
+    """The deadline that applies while no other job waits."""
     is_signalled: bool = False
     is_killed: bool = False
 
@@ -168,6 +170,19 @@ class Helper:
         hung_at = self._slow_at.get(pid, now)  # no entry: a FIFO reader, or a script that was reported as hung
         self._set_deadline(pid, min(now + seconds, hung_at))
 
+    def _start_beside(self, pid: int, now: float) -> bool:
+        """Start the second script of an event beside the slow first one. Return whether only that one was waiting."""
+        running = self._running[pid]
+        if running.is_signalled or not running.job.queue or now >= min(running.limit, self._end):
+            return False
+        job = self._queues.take_same_event(running.job.queue)
+        if job is None:
+            return False
+        running.deadline = float("inf")
+        self._set_deadline(pid, min(running.limit, self._end))
+        self._accept_job(replace(job, queue=f"{job.queue}, second script", same_event=False))
+        return True
+
     def _set_deadline(self, pid: int, moment: float) -> None:
         running = self._running[pid]
         if moment < running.deadline:
@@ -211,14 +226,15 @@ class Helper:
         finally:
             if output != subprocess.DEVNULL:
                 os.close(output)
-        self._running[process.pid] = _Running(job, process, float("inf"), capture)
+        limit = time.monotonic() + (job.timeout or float("inf"))
+        self._running[process.pid] = _Running(job, process, float("inf"), capture, limit)
         if job.queue:
             self._heads[job.queue] = process.pid
         if job.keep:
             self._report(Report(job.number, pid=process.pid))
         elif job.queue:
             self._slow_at[process.pid] = time.monotonic() + SLOW_AFTER
-        self._set_deadline(process.pid, min(time.monotonic() + (job.timeout or float("inf")), self._end))
+        self._set_deadline(process.pid, min(limit, self._end))
         return True
 
     def _reap(self) -> None:
@@ -263,7 +279,7 @@ class Helper:
         while self._deadlines and self._deadlines[0][0] <= now:
             moment, pid = heapq.heappop(self._deadlines)
             running = self._running.get(pid)
-            if running is None or running.deadline != moment:
+            if running is None or running.deadline != moment or self._start_beside(pid, now):
                 continue
             if running.is_killed and running.job.queue:  # it hangs in the kernel, and will run no more code
                 self._finish_queued(self._running.pop(pid), TIMED_OUT)

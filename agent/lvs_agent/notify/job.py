@@ -41,6 +41,8 @@ class Job:
     """The keyword that configures the script, for the log."""
     number: int = 0
     """Identifies the `Report`s about this run; 0 for no reports."""
+    same_event: bool = False
+    """The previous job of the queue notifies of the same event, so it is never terminated for this one."""
     retires: bool = False
     """A reload has removed the subject of the queue."""
     after_retired: bool = False

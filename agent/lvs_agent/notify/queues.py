@@ -73,6 +73,14 @@ class Queues:
         """Return whether a job waits for the running job of a queue."""
         return len(self._queues.get(name, ())) > 1
 
+    def take_same_event(self, name: str) -> Job | None:
+        """Remove and return the waiting job of a queue, if it is the only one and has `same_event`."""
+        queue = self._queues[name]
+        if len(queue) != 2 or not queue[1].job.same_event:
+            return None
+        self._waiting -= 1
+        return queue.pop().job
+
     def _is_blocked(self, entry: _Entry) -> bool:
         oldest_retirement = next(iter(self._retirements), entry.position)
         return entry.job.after_retired and oldest_retirement < entry.position

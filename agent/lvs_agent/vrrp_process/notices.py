@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc.events import GroupMoved, InstanceMoved, StateEvent
@@ -94,10 +95,12 @@ class Notices:
         if notice in _MOVES:
             self.notifier.forget(subject)
         own = scripts.by_notice.get(notice)
+        has_own = False
         if own is not None and own.argv:
+            has_own = True
             self.notifier.run(subject, _name_keyword(notice), self._job(own, ()))
         if scripts.always is not None and words:
-            self.notifier.run(subject, "notify", self._job(scripts.always, words))
+            self.notifier.run(subject, "notify", replace(self._job(scripts.always, words), same_event=has_own))
 
     def _mail(self, mail: Mail | None) -> None:
         if mail is not None:

@@ -8,6 +8,7 @@ import logging
 import os
 import select
 import signal
+import socket
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Callable
 
@@ -122,6 +123,30 @@ def test_a_script_that_is_known_to_hang_does_not_delay_the_next_one(owner: Owner
     owner.scripts.launch()
     owner.notify("sleep", "600")
     owner.wait(owner.notifier.list_problems)
+    owner.notify("touch", str(owner.directory / "next"))
+    owner.wait((owner.directory / "next").exists)
+
+
+@pytest.mark.parametrize("owner_exits", [False, True], ids=["running agent", "restart"])
+def test_a_slow_script_is_not_terminated_for_another_one_of_its_event(owner: Owner, monkeypatch, owner_exits) -> None:
+    monkeypatch.setattr(helper, "_SOON" if owner_exits else "QUEUE_GRACE", 0.01)
+    owner.scripts.launch()
+    go = owner.directory / "go"
+    owner.notify("timeout", "60", "sh", "-c", f"until [ -e {go} ]; do sleep 0.01; done; echo done >{go}")
+    owner.notifier.run("instance V", "notify", Job(("touch", str(go)), "root", same_event=True))
+    if owner_exits:
+        with socket.fromfd(owner.scripts.fileno(), socket.AF_UNIX, socket.SOCK_SEQPACKET) as line:
+            line.shutdown(socket.SHUT_WR)
+        owner.scripts.results = list
+    owner.wait(lambda: owner.read("go"))
+
+
+def test_a_later_event_still_terminates_a_slow_script(owner: Owner, monkeypatch) -> None:
+    monkeypatch.setattr(helper, "QUEUE_GRACE", 0.01)
+    owner.scripts.launch()
+    owner.notify("sleep", "600")
+    owner.notifier.run("instance V", "notify", Job(("touch", str(owner.directory / "same")), "root", same_event=True))
+    owner.wait((owner.directory / "same").exists)
     owner.notify("touch", str(owner.directory / "next"))
     owner.wait((owner.directory / "next").exists)
 

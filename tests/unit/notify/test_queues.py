@@ -101,3 +101,4 @@ def test_a_failed_notify_master_is_a_problem_while_the_instance_is_master() -> N
     notices.instance(new.instances["NEW"], Notice.BACKUP, "BACKUP", 100)
     assert not notices.notifier.list_problems()
     assert run_in_rounds(jobs) == [["/master"], ["/any"], ["/any"]]
+    assert [job.same_event for job in jobs if job.argv] == [False, True, False]
