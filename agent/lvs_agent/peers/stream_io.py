@@ -192,7 +192,7 @@ class Caller:
         self.stream, self.trouble = None, why
         self._loop.wake(self, self._loop.now() + AGAIN, lambda _now: self._call())
 
-    def anew(self) -> None:
+    def reconnect(self) -> None:
         """Reconnect at once."""
         self.close()
         self.stream = None

@@ -80,7 +80,7 @@ class Streams:
         """Replace that connection at once."""
         caller = self._find_caller(peer)
         if caller is not None:
-            caller.anew()
+            caller.reconnect()
 
     def explain_silence(self, peer: str) -> str:
         """Why a director does not answer."""

@@ -91,12 +91,14 @@ def _own(document: model.Document, block: model.VrrpInstance, used_names: set[st
     prefix = effective.global_defs(document).vmac_prefix or "vrrp"
     usual = f"{prefix}{'6' if family == 6 else ''}.{vrid}"
     if block.use_ipvlan is not None:
-        return _ipvlan(block.use_ipvlan, base, block.use_ipvlan.name or _free(usual, prefix, vrid, used_names))
+        return _ipvlan(
+            block.use_ipvlan, base, block.use_ipvlan.name or _choose_unused_name(usual, prefix, vrid, used_names)
+        )
     places: dict[tuple[str, int], Device] = {}
     line = block.use_vmac
     macs = {4: virtual_mac(4, vrid), 6: virtual_mac(6, vrid)}
     if line is not None:
-        name = line.name or _free(usual, prefix, vrid, used_names)
+        name = line.name or _choose_unused_name(usual, prefix, vrid, used_names)
         if line.mac and not effective.strict(document, block):
             macs[family] = _mac(line.mac, vrid)
         places[base, 0] = Device(name, base, macs[family], group=group(line.group))
@@ -105,7 +107,7 @@ def _own(document: model.Document, block: model.VrrpInstance, used_names: set[st
         kind, on = 6 if ":" in item.address else 4, item.dev or base
         other = on != base or kind != family or line is None
         if other and (item.use_vmac or (block.use_vmac_addr and line is not None)) and (on, kind) not in places:
-            places[on, kind] = Device(_free("", elsewhere, vrid, used_names), on, macs[kind])
+            places[on, kind] = Device(_choose_unused_name("", elsewhere, vrid, used_names), on, macs[kind])
     first = places.get((base, 0))
     unicast = bool(block.unicast_peer)
     return Own(
@@ -150,7 +152,7 @@ def _with_metric(address: Address) -> Address:
     return replace(address, metric=NETWORK_METRIC) if has_network else address
 
 
-def _free(usual: str, prefix: str, vrid: int, used_names: set[str]) -> str:
+def _choose_unused_name(usual: str, prefix: str, vrid: int, used_names: set[str]) -> str:
     """The default name, or the first unused numbered one."""
     counted = (f"{prefix}{number}.{vrid}" for number in itertools.count(1))
     name = next(each for each in itertools.chain([usual] if usual else [], counted) if each not in used_names)

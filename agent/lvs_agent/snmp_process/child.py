@@ -32,7 +32,7 @@ from ..snmp import agentx
 from ..snmp.session import LostError, Session
 from ..snmp.tree import Column, Rows, Tree
 from . import checker_tables, global_tables, notifications, rfc_tables, route_tables, tracking_tables, vrrp_tables
-from .host_io import links, master
+from .host_io import connect_to_master, links
 from .snapshot import KEEPALIVED, Snapshot, StatusParts
 
 if TYPE_CHECKING:
@@ -87,7 +87,7 @@ class Subagent:
         """The virtual servers, including those that the last reload removed, for notifications about their end."""
         self._tree = Tree(())
         self._connection = Connection(
-            loop, "SNMP master agent", master, self._on_connected, self._on_data, self._on_lost
+            loop, "SNMP master agent", connect_to_master, self._on_connected, self._on_data, self._on_lost
         )
         self._session: Session | None = None
         self._statistics = Statistics()

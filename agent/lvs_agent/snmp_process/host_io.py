@@ -17,7 +17,7 @@ _SIOCGIFHWADDR, _IFREQ = 0x8927, 40
 _ETHERNET = (1).to_bytes(2, sys.byteorder)
 
 
-def master(text: str) -> socket.socket:
+def connect_to_master(text: str) -> socket.socket:
     """Start a connection to the master agent. Raises OSError, and ValueError for an invalid address."""
     where = place(text)
     if isinstance(where.address, str):

@@ -156,7 +156,7 @@ class Caller:
         self.stream, self.trouble = None, reason
         self._loop.wake(self, self._loop.now() + AGAIN, self._call)
 
-    def anew(self):
+    def reconnect(self):
         self.close()
         self.stream = None
         self._call()
