@@ -42,7 +42,7 @@ from ..plan import requested, runnable, track_checks
 from ..pool import events as pool_events
 from ..pool import state as pool_state
 from ..system.title_io import rename
-from ..system.watched_files_io import read
+from ..system.watched_files_io import initialise, read
 from . import snmp_events
 from . import status as checker_status
 from .adoption import Adoption
@@ -182,6 +182,8 @@ class Checker:
         self.table.to_remove |= previous_keys & set(current or ()) - self._own_keys()
         self._foreign = self._own_keys() & set(current or ()) - previous_keys - self.table.to_remove
         self.methods.update(self.plan, current)
+        if PREPARED in resume or "services" not in resume:
+            self._initialise_files(is_start=True)
         self._start_pools(current, is_prepared=PREPARED in resume)
         self._sync_settings(self.sync, self.timeouts)
         self._announce()
@@ -247,6 +249,7 @@ class Checker:
             log.info(*line)
         self.loads.configure(self.plan.services, before.services)
         changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
+        self._initialise_files(is_start=False)
         self._reload_pools(before.services, changed)
         old_keys = {key for service in before.services.values() for key in service.keys}
         self.table.to_remove |= old_keys - self._own_keys()
@@ -598,6 +601,16 @@ class Checker:
         return all(
             state.has_run or (suspended is not None and suspended(key)) for key, state, _last in self.runner.results()
         )
+
+    def _initialise_files(self, *, is_start: bool) -> None:
+        """Create the files of FILE_CHECKs that have an init_file. As in keepalived, only a start overwrites one."""
+        if not self.document.track_files:
+            return
+        from ..plan.tracking import plan_checked_files  # noqa: PLC0415 - it imports VRRP and BFD, and few need it
+
+        for name, plan in plan_checked_files(self.document).items():
+            if plan.initial is not None:
+                initialise(name, plan.path, plan.initial, overwrite=is_start and plan.overwrite)
 
     def _down_by_files(self) -> frozenset[CheckKey]:
         """The new FILE_CHECKs that fail by the file's present content, so that their servers do not start as up."""

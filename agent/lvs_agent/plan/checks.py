@@ -20,7 +20,7 @@ from typing import (
     NamedTuple,
 )
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs import table as ipvs
@@ -390,13 +390,6 @@ def failed_checks(service: Service, is_up: Mapping[str, bool]) -> dict[Hashable,
 def unsupported(document: model.Document, path: str) -> list[Finding]:
     """Findings for settings that the checker child does not support; errors if a check would otherwise be missing."""
     findings: list[Finding] = []
-    own_devices = {line.name for one in document.vrrp_instances for line in one.track_file}  # created by the VRRP child
-    own_devices |= {line.name for group in document.vrrp_sync_groups for line in group.track_file}
-    findings += (
-        _finding(path, WARNING, f"track_file {item.name}: init_file is not done, the file has to be there")
-        for item in document.track_files
-        if item.init_file is not None and item.name not in own_devices
-    )
     for block in document.virtual_servers:
         valid_block = None
         for real_server in block.all_servers:

@@ -110,6 +110,15 @@ def list_left_out(document: model.Document, reasons: Mapping[str, str]) -> dict[
     return left_out
 
 
+def plan_checked_files(document: model.Document) -> dict[str, TrackFile]:
+    """Return by name the files that the checker initialises: all but those of the VRRP process."""
+    blocks: list[model.VrrpInstance | model.VrrpSyncGroup] = [*document.vrrp_instances, *document.vrrp_sync_groups]
+    tracked = {line.name for block in blocks for line in block.track_file}
+    return {
+        block.name: _track_file(block) for block in document.track_files if block.file and block.name not in tracked
+    }
+
+
 def _track_file(block: model.TrackFile) -> TrackFile:
     words = block.init_file
     if words is None:

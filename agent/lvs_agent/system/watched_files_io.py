@@ -10,9 +10,12 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
+import logging
 import os
 import struct
 from collections.abc import Collection, Iterable
+
+log = logging.getLogger("lvs-agent")
 
 MAX_READ_SIZE = 128
 """The most bytes to read; a number is shorter."""
@@ -92,17 +95,16 @@ def read(path: str) -> str:
         os.close(descriptor)
 
 
-def initialise(path: str, value: int, *, overwrite: bool) -> None:
-    """Write `value` to the file if it does not exist or may be overwritten. Raises OSError."""
+def initialise(name: str, path: str, value: int, *, overwrite: bool) -> None:
+    """Write `value` to the track_file `name` if it does not exist or may be overwritten. A failure is logged."""
     flags = os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC | (os.O_TRUNC if overwrite else os.O_EXCL)
     try:
-        descriptor = os.open(path, flags, 0o644)
+        with open(os.open(path, flags, 0o644), "wb") as file:
+            file.write(b"%d\n" % value)
     except FileExistsError:
         return
-    try:
-        os.write(descriptor, b"%d\n" % value)
-    finally:
-        os.close(descriptor)
+    except OSError as error:
+        log.error("track_file %s: %s cannot be made: %s", name, path, error.strerror)
 
 
 class Texts:

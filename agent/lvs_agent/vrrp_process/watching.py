@@ -7,7 +7,6 @@ Each loop iteration checks only a few of them, because a host may have thousands
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Callable, Optional
 
@@ -19,8 +18,6 @@ from ..vrrp import processes_io as processes
 if TYPE_CHECKING:
     from ..loop import Loop
     from ..plan.tracking import TrackFile, TrackProcess
-
-log = logging.getLogger("lvs-agent")
 
 EVERY = 1.0
 """Seconds between two checks of all of them."""
@@ -41,15 +38,17 @@ class Files:
         self._plans: Mapping[str, TrackFile] = {}
         self._watch: files.Watch | None = None
         self._reported: set[str] = set()
+        self._is_configured = False
 
     def configure(self, plans: Mapping[str, TrackFile], *, initialise: bool) -> None:
-        """Track these files from now on. initialise: create new ones that have an init_file."""
+        """Track these files from now on. As in keepalived, a reload creates missing ones that have an init_file.
+
+        initialise: this is a start, which creates them too, and may overwrite them.
+        """
         for name, plan in plans.items():
-            if initialise and plan.initial is not None and name not in self._plans:
-                try:
-                    files.initialise(plan.path, plan.initial, overwrite=plan.overwrite)
-                except OSError as error:
-                    log.error("track_file %s: %s cannot be made: %s", name, plan.path, error.strerror)
+            if plan.initial is not None and (initialise or self._is_configured):
+                files.initialise(name, plan.path, plan.initial, overwrite=initialise and plan.overwrite)
+        self._is_configured = True
         before, self._plans = self._plans, plans
         new = {name for name, plan in plans.items() if name not in before or before[name].path != plan.path}
         self._reported = (self._reported & plans.keys()) - new

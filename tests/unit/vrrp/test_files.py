@@ -93,3 +93,18 @@ def test_another_path_of_the_same_name(tracked_file, tmp_path):
         {"F": TrackFile(str(tmp_path / "second")), "G": TrackFile(str(tracked_file[0]))}, initialise=False
     )
     assert sorted(set(updates)) == [("F", 2), ("G", 0)]
+
+
+@pytest.mark.parametrize(
+    ("moment", "before", "after"),
+    [("start", "0", "5"), ("reload", "0", "0"), ("reload", None, "5"), ("new process", "0", "0")],
+)
+def test_init_file_overwrites_only_at_a_start(tmp_path, moment, before, after) -> None:
+    path = tmp_path / "number"
+    if before is not None:
+        path.write_text(before)
+    files = Files(Loop(), lambda *_verdict: None)
+    if moment == "reload":
+        files.configure({}, initialise=True)
+    files.configure({"F": TrackFile(str(path), 5, overwrite=True)}, initialise=moment == "start")
+    assert path.read_text().strip() == after
