@@ -56,7 +56,7 @@ class Memory:
             try:
                 subject, value = json.loads(line)
                 records[str(subject)] = parse(value)
-            except (ValueError, TypeError, LookupError, AttributeError) as error:
+            except (ValueError, TypeError, LookupError, AttributeError, OverflowError, RecursionError) as error:
                 log.warning("a record of the previous process is not used: %s", error)
         self._inherited = ""
         return records

@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import dataclasses
 import itertools
+import json
+import math
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -19,7 +21,7 @@ from lvs_agent.pool.weights import slow_start_share
 
 from .pools import cases, properties
 from .pools.cases import BACKUP, PRIMARIES, SCRIPT, SECOND_VIP, TRACKED, VIP, Case, Step
-from .pools.director import Director, simulated_host
+from .pools.director import RIVAL_PRIORITY, Director, simulated_host
 
 ONE, TWO = PRIMARIES
 MH = "mh-fallback inhibit_on_failure"
@@ -158,6 +160,86 @@ def test_what_is_down_stays_down_without_usable_records(text):
     director.start()
     director.clock.advance(30)
     assert [event[1:] for event in director.seen] == [("quorum", "up"), ("instance", "fault")]
+
+
+@pytest.mark.parametrize("edits", [set(), {"track weight"}], ids=["FAULT", "lower priority"])
+def test_the_replacement_of_a_failing_script_has_to_succeed(edits):
+    director = Director(("track_script",))
+    director.edits, director.faults = frozenset(edits), {SCRIPT: "hang"}
+    director.start()
+    director.clock.advance(60)
+    director.seen.clear()
+    priority = director.vrrp.routers["V"].router.priority
+    director.edit("script")
+    assert director.vrrp.routers["V"].router.priority == priority
+    director.clock.advance(30)
+    assert not director.seen
+    director.faults.clear()
+    director.clock.advance(30)
+    assert director.addresses == {VIP}
+
+
+def test_a_master_keeps_its_vip_when_its_failing_script_is_replaced():
+    director = Director(("track_script",))
+    director.edits, director.faults, director.has_rival = frozenset({"track weight"}), {SCRIPT: "fail"}, False
+    director.start()
+    director.clock.advance(30)
+    director.faults.clear()
+    director.edits = frozenset()
+    director.edit("script")
+    assert director.addresses == {VIP}
+
+
+def test_a_hung_script_stays_down_at_a_restart_with_an_edited_file():
+    director = Director(("track_script",))
+    director.edits, director.faults = frozenset({"track weight"}), {SCRIPT: "hang"}
+    director.start()
+    director.clock.advance(60)
+    director._reports.clear()  # the parent passes on no states of another file
+    director.start()
+    assert director.vrrp.routers["V"].router.priority < RIVAL_PRIORITY
+
+
+@pytest.mark.parametrize("junk", [None, "x", -1, math.inf, math.nan, [], ["x"], {"x": 1}])
+def test_no_damaged_value_of_a_record_crashes_a_process(junk):
+    director = start("floor misc_dynamic preempt_delay slow_start track_check track_script", 15, fail=ONE)
+    for name, text in dict(director.memories).items():
+        for damaged in replace_values(json.loads(text), junk):
+            director.memories[name] = json.dumps(damaged)
+            director.start_process(name)
+            director.clock.advance(1)
+
+
+def replace_values(value, junk):
+    """Yield copies of a JSON value in which one part is junk."""
+    yield junk
+    if isinstance(value, (dict, list)):
+        for key in value if isinstance(value, dict) else range(len(value)):
+            for part in replace_values(value[key], junk):
+                damaged = value.copy()
+                damaged[key] = part
+                yield damaged
+
+
+def test_init_file_is_done_for_a_file_check(tmp_path, monkeypatch):
+    path = tmp_path / "number"
+    text = f"track_file F {{\nfile {path}\nweight 0\ninit_file 1 overwrite\n}}\n"
+    text += (
+        f"virtual_server {VIP} 80 {{\nprotocol TCP\nreal_server {ONE} 80 {{\nFILE_CHECK {{\ntrack_file F\n}}\n}}\n}}\n"
+    )
+    monkeypatch.setattr(cases, "write_file", lambda _features, _edits: text)
+    director = Director(("a file of this test",))
+    director.faults = {ONE: "fail"}
+    path.write_text("0\n")
+    director.start()
+    assert (path.read_text(), director.weights) == ("1\n", {})
+    path.write_text("0\n")
+    director.start()
+    director.edit("other")
+    assert path.read_text() == "0\n"
+    path.unlink()
+    director.edit("other")
+    assert path.read_text() == "1\n"
 
 
 def test_an_edit_that_repairs_a_check_brings_the_server_back_at_once():

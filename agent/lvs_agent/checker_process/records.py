@@ -8,6 +8,8 @@ import zlib
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, cast
 
+from ..checks.protocols.grpc import GrpcCheck
+from ..checks.protocols.http import Headers, HttpCheck
 from ..pool.weights import LoadEffect
 
 if TYPE_CHECKING:
@@ -81,7 +83,12 @@ def list_checks(server: Server) -> frozenset[CheckKey]:
 
 def digest_check(key: CheckKey) -> int:
     """Return a number that is the same in every process. A check with another number counts as edited."""
-    return zlib.crc32(ascii((key.check, key.copy)).encode())
+    headers: list[Headers] = []  # they are secret, and so not in the text of a check
+    if isinstance(key.check, HttpCheck):
+        headers = [url.headers for url in key.check.urls if url.headers]
+    elif isinstance(key.check, GrpcCheck) and key.check.headers:
+        headers = [key.check.headers]
+    return zlib.crc32(ascii((key.check, key.copy, *headers)).encode())
 
 
 class Recorder:

@@ -23,7 +23,8 @@ if TYPE_CHECKING:
 SAVE_DELAY = 0.0005
 """Seconds for each router and tracked object from a change until it is saved, so that a failover comes first."""
 _SUBJECT = "routers"
-_KEPT_KINDS = ("script", "process", "bfd", "check", "packet filter")
+_EXAMINED_KINDS = ("script", "process", "bfd", "check")
+_KEPT_KINDS = (*_EXAMINED_KINDS, "packet filter")
 """The others, interfaces and files, are read at once."""
 
 
@@ -68,6 +69,34 @@ def infer_record(instances: Mapping[str, Instance], states: Mapping[str, str]) -
     return Record([(kind, name, None) for kind, name in sorted(suspects - cleared)], {}, {}, {})
 
 
+def list_replacements(
+    routers: Mapping[str, VirtualRouter], instances: Mapping[str, Instance], verdicts: track.Verdicts
+) -> set[tuple[str, str]]:
+    """Return the objects that a reload adds in place of failing ones, and that therefore have to succeed first.
+
+    One that a master or another instance tracks too is left out, because that one would lose its VIPs.
+    routers: those that continue, under their new names and with their old plans.
+    """
+    replacements: set[tuple[str, str]] = set()
+    others: set[tuple[str, str]] = set()
+    for name, router in routers.items():
+        keys = {(line.kind, line.name) for line in instances[name].tracked}
+        removed = [line for line in _list_examined(router.plan) if (line.kind, line.name) not in keys]
+        was_failing = any(track.is_failing(line, verdicts.get((line.kind, line.name))) for line in removed)
+        for line in _list_examined(instances[name]):
+            if was_failing and router.router.state is not State.MASTER and not line.reverse:
+                replacements.add((line.kind, line.name))
+            else:
+                others.add((line.kind, line.name))
+    for name in instances.keys() - routers.keys():
+        others.update((line.kind, line.name) for line in instances[name].tracked)
+    return replacements - others - verdicts.keys()
+
+
+def _list_examined(instance: Instance) -> list[track.Tracked]:
+    return [line for line in instance.tracked if line.kind in _EXAMINED_KINDS]
+
+
 class Continuity:
     """Restores the previous process's record, and keeps that of this process."""
 
@@ -83,10 +112,14 @@ class Continuity:
         self._is_save_due = False
 
     def recall(self, instances: Mapping[str, Instance], states: Mapping[str, str]) -> None:
-        """Continue from the previous process, before anything is tracked. states: its last report, if there was one."""
-        if not states:
-            return
+        """Continue from the previous process, before anything is tracked.
+
+        states: its last report. Empty if there was none or it served another file; then only failures continue.
+        """
         record = self._memory.recall(parse_record).get(_SUBJECT) or infer_record(instances, states)
+        if not states:
+            failures = [(kind, name, up) for kind, name, up in record.verdicts if up == 0 and kind in _EXAMINED_KINDS]
+            record = Record(failures, record.scores, {}, {})
         self._notified, self._failbacks, self._last_states = record.notified, record.failbacks, states
         for kind, name, verdict in record.verdicts:
             self._tracking.verdicts[kind, name] = verdict

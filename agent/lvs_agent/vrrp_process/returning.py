@@ -152,7 +152,7 @@ class Returning:
         if name in self._holds:
             self._store(name, replace(self._holds[name], not_before=not_before))
 
-    def asked(self, names: Collection[str]) -> None:
+    def on_operator_request(self, names: Collection[str]) -> None:
         """An operator's request for these routers replaces their delay."""
         for name in names:
             self._step(name, machine.Event.OPERATOR)

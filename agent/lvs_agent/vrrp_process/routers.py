@@ -44,7 +44,7 @@ from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
 from . import carry_over
 from .address_log import log_addresses
-from .continuity import Continuity
+from .continuity import Continuity, list_replacements
 from .instance import VirtualRouter
 from .kernel_view import KernelView
 from .last_resort import LastResort
@@ -106,7 +106,6 @@ class Routers:
         self.returning = Returning(loop, self.routers, self._deliver, send_to_parent)
         self.continuity = Continuity(loop, memory, self.routers, self.tracking, self.returning)
         self.tracking.on_score = self.returning.on_change = self.continuity.save_soon
-        asked = self.returning.asked
         self.mastership = Mastership(
             loop,
             Ports(
@@ -115,7 +114,7 @@ class Routers:
                 lambda name: self.members.get(name, (name,)),
                 self._deliver,
                 send_to_parent,
-                asked,
+                self.returning.on_operator_request,
             ),
         )
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
@@ -204,6 +203,7 @@ class Routers:
         self.returning.replace_holds({names[name]: hold for name, hold in holds.items() if name in names})
         self.plan, self.members = plan, plan.members
         self._configure_host()
+        self.tracking.presume_down(list_replacements(self.routers, plan.instances, self.tracking.verdicts))
         self._configure_tracking(presumed=True)
         self.notices.configure(plan, names)
         new = tuple(name for name in plan.instances if name not in self.routers)

@@ -10,7 +10,7 @@ verdict on a router.
 from __future__ import annotations
 
 import logging
-from collections.abc import Hashable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
@@ -92,6 +92,13 @@ class Tracking:
         self._processes.configure(plan.processes, presumed=presumed, known=self._list_verdicts("process"))
         self._bfd_states.configure(plan.bfd_sessions, presumed=presumed, known=self._list_verdicts("bfd"))
 
+    def presume_down(self, keys: Iterable[tuple[str, str]]) -> None:
+        """Let these objects of the next plan begin as down, unless they continue a renamed one."""
+        for kind, name in keys:
+            self.verdicts[kind, name] = 0
+            if kind == "script":
+                self.scores[name] = track.Hysteresis(1, 1, verdict=False)
+
     def _list_verdicts(self, kind: str) -> dict[str, track.Verdict]:
         return {key[1]: verdict for key, verdict in self.verdicts.items() if key[0] == kind}
 
@@ -153,7 +160,7 @@ class Tracking:
         """Evaluate finished scripts: (ident of the job, status). outputs: what they printed, by ident.
 
         As in keepalived, a script that could not be started does not count as failed: it existed when the file was
-        loaded, and a package upgrade that replaces it must not stop every director.
+        loaded, and a package upgrade that replaces it must not stop every director. Nor does it end a failure.
         """
         changed = False
         for ident, status in results:
@@ -168,6 +175,8 @@ class Tracking:
             if status != self._exit_statuses.get(name):
                 log.info("script %s %s", name, _how(status))
                 self._exit_statuses[name] = status
+            if status == NOT_STARTED and self.scores[name].verdict is False:
+                continue
             score = track.after_result(self.scores[name], success=status in (0, NOT_STARTED))
             if score != self.scores[name]:
                 self.scores[name] = score

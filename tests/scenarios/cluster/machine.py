@@ -247,7 +247,7 @@ class Machine:
         world.routers[self.name] = replace(create(node.settings), faults=frozenset(() if node.linked else {"link"}))
         self.returning = Returning(self.vrrp, routers, world.give, self.send)
         self.returning.wait = PEER_WAIT if world.linked else 0.0
-        ports = Ports(routers, dict, lambda name: (name,), world.give, self.send, self.returning.asked)
+        ports = Ports(routers, dict, lambda name: (name,), world.give, self.send, self.returning.on_operator_request)
         self.mastership = Mastership(self.vrrp, ports)
         self.mastership.resume(self._requests)
         self.last_resort = LastResort(

@@ -191,8 +191,9 @@ def _write_vrrp(features, edits):
     lines, tracked, conditions = [], [], []
     tracked_name = "renamed" if "name" in edits else "web"
     if "track_script" in features:
-        lines += _block(f"vrrp_script {tracked_name}", "script /bin/true", *timing)
-        tracked += _block("track_script", f"{tracked_name} weight {-60 if 'track weight' in edits else 0}")
+        script_name, command = ("other", "/bin/echo") if "script" in edits else (tracked_name, "/bin/true")
+        lines += _block(f"vrrp_script {script_name}", f"script {command}", *timing)
+        tracked += _block("track_script", f"{script_name} weight {-60 if 'track weight' in edits else 0}")
     if "track_check" in features:
         conditions += _block("TCP_CHECK", "connect_port 8080")
     if "quorum_of" in features:

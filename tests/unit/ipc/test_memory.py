@@ -96,6 +96,18 @@ def test_the_replacement_of_a_failed_check_has_to_succeed(checks, failed_ports):
     assert sorted(key.check.endpoint.port for key in state.server_states[SERVER].failed) == failed_ports
 
 
+@pytest.mark.parametrize("failing", ["a", "b"])
+def test_checks_that_differ_only_in_a_header_keep_their_own_verdicts(failing):
+    check = "HTTP_GET {{\nurl {{\npath /\n@lvs_agent header X-Site {}\n}}\n}}\n"
+    checks = check.format("a") + check.format("b")
+    text = f"virtual_server 192.0.2.1 80 {{\nprotocol TCP\nreal_server 10.0.0.1 80 {{\n{checks}}}\n}}\n"
+    (service,) = plan_checks.plan(conf.read(text, "f").document).services.values()
+    (key,) = (key for key in service.pool.by_key[SERVER].checks if key.check.urls[0].headers[0][1] == failing)
+    record = Recorder(bool).record_pool(service, pool_state.initial_state(service.pool, {SERVER: frozenset({key})})[0])
+    adoption = Adoption({service.name: record}, [service.name], frozenset(), lambda _key: None)
+    assert adoption.begin_pool(service)[0].server_states[SERVER].failed == {key}
+
+
 @pytest.mark.parametrize("new_name", ["a", "b"])
 @pytest.mark.parametrize(
     ("kind", "block"),

@@ -150,7 +150,7 @@ def test_back_from_a_fault() -> None:
 def test_what_the_operator_asks_for_counts() -> None:
     host = Host().start()
     host.run(2.5)
-    host.returning.asked(["V"])
+    host.returning.on_operator_request(["V"])
     host.give("V", PlannedTakeOver())
     host.returning.returned(switch=False)
     assert host.one.router.priority == 254

@@ -35,6 +35,7 @@ def verdicts(tracking: Tracking, jobs: list[Job], *results: tuple) -> list:
     [
         pytest.param([], 1, [(0, 1)], [0], id="its own"),
         pytest.param([], 1, [(0, NOT_STARTED), (0, 1)], [1, 0], id="one that could not be started says nothing"),
+        pytest.param([], 1, [(0, 1), (0, NOT_STARTED), (0, 0)], [0, 0, 1], id="nor does it end a failure"),
         pytest.param([{"S": script("b")}], 2, [(0, 1), (1, 1)], [1, 0], id="changed: the run before does not count"),
         pytest.param([{"S": script("b")}, {"S": script("a")}], 3, [(0, 1), (1, 1), (2, 1)], [1, 1, 0], id="and back"),
         pytest.param([{}, {"S": script("a")}], 2, [(0, 1), (1, 1)], [1, 0], id="gone and there again"),
