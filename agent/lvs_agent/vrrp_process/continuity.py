@@ -118,7 +118,7 @@ class Continuity:
         """
         record = self._memory.recall(parse_record).get(_SUBJECT) or infer_record(instances, states)
         if not states:
-            failures = [(kind, name, up) for kind, name, up in record.verdicts if up == 0 and kind in _EXAMINED_KINDS]
+            failures = [entry for entry in record.verdicts if entry[0] in _EXAMINED_KINDS and entry[2] == 0]
             record = Record(failures, record.scores, {}, {})
         self._notified, self._failbacks, self._last_states = record.notified, record.failbacks, states
         for kind, name, verdict in record.verdicts:
