@@ -18,6 +18,7 @@ parts:
     # Each path is a job. The slowest directories are listed so that they run beside the rest.
     paths: [tests/unit, tests/unit/conf, tests/unit/checks, tests/unit/parent, tests/unit/peers, tests/playbooks, tests/packaging, tests/runner]
     lane: pure
+    setup: [venv216]
   scenarios: {title: simulations, paths: [tests/scenarios], lane: background}
   unit39:
     title: unit tests and simulations on Python 3.9
@@ -29,7 +30,7 @@ parts:
     runs: {ci: quick, all: all}
 
   hosts: {title: site.yml on whole hosts, paths: [tests/lab/site], lane: hosts, needs: [hosts], setup: [image]}
-  change: {title: a change as one transaction, paths: [tests/lab/transaction], lane: hosts, needs: [hosts], setup: [image]}
+  change: {title: a change as one transaction, paths: [tests/lab/transaction], lane: hosts, needs: [hosts], setup: [image, venv216]}
   ufw: {title: every method through ufw in QEMU, paths: [tests/lab/ufw], lane: hosts, needs: [hosts], setup: [image, qemu, firewalls]}
   boots: {title: whole hosts and their systemd units, paths: [tests/lab/whole_hosts], lane: hosts, needs: [hosts], setup: [image]}
 
@@ -83,7 +84,7 @@ parts:
     paths: [tests/lab/plays]
     lane: alone
     needs: [hosts]
-    setup: [venv, image, ldirectord, cloudinit, qemu]
+    setup: [venv, venv216, image, ldirectord, cloudinit, qemu]
   pools: {title: "a storm of failing checks, every limit, drains, alerts", paths: [tests/lab/pools], lane: alone}
   readme:
     title: the README's commands on a fresh Debian 12 and 13

@@ -34,7 +34,7 @@ def play(cluster: Cluster, checkout: Path, weight: int) -> tuple[str, ...]:
         text = text.replace(f"{name}:", f"{name}: {{lvs_address: {cluster.hosts[name].address}}}")
     (cluster.folder / "demo.yml").write_text(text)
     command = [str(ROOT / ".venv/bin/ansible-playbook"), playbook, "-T", "60"]
-    command += ["-i", f"{cluster.folder}/inventory.ini", "-i", f"{cluster.folder}/demo.yml"]
+    command += ["-i", f"{cluster.folder}/root.ini", "-i", f"{cluster.folder}/demo.yml"]
     command += ["-e", json.dumps({"weight": weight, "director_confirm_within": 90, "ansible_pipelining": True})]
     environment = {**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_COLLECTIONS_PATH": f"{checkout}/.ansible/collections"}
     began, before = time.monotonic(), sum(os.times()[2:4])

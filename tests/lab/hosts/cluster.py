@@ -8,8 +8,9 @@ file over one image (see build-image) that it keeps: `kill` is a power cut, `boo
 as the cut left it. Every host is a pid namespace of its own, and all end by themselves after the
 cluster's time to live.
 
-A cluster is a folder: cluster.json, inventory.ini (for Ansible), ssh_config, and a folder for each
-host with its disk and console.log.
+A cluster is a folder: cluster.json, ssh_config, the inventories for Ansible, and a folder for each
+host with its disk and console.log. With inventory.ini Ansible logs in as ops and uses sudo, with
+root.ini as root.
 """
 
 from __future__ import annotations
@@ -32,6 +33,8 @@ HERE = Path(__file__).resolve().parent
 TTL = 3600  # s, after which a forgotten cluster ends by itself
 PATH_LIMIT = 70  # characters of a cluster's folder: a Unix socket's path has 108, ssh adds 17 to a shared connection's
 BOOT_LIMIT = 400  # s from power on to sshd's banner
+LOGINS = {"inventory.ini": ("ansible_user=ops", "ansible_become=true"), "root.ini": ("ansible_user=root",)}
+USERS = ("root", "ops")
 
 ASK_BANNER = """
 import socket, sys
@@ -110,7 +113,7 @@ class Cluster:
         return cluster
 
     def write_ssh(self) -> None:
-        """ssh_config and inventory.ini. Only this ssh_config knows the names NAME.lab.invalid: a command that
+        """ssh_config and inventories. Only this ssh_config knows the names NAME.lab.invalid: a command that
         lacks it fails, rather than sending packets to this machine's default gateway. It knows the addresses too,
         for inventories that have them."""
         lines: list[str] = []
@@ -119,7 +122,7 @@ class Cluster:
             lines += [
                 f"Host {name} {name}.lab.invalid {host.address}",
                 f"  ProxyCommand {proxy}",
-                f"  ControlPath {self.folder}/{name}/ssh",
+                f"  ControlPath {self.folder}/{name}/%r",
                 f"  IdentityFile {self.images[host.release]}/id_lab",
             ]
         lines += ["Host *", "  User root", "  ControlMaster auto", "  ControlPersist 60", "  ConnectTimeout 60"]
@@ -131,10 +134,16 @@ class Cluster:
             "  LogLevel ERROR",
         ]
         (self.folder / "ssh_config").write_text("\n".join(lines) + "\n")
-        inventory = [f"{name} ansible_host={name}.lab.invalid" for name in self.hosts]
-        inventory += ["[all:vars]", "ansible_user=root", "ansible_python_interpreter=/usr/bin/python3"]
-        inventory += [f"ansible_ssh_args=-F {self.folder}/ssh_config"]
-        (self.folder / "inventory.ini").write_text("\n".join(inventory) + "\n")
+        for file, login in LOGINS.items():
+            inventory = [f"{name} ansible_host={name}.lab.invalid" for name in self.hosts]
+            inventory += ["[all:vars]", *login, "ansible_python_interpreter=/usr/bin/python3"]
+            inventory += [f"ansible_ssh_args=-F {self.folder}/ssh_config"]
+            (self.folder / file).write_text("\n".join(inventory) + "\n")
+
+    def choose_inventory(self, checkout: Path) -> Path:
+        """Return the inventory for the plays of a checkout. Earlier versions fail if sudo prints a warning."""
+        is_this_version = checkout.resolve() == HERE.parents[2]
+        return self.folder / ("inventory.ini" if is_this_version else "root.ini")
 
     def inside(self, command: Sequence[str]) -> list[str]:
         """The command line that runs `command` in the cluster's network namespace, as the client."""
@@ -150,7 +159,7 @@ class Cluster:
         return done
 
     def ssh(self, name: str, command: str, check: bool = True) -> subprocess.CompletedProcess[str]:
-        """Run a shell command on a host, with its output captured; one connection is kept open for a host."""
+        """Run a shell command on a host as root, with its output captured; the connection is kept open."""
         done = subprocess.run(
             ["ssh", "-F", f"{self.folder}/ssh_config", name, command],
             stdin=subprocess.DEVNULL,
@@ -238,12 +247,13 @@ class Cluster:
     def kill(self, name: str) -> None:
         """Cut a host's power; returns when it is gone."""
         self._program(name).kill()
-        if (self.folder / name / "ssh").exists():
-            self._forget(name)
+        for user in USERS:
+            if (self.folder / name / user).exists():
+                self._forget(name, user)
 
-    def _forget(self, name: str) -> None:
-        """End the shared ssh connection to a host that is gone: the next boot is asked anew."""
-        command = ["ssh", "-F", f"{self.folder}/ssh_config", "-O", "exit", name]
+    def _forget(self, name: str, user: str) -> None:
+        """End a shared ssh connection to a host that is gone: the next boot is asked anew."""
+        command = ["ssh", "-F", f"{self.folder}/ssh_config", "-O", "exit", "-l", user, name]
         subprocess.run(command, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=False)
 
     def down(self) -> None:

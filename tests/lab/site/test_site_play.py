@@ -48,6 +48,7 @@ class Play:
         settings = {
             "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_TIMEOUT": "60",
+            **pages.LOGIN,
             "ANSIBLE_SSH_ARGS": f"-F {cluster.folder}/ssh_config",
         }
         done = subprocess.run(

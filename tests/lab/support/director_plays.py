@@ -13,9 +13,9 @@ import os
 import re
 import signal
 import subprocess
-import sys
 from pathlib import Path
 
+from testrun.oldest_ansible import build_playbook_command
 from topology import HostSpec, Topology
 
 ROOT = Path(__file__).parents[3]
@@ -68,9 +68,10 @@ print(longest, digest() == good)
 class Play:
     """One run of a playbook; started, then waited for by whatever asks for its result."""
 
-    def __init__(self, cluster, name, *arguments, inventory=INVENTORY, root=ROOT, **variables):
-        command = [sys.executable, "-m", "ansible", "playbook", str(root / f"playbooks/{name}.yml"), "--diff"]
-        command += ["-i", f"{cluster.folder}/inventory.ini", "-i", str(inventory), *arguments]
+    def __init__(self, cluster, name, *arguments, inventory=INVENTORY, root=ROOT, oldest_ansible=False, **variables):
+        """root: the checkout that is played from. oldest_ansible: the test needs the mark needs_oldest_ansible."""
+        command = [*build_playbook_command(oldest=oldest_ansible), str(root / f"playbooks/{name}.yml"), "--diff"]
+        command += ["-i", str(cluster.choose_inventory(root)), "-i", str(inventory), *arguments]
         environment = dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_FORCE_COLOR="0")
         environment["ANSIBLE_COLLECTIONS_PATH"] = f"{root}/.ansible/collections"
         self.process = subprocess.Popen(

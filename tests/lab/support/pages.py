@@ -19,6 +19,8 @@ SITE = ROOT / "docs"
 HOWTO = SITE / "howto"
 FENCE = re.compile(r"^( *)(`{3,})(.*?)\n(.*?)^\1\2$", re.MULTILINE | re.DOTALL)
 RECAP = re.compile(r"^(\w+)\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
+LOGIN = {"ANSIBLE_REMOTE_USER": "ops", "ANSIBLE_BECOME": "1"}
+"""The lab's login, for the inventories of pages, which name none."""
 
 
 class Block(NamedTuple):
@@ -90,6 +92,7 @@ class User:
         path = f"{home}/bin:{Path(sys.executable).parent}:{os.environ['PATH']}"
         self.environment = {
             **inherited,
+            **LOGIN,
             "HOME": str(home),
             "PATH": path,
             "ANSIBLE_NOCOLOR": "1",

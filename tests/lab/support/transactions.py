@@ -34,16 +34,16 @@ class Site:
         variables = {"director_confirm_within": 30 * SLOWER, "ansible_timeout": 60, **self.variables, **changes}
         return Play(self.cluster, name, *arguments, inventory=self.inventory, root=self.root, **variables)
 
-    def change(self, **changes):
+    def change(self, *, oldest_ansible=False, **changes):
         """Play the site with these variables, which must succeed. Returns the output."""
-        play = self.start(**changes)
+        play = self.start(oldest_ansible=oldest_ansible, **changes)
         assert play.good, play.output + self.journals()
         self.variables.update(changes)
         return play.output
 
     def journals(self):
         """What the directors have logged last, without the lines of ssh and Ansible."""
-        command = "journalctl -n 400 --no-pager | grep -vE 'sshd|ansible-|[sS]ession' | tail -n 60"
+        command = "journalctl -n 400 --no-pager | grep -vE 'sshd|sudo|ansible-|[sS]ession' | tail -n 60"
         return "".join(f"\n--- {name}\n{text}" for name, text in zip(self.directors, self.run(command)))
 
     def run(self, command):

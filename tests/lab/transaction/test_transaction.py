@@ -13,6 +13,7 @@ import pytest
 from cluster import Cluster
 from director_plays import serve
 from netns import SLOWER
+from testrun.oldest_ansible import needs_oldest_ansible
 from topology import DEMO
 from transactions import Site
 
@@ -66,9 +67,10 @@ def test_a_rollback_is_joint_too_and_includes_the_real_servers(site):
     assert all("virtual_router_id 51" in text for text in site.read("/etc/keepalived/keepalived.conf"))
 
 
+@needs_oldest_ansible
 def test_a_script_that_only_the_master_rejects_is_reverted_everywhere(site):
     before = site.revision(), site.read("/etc/keepalived/check.sh")
-    play = site.start(check='test "$(hostname)" != d1')
+    play = site.start(check='test "$(hostname)" != d1', oldest_ansible=True)
     assert not play.good, play.output
     assert f"d2: revision {before[0]} (reverted)" in play.output, play.output
     assert (site.revision(), site.read("/etc/keepalived/check.sh")) == before
@@ -105,7 +107,7 @@ def test_a_rerun_after_an_interruption_ends_on_one_revision(site):
         play = site.start(servers=["r2"])
         site.wait_for_state("d1", "watching")
         play.kill()
-        assert site.cluster.ssh("d1", "find .ansible/tmp -type f -name sent").stdout == ""
+        assert site.cluster.ssh("d1", "find /root /home/ops -type f -name sent").stdout == ""
         assert "an earlier change was not confirmed: it was finished first" in site.change(servers=["r2"])
     site.revision()
     assert site.prepared() == ["r2"]
