@@ -7,14 +7,14 @@
 # drain_state=maintenance it does not wait. drain_state=serving returns the server to service. drain_server is an address, or
 # the name of a host in the inventory whose addresses are in lvs_address or ansible_host.
 # Directors of other clusters, which do not have the server, are not changed. Nothing is changed if no director has the
-# server, or if one of the directors refuses.
+# server, or if one of the directors refuses. A director that is dead or broken fails alone.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
 
 - name: Drain a real server, or return it to service
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
-  max_fail_percentage: 0
   vars:
     drain_known: "{{ hostvars[drain_server] | default({}) }}"
     drain_addresses: "{{ drain_known.lvs_address | default(drain_known.ansible_host | default(drain_server)) }}"
@@ -29,12 +29,20 @@
       check_mode: true
       register: drain_seen
       changed_when: false
-      failed_when: drain_seen is failed and drain_seen.real_servers is not defined
+      failed_when: drain_seen is failed and drain_seen.real_servers is not defined and drain_seen.refused is not defined
 
     - name: Refuse a server that no director has
       ansible.builtin.fail:
         msg: "{{ drain_seen.msg }}"
       when: drain_answers | rejectattr('real_servers', 'defined') | list == []
+
+    - name: Stop if a director refuses
+      ansible.builtin.fail:
+        msg: >-
+          {% for host in ansible_play_hosts if hostvars[host].drain_seen.refused is defined
+          %}{{ host }}: {{ hostvars[host].drain_seen.msg }}; {% endfor %}nothing was changed
+      when: drain_answers | selectattr('refused', 'defined') | list != []
+      run_once: true
 
     - name: Change the state of the real server
       lvs.cluster.real_server_state: *drain_asked

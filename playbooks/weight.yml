@@ -5,14 +5,14 @@
 # Gives a real server another weight than the description does, on all directors, until it is reset. weight_server is an
 # address, or the name of a host in the inventory whose addresses are in lvs_address or ansible_host.
 # Directors of other clusters, which do not have the server, are not changed. Nothing is changed if no director has the
-# server, or if one of the directors refuses, as one that runs keepalived does.
+# server, or if one of the directors refuses, as one that runs keepalived does. A director that is dead or broken fails alone.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
 
 - name: Set the weight of a real server, or reset it
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
-  max_fail_percentage: 0
   vars:
     weight_known: "{{ hostvars[weight_server] | default({}) }}"
     weight_addresses: "{{ weight_known.lvs_address | default(weight_known.ansible_host | default(weight_server)) }}"
@@ -35,12 +35,20 @@
       check_mode: true
       register: weight_seen
       changed_when: false
-      failed_when: weight_seen is failed and weight_seen.real_servers is not defined
+      failed_when: weight_seen is failed and weight_seen.real_servers is not defined and weight_seen.refused is not defined
 
     - name: Refuse a server that no director has
       ansible.builtin.fail:
         msg: "{{ weight_seen.msg }}"
       when: weight_answers | rejectattr('real_servers', 'defined') | list == []
+
+    - name: Stop if a director refuses
+      ansible.builtin.fail:
+        msg: >-
+          {% for host in ansible_play_hosts if hostvars[host].weight_seen.refused is defined
+          %}{{ host }}: {{ hostvars[host].weight_seen.msg }}; {% endfor %}nothing was changed
+      when: weight_answers | selectattr('refused', 'defined') | list != []
+      run_once: true
 
     - name: Change the weight of the real server
       lvs.cluster.real_server_weight: *weight_asked

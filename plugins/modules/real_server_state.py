@@ -96,6 +96,10 @@ active:
   description: The number of active connections that the server still has.
   type: int
   returned: success
+refused:
+  description: This director has the server and works, but refuses. No other director should carry out the request.
+  type: bool
+  returned: the request is refused
 real_servers:
   description: The real servers of this director, if it does not have the requested one.
   type: list
@@ -154,7 +158,7 @@ def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) ->
         plan.drain(rows, plan.matching_rows(rows, target), {}, module.params["floor"]) if draining else plan.Plan()
     )
     if planned.refused:
-        module.fail_json(msg="\n".join(planned.refused))
+        module.fail_json(msg="\n".join(planned.refused), refused=True)
     if not module.check_mode:
         send_to_agent(module, todo, draining)
     words = ("serving", "drained") if draining else ("drained", "serving")
@@ -197,7 +201,7 @@ def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
             module.warn(line)
         files = {path: texts for path, texts in files.items() if texts[0] != texts[1]}
     if planned.refused:
-        module.fail_json(msg="\n".join(planned.refused))
+        module.fail_json(msg="\n".join(planned.refused), refused=True)
     program = module.get_bin_path("ipvsadm", required=bool(planned.changes))  # type: ignore[no-untyped-call]
     if not module.check_mode:
         servers = [entry.place[1] for entry in pool_entries if target.matches(entry.place[1], entry.place[0])]

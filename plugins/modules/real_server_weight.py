@@ -58,6 +58,10 @@ weights:
   type: dict
   returned: success
   sample: {"192.0.2.11": 5}
+refused:
+  description: This director has the server and works, but refuses. No other director should carry out the request.
+  type: bool
+  returned: the request is refused
 real_servers:
   description: The real servers of this director, if it does not have the requested one.
   type: list
@@ -72,6 +76,7 @@ from typing import TYPE_CHECKING
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import plan, records_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
+from ansible_collections.lvs.cluster.plugins.module_utils.health.facts_io import list_engines
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
 if TYPE_CHECKING:
@@ -83,7 +88,9 @@ def refuse(module: AnsibleModule, places: list[plan.Place], target: plan.Target,
     unknown = plan.unknown(places, target)
     if unknown:
         module.fail_json(msg=unknown, real_servers=list(dict.fromkeys(server for _service, server in places)))
-    module.fail_json(msg=reason)
+    if list_engines():
+        module.fail_json(msg=reason, refused=True)
+    module.fail_json(msg="no engine runs on this director: start it, and set the weight again")
 
 
 def list_places_of_file() -> list[plan.Place]:
@@ -101,11 +108,13 @@ def send_requests(module: AnsibleModule, names: list[str], *, dry_run: bool) -> 
     weight = module.params["weight"] if module.params["state"] == "present" else None
     answers = {}
     for name in names:
-        answer = ask_agent("weight", server=name, weight=weight, dry_run=dry_run) or {"error": "no answer"}
-        if answer.get("ok"):
+        answer = ask_agent("weight", server=name, weight=weight, dry_run=dry_run)
+        if not answer:
+            module.fail_json(msg=f"the agent did not change the weight of {name}: no answer")
+        elif answer.get("ok"):
             answers[name] = answer
         elif not answer.get("unknown"):
-            module.fail_json(msg=f"the agent did not change the weight of {name}: {answer.get('error')}")
+            module.fail_json(msg=f"the agent did not change the weight of {name}: {answer.get('error')}", refused=True)
     return answers
 
 
