@@ -6,6 +6,7 @@
 # (by default `adopted`), and shows what the site playbook would change with that inventory.
 - name: Describe an existing cluster
   hosts: all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

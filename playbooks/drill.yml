@@ -8,6 +8,7 @@
 - name: Drill
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
     + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

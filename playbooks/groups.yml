@@ -4,6 +4,7 @@
 # it can then use the groups that lvs_directors_group and lvs_real_servers_group name.
 - name: Find the directors in the inventory
   hosts: all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tags: always

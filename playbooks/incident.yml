@@ -10,6 +10,7 @@
 
 - name: Report what happened on the directors
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Read what the directors logged

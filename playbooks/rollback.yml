@@ -8,6 +8,7 @@
 
 - name: Inspect the directors
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   tags: always
@@ -18,6 +19,7 @@
 
 - name: End the change of an interrupted play
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'pending') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
@@ -38,6 +40,7 @@
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
     + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
     + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   ignore_unreachable: true
   tags: always
@@ -67,6 +70,7 @@
 
 - name: Roll the directors back, a failing master first and a serving one last
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'turns') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
@@ -106,6 +110,7 @@
 
 - name: Check that clients are still served
   hosts: "{{ (none if ansible_check_mode else hostvars | default(none)) | lvs.cluster.change_plan(groups, 'judged') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   ignore_unreachable: true
   tags: directors
@@ -128,6 +133,7 @@
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
     + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
     + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   ignore_unreachable: true
   tags: [directors, real_servers]

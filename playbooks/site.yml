@@ -13,6 +13,7 @@
 # Tags: real_servers, directors.
 - name: Check the clusters on the controller
   hosts: all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tags: always
@@ -25,6 +26,7 @@
 
 - name: Inspect the directors
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   tags: always
@@ -34,6 +36,7 @@
 
 - name: End the change of an interrupted play
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'pending') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
@@ -57,6 +60,7 @@
 
 - name: Send a new version of the agent
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'receivers') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   ignore_unreachable: true
   tags: directors
@@ -69,6 +73,7 @@
 
 - name: Set up the directors, those that hold no address first
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'turns') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: "{{ hostvars | lvs.cluster.change_plan(groups, 'batch') if hostvars is defined else 1 }}"
@@ -106,6 +111,7 @@
 
 - name: Check that clients are still served
   hosts: "{{ (none if ansible_check_mode else hostvars | default(none)) | lvs.cluster.change_plan(groups, 'judged') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   ignore_unreachable: true
   tags: directors

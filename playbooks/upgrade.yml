@@ -9,6 +9,7 @@
 
 - name: Check the clusters on the controller
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   vars_files: [vars/health.yml]
@@ -26,6 +27,7 @@
 
 - name: Upgrade the directors that hold no address
   hosts: lvs_now_backups
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
@@ -36,6 +38,7 @@
 # If both run keepalived, or if the move fails, an ordinary planned failover follows.
 - name: Upgrade the directors that hold addresses
   hosts: lvs_now_masters
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
@@ -99,6 +102,7 @@
 
 - name: Report whether the clusters serve
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/health.yml]
   vars:

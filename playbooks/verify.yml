@@ -6,6 +6,7 @@
 # reached is no failure as long as the others serve.
 - name: Check the clusters on the controller
   hosts: all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -16,6 +17,7 @@
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
     + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
     + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   ignore_unreachable: true
   vars_files: [vars/health.yml]

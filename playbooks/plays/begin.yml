@@ -3,6 +3,7 @@
 # The plays of `site` and `rollback` before any director changes.
 - name: Plan the change
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   tags: always
@@ -18,6 +19,7 @@
 
 - name: Prepare the real servers, including directors that are also real servers
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'real_servers') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   tags: real_servers

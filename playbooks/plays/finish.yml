@@ -3,6 +3,7 @@
 # The last plays of a change in `site` and `rollback`. Most have hosts only after a rejection.
 - name: Revert the directors if one has rejected the change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'reverts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
@@ -26,6 +27,7 @@
 
 - name: Settle the directors after a revert
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'unsettled') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
@@ -41,6 +43,7 @@
 
 - name: Remove settings from real servers that no director needs any more
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'surplus') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   tags: real_servers
@@ -55,6 +58,7 @@
 
 - name: Report a rejected change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'rejecters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   tags: always

@@ -3,6 +3,7 @@
 # The play of `site` and `rollback` after the turns of the directors.
 - name: Release the held directors
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'unsettled') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   max_fail_percentage: 0
   serial: 1

@@ -6,6 +6,7 @@
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
     + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
     + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tags: [directors, real_servers]
   vars_files: [../vars/health.yml]

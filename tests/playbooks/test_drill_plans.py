@@ -8,7 +8,6 @@ import json
 import os
 import re
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -16,19 +15,21 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.lvs.cluster.plugins.action import drill_plan as action
 
+from testrun.oldest_ansible import build_playbook_command, needs_oldest_ansible
+
 PLAYBOOK = Path(__file__).parents[2] / "playbooks" / "drill.yml"
 NOWHERE = {"ansible_connection": "local", "ansible_python_interpreter": "/nowhere"}
 GROUPS = {"directors": ("d1", "d2"), "real_servers": ("r1", "r2"), "drill_probes": ("client1",)}
 
 
-def play(folder, plan, *arguments):
+def play(folder, plan, *arguments, oldest=False):
     """Ansible's exit status and what it said, for a plan that is named relative to the current folder."""
     children = {group: {"hosts": {name: {} for name in names}} for group, names in GROUPS.items()}
     variables = {**NOWHERE, "drill_address": "192.0.2.80"}
     (folder / "inventory.json").write_text(json.dumps({"all": {"vars": variables, "children": children}}))
     (folder / "plan.yml").write_text(plan)
     (folder / "voluptuous.py").write_text("raise ImportError('a controller has only ansible-core')")
-    command = [sys.executable, "-m", "ansible", "playbook", "-i", "inventory.json", str(PLAYBOOK)]
+    command = [*build_playbook_command(oldest=oldest), "-i", "inventory.json", str(PLAYBOOK)]
     done = subprocess.run(
         [*command, "-e", "drill_plan=plan.yml", *arguments], cwd=folder, stdin=subprocess.DEVNULL,
         env=dict(os.environ, ANSIBLE_NOCOLOR="1", PWD=str(folder), PYTHONPATH=str(folder)),
@@ -52,9 +53,10 @@ def test_refused_before_any_host_is_asked(tmp_path, drill, words):
     assert not (tmp_path / "drill-reports").exists()
 
 
-def test_a_plan_without_mistakes_comes_to_its_first_drill(tmp_path):
+@pytest.mark.parametrize("oldest", [False, pytest.param(True, marks=needs_oldest_ansible)])
+def test_a_plan_without_mistakes_comes_to_its_first_drill(tmp_path, oldest):
     status, output = play(
-        tmp_path, "drills:\n  - {scenario: kill, confirmed_by: Anna}", "-e", "drill_confirmed_by=anna"
+        tmp_path, "drills:\n  - {scenario: kill, confirmed_by: Anna}", "-e", "drill_confirmed_by=anna", oldest=oldest
     )
     assert status != 0
     assert "Observe the segment" in output
