@@ -23,6 +23,28 @@ jobs:
       - name: Run the checks
         run: git config --system --add safe.directory '*' && .ci/run
 
+  ansible-core:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        core: ["2.16", "2.17", "2.18", "2.19", "2.20", "2.21"]
+    container:
+      image: python:3.12-bookworm  # the only Python that all of them support
+      options: --privileged --init --shm-size 4g
+    env:
+      LVS_TESTS_STRICT: "1"
+    steps:
+      - uses: actions/checkout@v4
+      - name: Choose this ansible-core for the tests' environment
+        run: |
+          git config --system --add safe.directory '*'
+          sed -i 's/^ansible-core.*/ansible-core~=${{ matrix.core }}.0/' requirements-test.txt
+      - name: Run the plays, on this machine and on whole hosts
+        run: tools/run-tests --tier ci tests/playbooks hosts change
+
   test-all:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
