@@ -99,6 +99,7 @@ def test_a_server_is_added_and_another_removed(cluster, user):
 
 @needs_oldest_ansible
 def test_ansible_runner_plays_the_site_and_keeps_its_events(user):
+    user.environment["ANSIBLE_PYTHON_INTERPRETER"] = "/usr/bin/python3"  # 2.16 finds none behind a noisy login
     command = f"PATH={user.home}/bin:{OLDEST_PROGRAMS}:$PATH ansible-runner run . --ident site"
     output = user.type(f"{command} --inventory {user.folder}/inventory.yml -p lvs.cluster.site")
     assert set(pages.changes(re.sub(r"\x1b\[[0-9;]*m", "", output)).values()) == {0}
