@@ -58,12 +58,13 @@ class Job:
 
     @property
     def setup(self) -> list[str]:
-        """The steps of tools/setup. The quick tier does without servers such as nginx."""
-        if not self.is_lab:
-            return list(self.part.setup)
+        """The steps of tools/setup. The quick tier does without servers such as nginx, and without an older Ansible."""
+        steps = list(self.part.setup)
+        if self.is_lab:
+            steps = ["packages", "servers", *steps]
         if self.tiers == TIERS[:1]:
-            return ["packages", *self.part.setup]
-        return ["packages", "servers", *self.part.setup]
+            return [step for step in steps if step not in ("servers", "venv216")]
+        return steps
 
 
 def plan_jobs(suite: Suite, files: Sequence[str], tier: str, names: Sequence[str]) -> list[Job]:

@@ -13,7 +13,7 @@ from . import ROOT
 OLDEST_PROGRAMS = ROOT / ".venv216/bin"
 """It has ansible-runner too."""
 needs_oldest_ansible = pytest.mark.needs("ansible2.16")
-"""The mark of each test that asks for it."""
+"""The mark of each test that asks for it. The tier of such a test is ci or all."""
 
 
 def build_playbook_command(*, oldest: bool = False) -> list[str]:

@@ -18,8 +18,9 @@ from cluster import Cluster
 from director_plays import VIP, Load, serve, table
 from netns import SLOWER
 from pages import shown, typed
-from testrun.oldest_ansible import OLDEST_PROGRAMS, needs_oldest_ansible
 from topology import DEMO, HostSpec
+
+from testrun.oldest_ansible import OLDEST_PROGRAMS, needs_oldest_ansible
 
 pytestmark = pytest.mark.hosts
 

@@ -15,8 +15,9 @@ import signal
 import subprocess
 from pathlib import Path
 
-from testrun.oldest_ansible import build_playbook_command
 from topology import HostSpec, Topology
+
+from testrun.oldest_ansible import build_playbook_command
 
 ROOT = Path(__file__).parents[3]
 KEEPALIVED_PACKAGE = ROOT / ".cache" / "deb" / "keepalived.deb"

@@ -13,9 +13,10 @@ import pytest
 from cluster import Cluster
 from director_plays import serve
 from netns import SLOWER
-from testrun.oldest_ansible import needs_oldest_ansible
 from topology import DEMO
 from transactions import Site
+
+from testrun.oldest_ansible import needs_oldest_ansible
 
 pytestmark = pytest.mark.hosts
 
