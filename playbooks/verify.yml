@@ -6,32 +6,39 @@
 # reached is no failure as long as the others serve.
 - name: Check the clusters on the controller
   hosts: all
-  strategy: ansible.builtin.linear
   gather_facts: false
+  strategy: ansible.builtin.linear
   any_errors_fatal: true
   tasks:
-    - name: Check the descriptions
+    - name: Begin
+      ansible.builtin.import_tasks: tasks/begin.yml
+      vars:
+        change_kind: site
+
+    - name: Check the cluster configurations
       ansible.builtin.import_tasks: tasks/check.yml
 
 - name: Report whether the clusters serve
-  hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
-    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
-    + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
-  strategy: ansible.builtin.linear
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'examine') }}"
   gather_facts: false
+  strategy: ansible.builtin.linear
   ignore_unreachable: true
   vars_files: [vars/health.yml]
   vars:
     health_strict: true
-    health_changed: false
+    health_failure: >-
+      {{ site_check.refused | dict2items | selectattr('key', 'in', verify_clusters) | map(attribute='value') | unique
+      | join(health_newline) }}
+    verify_clusters: >-
+      {{ site_check.clusters.values() | flatten | select('in', ansible_play_hosts_all) | map('extract', hostvars)
+      | map(attribute='lvs_cluster_name', default='default') | map('string') | list }}
+    verify_other_revisions: >-
+      {{ site_check.directors | map('extract', hostvars) | selectattr('health_probed.report.director.revision', 'defined')
+      | map(attribute='health_probed.report.director') | selectattr('revision')
+      | rejectattr('digest', 'in', site_check.directors.values() | map(attribute='digest') | list) | list }}
   tasks:
     - name: Examine the hosts
       ansible.builtin.import_tasks: tasks/probe.yml
 
-    - name: Judge the description, or the revision that runs instead
-      ansible.builtin.include_tasks: "tasks/{{ 'running' if health_others | length > 0 else 'verdict' }}.yml"
-      vars:
-        health_others: >-
-          {{ site_check.directors | map('extract', hostvars) | selectattr('health_probed.report.director.revision', 'defined')
-          | map(attribute='health_probed.report.director') | selectattr('revision')
-          | rejectattr('digest', 'in', site_check.directors.values() | map(attribute='digest') | list) | list }}
+    - name: Judge the cluster configuration, or the revision that runs instead
+      ansible.builtin.include_tasks: "tasks/{{ 'running' if verify_other_revisions | length > 0 else 'stages/verdict' }}.yml"

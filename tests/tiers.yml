@@ -121,9 +121,9 @@ parts:
 tiers:
   tests/unit: quick
   tests/unit/change/test_sequences.py:
-    test_every_sequence_ends_on_one_revision_that_serves: all
-    test_every_sequence_ends_on_one_revision_that_serves[0-*]: quick
-    test_every_sequence_ends_on_one_revision_that_serves[500-*]: ci
+    test_every_sequence_keeps_the_invariants: all
+    test_every_sequence_keeps_the_invariants[0-*]: quick
+    test_the_sequences_find_a_fault_that_is_put_back: ci
   tests/unit/cli/test_exit_statuses.py: {test_a_closed_pipe_is_silent: ci}
   tests/unit/cli/test_file_commands.py: {test_a_full_disk_is_reported_in_one_line: ci}
   tests/unit/cli/test_findings.py: {test_check_a_reload_and_the_roles_give_one_verdict: ci}
@@ -160,9 +160,12 @@ tiers:
   tests/packaging: ci
   tests/packaging/test_archive.py: quick
   tests/playbooks: ci
-  tests/playbooks/test_older_ansible.py: quick
-  tests/playbooks/test_orders.py: {test_site_changes_last_who_holds_addresses_and_else_who_will: quick}
-  tests/playbooks/test_play_answers.py: quick
+  tests/playbooks/test_change_plays.py:
+    "*": all
+    test_an_unchanged_play_is_short: ci
+    test_one_cluster_is_changed_and_rolled_back_*[newest]: ci
+    test_a_director_without_its_facts_is_skipped[oldest]: ci
+    test_a_new_server_that_is_dead_gets_no_clients: ci
   tests/runner: ci
   tests/runner/test_jobs.py: quick
 

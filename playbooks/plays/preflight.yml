@@ -1,18 +1,31 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of site.yml. It examines every host once, changes nothing, and stops the play for a fault that no play can repair.
-- name: Check the hosts before any of them changes
-  hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
-    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
-    + hostvars | default(none) | lvs.cluster.change_plan(groups, 'probe_hosts')) | join(':') }}"
-  strategy: ansible.builtin.linear
+# The first plays of `site` and `upgrade`. They change nothing, and refuse a cluster for a fault that no play can repair.
+- name: Check the clusters on the controller
+  hosts: all
   gather_facts: false
-  max_fail_percentage: 0
+  strategy: ansible.builtin.linear
+  any_errors_fatal: true
+  tasks:
+    - name: Begin
+      ansible.builtin.import_tasks: ../tasks/begin.yml
+      tags: always
+
+    - name: Read the tags
+      ansible.builtin.import_tasks: ../tasks/tags.yml
+
+    - name: Check the cluster configurations
+      ansible.builtin.import_tasks: ../tasks/check.yml
+      tags: always
+
+- name: Check the hosts before any of them changes
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'examine') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
   tags: always
   vars_files: [../vars/health.yml]
   vars:
-    # The options with which begin.yml prepares this host. If they change nothing, it need not ask the host again.
-    # The module real_server compares them with the options that it gets, so a difference here costs only time.
+    # The options with which the role real_server prepares this host. If they change nothing, the role need not run.
     health_real_server:
       name: "{{ real_server_name | default('default') }}"
       virtual_ipaddress: "{{ real_server_virtual_ipaddress | default([]) }}"
@@ -27,5 +40,23 @@
       state: "{{ real_server_state | default('present') }}"
       phase: add
   tasks:
-    - name: Run the preflight
-      ansible.builtin.import_tasks: ../tasks/preflight.yml
+    - name: Examine the host
+      lvs.cluster.cluster_health_info:
+        expected: "{{ health_expected }}"
+        engine: "{{ director_engine | default('agent') }}"
+        version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
+        ports: "{{ health_ports }}"
+        modules: "{{ director_kernel_modules | default(omit) }}"
+        requests: running
+        real_server: "{{ health_real_server }}"
+      register: health_first
+
+    - name: Check that the play can succeed
+      lvs.cluster.cluster_verdict:
+        step: preflight
+        expected: "{{ health_expected }}"
+        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'health_first'))) }}"
+        ignore: "{{ health_ignored }}"
+        partial: true
+      register: health_preflight
+      run_once: true

@@ -6,7 +6,14 @@
   loop: "{{ lvs_facts.facts_of }}"
   delegate_to: "{{ item }}"
   delegate_facts: true
+  register: lvs_gathered
+  ignore_errors: true # the director is skipped and named
+  ignore_unreachable: true
   run_once: true
 
-- name: Read the descriptions with the facts
-  ansible.builtin.import_tasks: read.yml
+- name: Check every director's configuration
+  lvs.cluster.cluster_check:
+    partial: true
+    without_facts: "{{ lvs_gathered.results | selectattr('msg', 'defined') | map(attribute='item') | list }}"
+  register: site_check
+  run_once: true

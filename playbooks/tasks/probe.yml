@@ -6,7 +6,5 @@
     version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
     ports: "{{ health_ports }}"
     modules: "{{ director_kernel_modules | default(omit) }}"
-    report: "{{ health_earlier | default(omit, true) }}"
     requests: expected
-    wait: "{{ health_changed }}"
   register: health_probed

@@ -1,10 +1,13 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The verdict on directors that run another revision than the description, as after a rollback.
+# The verdict on directors that run another revision than the cluster configuration, as after a rollback.
 - name: Find what the directors run
-  ansible.builtin.import_tasks: describe.yml
+  ansible.builtin.include_tasks: stages/describe.yml
 
 - name: Examine the hosts and report
-  ansible.builtin.import_tasks: examine.yml
+  ansible.builtin.include_tasks: "{{ verify_step }}.yml"
+  loop: [probe, stages/verdict]
+  loop_control:
+    loop_var: verify_step
   vars:
     health_expected: "{{ lvs_running_clusters }}"

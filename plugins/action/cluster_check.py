@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypedDict
+from typing import Any, NamedTuple, TypedDict
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
@@ -17,12 +17,23 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     check,
+    collisions,
     director_needs,
     inventory,
+    real_server_plan,
     render,
     yaml_numbers_io,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
+
+_SPEC = {
+    "directors": {"type": "dict"},
+    "engines": {"type": "dict", "default": {}},
+    "facts": {"type": "bool", "default": False},
+    "partial": {"type": "bool", "default": False},
+    "without_facts": {"type": "list", "elements": "str", "default": []},
+}
+_NO_FACTS = "{}: its configuration uses facts, and they could not be gathered"
 
 
 class _DirectorInput(TypedDict):
@@ -38,6 +49,14 @@ class DirectorInput(_DirectorInput, total=False):
     revision: str
 
 
+class _Checked(NamedTuple):
+    """The result for a cluster. memberships: what it needs of each real server."""
+
+    outcome: check.Outcome
+    directors: dict[str, DirectorInput]
+    memberships: dict[str, list[check.Membership]]
+
+
 class ActionModule(ActionBase):
     """Checks the configurations of all directors, and fails with all mistakes."""
 
@@ -46,60 +65,138 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
         result: dict[str, object] = super().run(tmp, task_vars)
-        spec = {
-            "directors": {"type": "dict"},
-            "engines": {"type": "dict", "default": {}},
-            "facts": {"type": "bool", "default": False},
-        }
-        _validated, args = self.validate_argument_spec(spec)  # type: ignore[no-untyped-call]
+        _validated, args = self.validate_argument_spec(_SPEC)  # type: ignore[no-untyped-call]
         known = inventory.of_task(task_vars or {})
         if args["facts"]:
-            result.update(
-                changed=False, facts_of=[host for host in known.every_director() if _wants_facts(known, host)]
-            )
-            return result
-        memberships: Mapping[str, object] = {}
-        directors: dict[str, DirectorInput] = {}
+            facts_of = [host for host in known.every_director() if _wants_facts(known, host)]
+            return {**result, "changed": False, "facts_of": facts_of}
         if args["directors"] is None:
-            out = check.check_all(known)
-            out.cluster_warnings.extend(yaml_numbers_io.find_in_inventory(known))
-            if not out.errors:
-                memberships, unknown = check.all_memberships(out.documents, known)
-                out.errors.extend(unknown)
-                try:
-                    directors = _directors(out, known)
-                    for hosts in known.clusters().values():
-                        digests = {host: directors[host]["digest"] for host in hosts if host in directors}
-                        revision = naming.name_revision(self, task_vars or {}, digests)
-                        for host in digests:
-                            directors[host]["revision"] = revision
-                except (archive.ArchiveError, AnsibleError, OSError) as error:
-                    out.errors.append(str(error))
-        else:
-            rendered = {
-                host: render.render_description(inventory.plain(config), "director_config")
-                for host, config in args["directors"].items()
-            }
-            out = check.check(rendered, args["engines"])
-            configs = self._task.args["directors"]  # validation can drop the positions of the values
-            out.cluster_warnings.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
-        warnings = check.fold_warnings(out)
-        if out.errors:
-            result.update(failed=True, msg="\n".join([*out.errors, *warnings]))
-        else:
-            digests = {host: one["digest"] for host, one in directors.items()}
-            result.update(
-                changed=False,
-                findings=out.warnings,
-                warnings=warnings,
-                masters=director_needs.masters(out.documents),
-                clusters=known.clusters(),
-                directors=directors,
-                local_nodes=check.local_nodes(out.documents, known),
-                real_servers=memberships,
-                expected=survey.describe_clusters(out.documents, known, digests) if directors else {},
-            )
-        return result
+            checked = self._check_inventory(known, task_vars or {}, args["without_facts"], is_partial=args["partial"])
+            return {**result, **checked}
+        rendered = {
+            host: render.render_description(inventory.plain(config), "director_config")
+            for host, config in args["directors"].items()
+        }
+        out = check.check(rendered, args["engines"])
+        configs = self._task.args["directors"]  # validation can drop the positions of the values
+        out.cluster_warnings.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
+        return {**result, **_summarize(out, known), "directors": {}, "real_servers": {}, "expected": {}}
+
+    def _check_inventory(
+        self, known: inventory.Inventory, variables: dict[str, Any], without_facts: list[str], *, is_partial: bool
+    ) -> dict[str, object]:
+        try:
+            known.all_directors()
+        except ValueError as error:
+            return {"failed": True, "msg": str(error)}
+        skipped = {host: _NO_FACTS.format(host) for host in known.every_director() if host in without_facts}
+        clusters = {
+            name: self._check_cluster(known, hosts, skipped, variables) for name, hosts in known.clusters().items()
+        }
+        for host in known.groups.get(known.real_servers_group, ()):
+            if check.is_derived(host, known) and not known.addresses(host):
+                skipped[host] = check.describe_unknown_address(host)
+        _add_collisions(known, clusters, variables.get("lvs_ignore_findings"))
+        refused = {name: cluster.outcome.errors for name, cluster in clusters.items() if cluster.outcome.errors}
+        if is_partial and len(refused) < len(clusters):
+            clusters = {name: cluster for name, cluster in clusters.items() if name not in refused}
+        total = check.Outcome([], [], {}, {}, {})
+        directors: dict[str, DirectorInput] = {}
+        memberships: dict[str, list[check.Membership]] = {}
+        for cluster in clusters.values():
+            check.merge(total, cluster.outcome)
+            directors.update(cluster.directors)
+            for host, own in cluster.memberships.items():
+                memberships.setdefault(host, []).extend(own)
+        if not refused and total.documents:
+            total.cluster_warnings.extend(check.warn_of_unused_hosts(total.documents, known))
+        total.cluster_warnings.extend(yaml_numbers_io.find_in_inventory(known))
+        if total.errors:
+            return _summarize(total, known)
+        return {
+            **_summarize(total, known),
+            "directors": directors,
+            "real_servers": memberships,
+            "expected": _describe_clusters(known, total, directors),
+            "refused": {name: "\n".join(errors) for name, errors in refused.items()},
+            "left_out": skipped,
+        }
+
+    def _check_cluster(
+        self, known: inventory.Inventory, hosts: list[str], skipped: Mapping[str, str], variables: dict[str, Any]
+    ) -> _Checked:
+        checked = _Checked(check.Outcome([], [], {}, {}, {}), {}, {})
+        out = checked.outcome
+        if all(host in skipped for host in hosts):
+            out.errors.extend(skipped[host] for host in hosts)
+            return checked
+        try:
+            check.merge(out, check.check_cluster(hosts, known, skipped))
+            if out.errors:
+                return checked
+            memberships, errors = check.all_memberships(out.documents, known)
+            checked.memberships.update(memberships)
+            out.errors.extend(_select_own_errors(known, out, errors))
+            checked.directors.update(_directors(out, known))
+            digests = {host: director["digest"] for host, director in checked.directors.items()}
+            revision = naming.name_revision(self, variables, digests)
+        except (archive.ArchiveError, AnsibleError, OSError) as error:
+            out.errors.append(str(error))
+            return checked
+        for director in checked.directors.values():
+            director["revision"] = revision
+        return checked
+
+
+def _select_own_errors(known: inventory.Inventory, out: check.Outcome, errors: list[str]) -> list[str]:
+    """A server without an address is a fault of a cluster only if it can be one of that cluster's servers."""
+    if not errors or len(known.clusters()) == 1:
+        return errors
+    used = set().union(*(real_server_plan.addresses_of(document) for document in out.documents.values()))
+    if used - {address for host in known.groups["all"] for address in known.addresses(host)}:
+        return errors
+    others = {check.describe_unknown_address(host) for host in known.groups["all"]}
+    return [error for error in errors if error not in others]
+
+
+def _add_collisions(known: inventory.Inventory, clusters: Mapping[str, _Checked], ignored: object) -> None:
+    if collisions.CODE in str(ignored):
+        return
+    members = {}
+    for name, hosts in known.clusters().items():
+        outcome = clusters[name].outcome
+        if outcome.documents and not outcome.errors:
+            addresses = [address for host in hosts for address in known.addresses(host)]
+            members[name] = collisions.Member(next(iter(outcome.documents.values())), addresses)
+    for names, error in collisions.find_collisions(members):
+        for name in names:
+            clusters[name].outcome.errors.append(error)
+
+
+def _summarize(out: check.Outcome, known: inventory.Inventory) -> dict[str, object]:
+    warnings = check.fold_warnings(out)
+    if out.errors:
+        return {"failed": True, "msg": "\n".join([*dict.fromkeys(out.errors), *warnings])}
+    return {
+        "changed": False,
+        "findings": out.warnings,
+        "warnings": warnings,
+        "masters": director_needs.masters(out.documents),
+        "clusters": known.clusters(),
+        "local_nodes": check.local_nodes(out.documents, known),
+    }
+
+
+def _describe_clusters(
+    known: inventory.Inventory, out: check.Outcome, directors: Mapping[str, DirectorInput]
+) -> Mapping[str, object]:
+    """A skipped director is described like another one of its cluster, so that the verdict names it."""
+    documents = dict(out.documents)
+    for hosts in known.clusters().values():
+        for sample in [out.documents[host] for host in hosts if host in out.documents][:1]:
+            documents.update({host: sample for host in hosts if host not in out.documents})
+    digests = {host: directors[host]["digest"] if host in directors else "" for host in documents}
+    return survey.describe_clusters(documents, known, digests)
 
 
 def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, DirectorInput]:

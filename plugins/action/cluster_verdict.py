@@ -26,6 +26,8 @@ _SPEC = {
     "ignore": {"type": "list", "elements": "str", "default": []},
     "baseline": {"type": "dict", "default": {}},
     "directors": {"type": "list", "elements": "str", "default": []},
+    "partial": {"type": "bool", "default": False},
+    "required": {"type": "bool", "default": False},
 }
 
 
@@ -39,44 +41,57 @@ class ActionModule(ActionBase):
         result: dict[str, object] = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
         reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
-        engines = {host: args["results"][host]["engine"] for host in reports}
-        surveys = [Survey(name, one, reports, args["ignore"]) for name, one in args["expected"].items()]
-        for host, probed in args["results"].items():
-            if "measurements" in probed:
-                for survey in surveys:
-                    survey.add_measurements(host, probed["measurements"], probed.get("probe_error", ""))
         unprivileged = preflight.check_privileges(reports)
-        if unprivileged:
-            result.update(_refuse(unprivileged))
-        elif args["step"] == "preflight":
-            result.update(_run_preflight(surveys, engines))
+        if unprivileged and (not args["partial"] or len(unprivileged) == len(reports)):
+            return {**result, "changed": False, **_refuse(unprivileged)}
+        broken = {problem.host: problem.render() for problem in unprivileged}
+        reports = {host: report for host, report in reports.items() if host not in broken}
+        engines = {host: args["results"][host]["engine"] for host in reports}
+        surveys = _make_surveys(args, reports)
+        if args["step"] == "preflight":
+            result.update(_run_preflight(surveys, engines, is_partial=args["partial"]), broken=broken)
         elif args["step"] == "baseline":
-            result.update(_record_baseline(surveys))
+            result.update(_record_baseline(surveys), broken=broken)
         elif args["step"] == "change":
             result.update(_judge_change(surveys, args["baseline"], args["directors"], (task_vars or {})["hostvars"]))
         elif args["step"] == "handover":
             result.update(_plan_handover(surveys, str((task_vars or {})["inventory_hostname"]), engines))
         else:
-            result.update(_judge(surveys, after_change=args["after_change"]))
+            result.update(_judge(surveys, after_change=args["after_change"], is_required=args["required"]))
         return {"changed": False, **result}
 
 
+def _make_surveys(args: dict[str, Any], reports: dict[str, Any]) -> list[Survey]:
+    """A cluster without a director in the results is left out, unless all are like that."""
+    played = {name: one for name, one in args["expected"].items() if one["directors"].keys() & args["results"].keys()}
+    surveys = [Survey(name, one, reports, args["ignore"]) for name, one in (played or args["expected"]).items()]
+    for host, probed in args["results"].items():
+        if "measurements" in probed:
+            for survey in surveys:
+                survey.add_measurements(host, probed["measurements"], probed.get("probe_error", ""))
+    return surveys
+
+
+def _render(problems: list[Problem]) -> str:
+    return "\n".join(problem.render() for problem in problems)
+
+
 def _refuse(problems: list[Problem], ending: str = "Nothing was changed.") -> dict[str, object]:
-    return {"failed": True, "msg": "\n".join([*(problem.render() for problem in problems), ending])}
+    return {"failed": True, "msg": f"{_render(problems)}\n{ending}"}
 
 
-def _run_preflight(surveys: list[Survey], engines: dict[str, str]) -> dict[str, object]:
-    problems = [problem for survey in surveys for problem in preflight.check_cluster(survey, engines)]
-    if any(problem.finding.level == ERROR for problem in problems):
-        return _refuse(problems)
+def _run_preflight(surveys: list[Survey], engines: dict[str, str], *, is_partial: bool) -> dict[str, object]:
+    problems = {survey.name: preflight.check_cluster(survey, engines) for survey in surveys}
+    refused = [name for name, found in problems.items() if any(problem.finding.level == ERROR for problem in found)]
+    if refused and (not is_partial or len(refused) == len(surveys)):
+        return _refuse([problem for found in problems.values() for problem in found])
     backups, holders = handover.order_directors(surveys)
-    pending = [host for survey in surveys for host in preflight.list_pending(survey)]
-    warnings = [problem.render() for problem in problems]
     return {
         "backups": backups,
         "holders": holders,
-        "pending": pending,
-        "warnings": warnings,
+        "pending": [host for survey in surveys for host in preflight.list_pending(survey)],
+        "refused": {name: _render(problems[name]) for name in refused},
+        "warnings": [problem.render() for name, found in problems.items() if name not in refused for problem in found],
         **_record_baseline(surveys),
     }
 
@@ -84,7 +99,8 @@ def _run_preflight(surveys: list[Survey], engines: dict[str, str]) -> dict[str, 
 def _record_baseline(surveys: list[Survey]) -> dict[str, object]:
     baseline = {survey.name: regressions.record_baseline(survey, verdict.judge_cluster(survey)) for survey in surveys}
     failing = [host for services in baseline.values() for host in regressions.list_failing_masters(services)]
-    return {"baseline": baseline, "failing": failing}
+    silent = {survey.name: preflight.list_silent(survey) for survey in surveys}
+    return {"baseline": baseline, "failing": failing, "silent": silent}
 
 
 def _judge_change(
@@ -115,7 +131,7 @@ def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) ->
     return {"moves": [move._asdict() for move in moves]}
 
 
-def _judge(surveys: list[Survey], *, after_change: bool) -> dict[str, object]:
+def _judge(surveys: list[Survey], *, after_change: bool, is_required: bool) -> dict[str, object]:
     verdicts = {survey.name: verdict.judge_cluster(survey, after_change=after_change) for survey in surveys}
     lines = [
         line
@@ -135,6 +151,6 @@ def _judge(surveys: list[Survey], *, after_change: bool) -> dict[str, object]:
         "warnings": [
             f"{one.lines[0]}: {one.problems[0].render().splitlines()[0]}"
             for one in verdicts.values()
-            if one.serves is False
+            if one.serves is False and not is_required
         ],
     }

@@ -15,6 +15,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, messages, state_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import (
@@ -35,6 +36,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
     Turn,
     TurnError,
@@ -74,6 +76,8 @@ class ActionModule(ActionBase):
                 "msg": f"the connection was lost: {error}",
             }
             answer["rejection"] = answer["msg"] if change.get("release") else ""
+        if change.get("returns_rejection") and answer.get("failed"):  # the playbook reports it once, at its end
+            answer.update(failed=False, rejection=answer["msg"])
         if "token" in change:
             answer["token"] = change["token"]
         return {**self._result, **answer}
@@ -126,6 +130,8 @@ class ActionModule(ActionBase):
         if not preview.changed:
             return answer
         turn = Turn.read(preview, configuration.get_path(self._options), configuration.get_config_id(variables), text)
+        if "token" not in self._options["change"] and self._options.get("host") is not None:
+            turn.check_alone(_list_peers(variables))
         answer["diff"] = turn.list_diffs()
         if turn.needs_table(shows_diff=shows_diff):
             answer["diff"] += self._compare_table(turn, target)
@@ -229,3 +235,12 @@ class ActionModule(ActionBase):
         for warning in warnings:
             if warning and warning not in self._result["warnings"]:
                 self._result["warnings"].append(warning)
+
+
+def _list_peers(variables: Values) -> list[str]:
+    """The other directors of this one's cluster. None count with director_force."""
+    if "hostvars" not in variables or boolean(variables.get(FORCE, False), strict=False):  # type: ignore[no-untyped-call]
+        return []
+    own = str(variables["inventory_hostname"])
+    known = inventory.of_task(variables)
+    return [host for host in known.directors(own) if host != own] if known.is_director(own) else []

@@ -1,63 +1,62 @@
 # Copyright (c) 2026, lvs.cluster authors
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: change_plan
-short_description: Decide the next step of a change of directors
+short_description: Decide the next stage of a change (playbook step)
 version_added: 1.0.0
 description:
-  - This filter is internal to the playbooks C(site), C(rollback) and C(verify), and may change.
-  - It reads the results that their earlier plays have registered.
+  - This filter is internal to the playbooks C(site), C(upgrade), C(rollback) and C(verify), and may change.
 author:
   - lvs.cluster authors (@lvs-cluster)
-positional: groups, question
+positional: groups, play, position
 options:
   _input:
-    description: The variable C(hostvars), or V(none) if it is not defined.
+    description: The variable C(hostvars).
     type: raw
     required: true
   groups:
     description: The variable C(groups).
     type: dict
     required: true
-  question:
-    description: What to decide, followed by its arguments.
+  play:
+    description: The play that asks.
     type: str
+    choices: [prepare, turns, judge, reverts, finish]
     required: true
+  position:
+    description: The key C(position) of the play's previous plan.
+    type: int
+    default: 0
 """
 
 EXAMPLES = r"""
-- name: Show the order in which the directors are changed
-  ansible.builtin.debug:
-    msg: "{{ hostvars | lvs.cluster.change_plan(groups, 'turns') }}"
+- name: Plan the turns of the directors
+  ansible.builtin.set_fact:
+    lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'turns') }}"
 """
 
 RETURN = r"""
 _value:
-  description: The hosts of a play, or the arguments of a task.
-  type: raw
+  description:
+    - The C(stage), whether it C(is_last) in its play, and the C(requests) by host, each with its file C(tasks).
+    - Stages that print or judge have their texts and hosts in further keys.
+  type: dict
 """
 
-from collections.abc import Mapping, Sequence
-from typing import Any, Callable
+from typing import Callable
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import results
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible.utils.unsafe_proxy import wrap_var
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import playbook_values
 
 
 def change_plan(
-    hostvars: Mapping[str, Any] | None, groups: Mapping[str, Sequence[str]], question: str, *arguments: object
+    hostvars: playbook_values.HostVariables, groups: playbook_values.Groups, play: str, position: int = 0
 ) -> object:
-    """The answer of the method `question` of results.Plan. --syntax-check and --list-hosts have no hostvars."""
-    if hostvars is None:
-        return results.NOBODY
-    first = hostvars[groups["all"][0]] if groups["all"] else {}
-    names = {name: first.get(name) for name in (inventory.DIRECTORS_GROUP, inventory.REAL_SERVERS_GROUP)}
-    plan = results.Plan(inventory.of_task({"hostvars": hostvars, "groups": groups, **names}))
-    return getattr(plan, question)(*arguments)
+    """Return the plan. Its messages quote hosts and users, so they must never be templated."""
+    return wrap_var(playbook_values.dump_plan(hostvars, groups, play, position))  # type: ignore[no-untyped-call]
 
 
 class FilterModule:

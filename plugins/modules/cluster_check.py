@@ -46,6 +46,17 @@ options:
         C(ansible_default_ipv4.interface).
     type: bool
     default: false
+  partial:
+    description: Fail only if every cluster has errors. Otherwise leave those with errors out, and return RV(refused).
+    type: bool
+    default: false
+    version_added: 1.1.0
+  without_facts:
+    description: The directors of RV(facts_of) whose facts could not be gathered. They are left out.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
 """
 
 EXAMPLES = r"""
@@ -96,11 +107,19 @@ facts_of:
   returned: O(facts=true)
 real_servers:
   description:
-    - The settings of each real server and director by host name, for O(lvs.cluster.real_server#module:clusters).
-    - Hosts that set C(real_server_virtual_ipaddress) themselves are left out.
+    - What the clusters need of each real server and director by host name, for
+      O(lvs.cluster.real_server#module:clusters).
   type: dict
   returned: success
   sample: {r1: [{name: default, services: [{lvs_method: DR, virtual_ipaddress: [192.0.2.80]}]}]}
+refused:
+  description: The errors of each cluster that was left out, by its name.
+  type: dict
+  returned: O(directors) is not set
+left_out:
+  description: Why a host was left out, by host name.
+  type: dict
+  returned: O(directors) is not set
 local_nodes:
   description: The directors that are also real servers of their own cluster.
   type: list

@@ -37,7 +37,8 @@ options:
     type: dict
     required: true
   results:
-    description: The registered result of M(lvs.cluster.cluster_health_info), by host. A host may be missing.
+    description: The registered result of M(lvs.cluster.cluster_health_info), by host.
+      A host may be missing. A cluster without a director here is left out, unless all are like that.
     type: dict
     required: true
   after_change:
@@ -59,6 +60,18 @@ options:
     type: list
     elements: str
     default: []
+    version_added: 1.1.0
+  partial:
+    description:
+      - Fail only if no host runs as root, or if the preflight refuses every cluster. Otherwise return RV(broken) and
+        RV(refused).
+    type: bool
+    default: false
+    version_added: 1.1.0
+  required:
+    description: The play fails with the verdict if a cluster does not serve, so no warning is needed.
+    type: bool
+    default: false
     version_added: 1.1.0
 """
 
@@ -121,6 +134,18 @@ failing:
   type: list
   elements: str
   returned: for the preflight and the baseline
+silent:
+  description: By cluster, the VIPs for which no host responds.
+  type: dict
+  returned: for the preflight and the baseline
+broken:
+  description: By host, why the play cannot work on it.
+  type: dict
+  returned: for the preflight and the baseline
+refused:
+  description: By cluster, why the play must not change it.
+  type: dict
+  returned: for the preflight
 rejections:
   description: For each director whose clients the change has cut off, the services and the likely cause.
   type: dict

@@ -189,6 +189,13 @@ options:
     type: str
     choices: [all, add, remove]
     default: all
+  only:
+    description:
+      - The names of the clusters whose settings may change. Those of other clusters stay, also if O(clusters) lacks
+        them. Without this option, all may change.
+    type: list
+    elements: str
+    version_added: 1.1.0
   load_agent:
     description:
       - Runs C(lvs-load-agent) on the host, a small service without root privileges that reports to the directors how
@@ -320,6 +327,13 @@ kept:
   elements: str
   returned: success
   sample: [address 192.0.2.79/32 lo]
+outdated:
+  description: The clusters that have settings which are no longer needed, after O(phase=add).
+  type: list
+  elements: str
+  returned: success
+  sample: [default]
+  version_added: 1.1.0
 joined:
   description: The clusters for which the host had no settings before.
   type: list

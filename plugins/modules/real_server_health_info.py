@@ -30,6 +30,18 @@ options:
   real_server:
     description: All options of M(lvs.cluster.real_server), with their defaults and without a load agent.
     type: dict
+  clusters:
+    description: A value of O(lvs.cluster.real_server#module:clusters), for RV(unprepared).
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.1.0
+  route:
+    description: The host's value of O(lvs.cluster.real_server#module:route).
+    type: str
+    choices: [policy, default, none]
+    default: policy
+    version_added: 1.1.0
 """
 
 EXAMPLES = r"""
@@ -44,6 +56,12 @@ report:
   description: The state of the host, for M(lvs.cluster.cluster_verdict). Its keys are internal.
   type: dict
   returned: success
+unprepared:
+  description: Those of O(clusters) for which the host lacks a VIP, a tunnel or a route.
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.1.0
 unchanged:
   description: The result that M(lvs.cluster.real_server) would have with O(real_server). Its keys are internal.
   type: dict
@@ -52,20 +70,30 @@ unchanged:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io, server_io
+from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import runner
+from ansible_collections.lvs.cluster.plugins.module_utils.real_server import request
 from ansible_collections.lvs.cluster.plugins.module_utils.real_server.unchanged_io import find_unchanged
 
 
 def main() -> None:
-    options = {"expected": {"type": "dict", "required": True}, "real_server": {"type": "dict"}}
+    options = {
+        "expected": {"type": "dict", "required": True},
+        "real_server": {"type": "dict"},
+        "clusters": {"type": "list", "elements": "dict", "default": []},
+        "route": request.OPTIONS["route"],
+    }
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)  # type: ignore[no-untyped-call]
     try:
         report = server_io.examine_server(module.params["expected"])
-    except host_io.ProbeError as error:
+        unprepared = request.list_unprepared(runner(module), module.params["clusters"], module.params["route"])
+    except (host_io.ProbeError, HostError, ValueError) as error:
         module.fail_json(msg=str(error))
     wanted = module.params["real_server"]
     unchanged = find_unchanged(runner(module), wanted) if wanted and report["root"] else None
-    module.exit_json(changed=False, report=report, **({"unchanged": unchanged} if unchanged else {}))
+    module.exit_json(
+        changed=False, report=report, unprepared=unprepared, **({"unchanged": unchanged} if unchanged else {})
+    )
 
 
 if __name__ == "__main__":

@@ -25,7 +25,10 @@ def complete(options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[s
     agent = args.get("load_agent")
     if isinstance(agent, dict) and args.get("state") != "absent":
         named = [str(one.get("name", inventory.DEFAULT_NAME)) for one in args.get("clusters") or ()]
-        directors = inventory.of_task(task_vars).addresses_of_directors(named)
+        known = inventory.of_task(task_vars)
+        if args.get("only") is not None:  # the host may serve the other clusters too
+            named += [name for name in map(known.cluster_name, known.every_director()) if name not in args["only"]]
+        directors = known.addresses_of_directors(named)
         args["load_agent"] = {**agent, "allow": [*directors, *(agent.get("allow") or ())]}
     return args
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import subprocess
+from contextlib import nullcontext
 from dataclasses import replace
 from types import SimpleNamespace
 from unittest.mock import MagicMock
@@ -164,3 +165,18 @@ def test_an_edit_by_hand_is_shown_without_diff():
     warning = Director(preview=preview).commit(OLD)["warnings"][-1]
     assert "real_servers[10.0.0.1 80].weight = 0 (was 1)" in warning
     assert "`lvs.cluster.rollback --limit d1` restores it as revision file1234" in warning
+
+
+def test_a_playbook_gets_a_rejection_as_a_result():
+    director = Director(messages.ApplyResult("a", None, rejection=["worse"]))
+    result = director.commit(change={"token": "t", "returns_rejection": True})
+    assert not result["failed"]
+    assert "worse" in result["rejection"]
+
+
+@pytest.mark.parametrize(("vrid", "peers", "is_refused"), [(52, ["d2"], True), (52, [], False), (51, ["d2"], False)])
+def test_a_director_alone_refuses_a_joint_change(vrid, peers, is_refused):
+    text = "vrrp_instance V {\ninterface eth0\nvirtual_router_id %d\nvirtual_ipaddress {\n192.0.2.1\n}\n}\n"
+    turn = director_commit.Turn.read(replace(PREVIEW, before=text % 51), "keepalived.conf", "d1", text % vrid + NEW)
+    with pytest.raises(director_commit.TurnError, match="together with d2") if is_refused else nullcontext():
+        turn.check_alone(peers)

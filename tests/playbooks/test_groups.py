@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -15,7 +16,8 @@ import pytest
 import yaml
 
 FOLDER = Path(__file__).parents[2] / "playbooks"
-NAMES = ("drain", "drill", "rollback", "segment", "upgrade", "verify", "weight")
+NAMES = ("drain", "drill", "segment", "weight")
+OWN_NAMES = {"lvs_directors_group": "lbs", "lvs_real_servers_group": "shops"}
 CLUSTER = {
     "vrrp_instances": [
         {"name": "V", "interface": "eth0", "virtual_router_id": 51, "virtual_ipaddress": ["192.0.2.80/24"]}
@@ -79,11 +81,20 @@ def test_groups_with_names_of_their_own(tmp_path):
                 plays.append({"hosts": play["hosts"], "gather_facts": False, "tasks": [say]})
                 expected.append("<d1 d2 r1 r2>" if "lvs_real_servers_group" in play["hosts"] else "<d1 d2>")
     (tmp_path / "play.yml").write_text(json.dumps(plays))
-    names = {"lvs_directors_group": "lbs", "lvs_real_servers_group": "shops"}
-    status, output = run(tmp_path, tmp_path / "play.yml", "lbs", **names)
+    status, output = run(tmp_path, tmp_path / "play.yml", "lbs", **OWN_NAMES)
     assert status == 0, output
     assert [f"<{part.split('>')[0]}>" for part in output.split("<")[1:]] == expected
-    assert len(expected) == len(NAMES) + 3, "upgrade and rollback end with a verdict, and rollback begins with one"
+    assert len(expected) == len(NAMES)
+
+
+@pytest.mark.parametrize(
+    ("name", "hosts"),
+    [("site", "d1 d2 r1 r2"), ("verify", "d1 d2 r1 r2"), ("rollback", "d1 d2 r1 r2"), ("upgrade", "d1 d2")],
+)
+def test_a_change_examines_the_groups_with_names_of_their_own(tmp_path, name, hosts):
+    _status, output = run(tmp_path, FOLDER / f"{name}.yml", "lbs", **OWN_NAMES)
+    examination = output.partition("TASK [Examine the host]")[2]
+    assert sorted(re.findall(r"fatal: \[(\w+)\]", examination)) == hosts.split(), output
 
 
 DEAD = {
@@ -93,13 +104,12 @@ DEAD = {
 }
 
 
-@pytest.mark.parametrize(("name", "dead"), [("site", "r1"), ("drain", "d2")])
-def test_a_host_that_cannot_be_reached_stops_nobody(tmp_path, name, dead):
-    """The playbooks' plays with another task; the dead host's ssh has a proxy that ends at once."""
+def test_a_host_that_cannot_be_reached_stops_no_drain(tmp_path):
+    """The playbook's plays with another task; the dead host's ssh has a proxy that ends at once."""
+    dead = "d2"
     plays = [{"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": {"msg": "before"}}]}]
-    files = [f"{name}.yml", *(["plays/begin.yml"] if name == "site" else [])]
-    for play in (play for file in files for play in yaml.safe_load((FOLDER / file).read_text())):
-        if "lvs_directors_group" in str(play.get("hosts")) or "'real_servers')" in str(play.get("hosts")):
+    for play in yaml.safe_load((FOLDER / "drain.yml").read_text()):
+        if "lvs_directors_group" in str(play.get("hosts")):
             kept = {key: value for key, value in play.items() if key not in ("tasks", "roles", "tags", "vars", "name")}
             plays.append({**kept, "tasks": [{"ansible.builtin.ping": {}}] * 2})
     local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
@@ -121,7 +131,6 @@ def test_a_host_that_cannot_be_reached_stops_nobody(tmp_path, name, dead):
     recap = {line.split()[0]: line for line in done.stdout.split("PLAY RECAP")[1].splitlines() if " ok=" in line}
     for_directors = [play for play in plays[1:] if "lvs_directors_group" in play["hosts"]]
     assert f"ok={1 + 2 * len(for_directors)} " in recap["d1"], done.stdout
-    assert name != "site" or "ok=3 " in recap["r2"], done.stdout
     assert "unreachable=1" in recap[dead]
 
 

@@ -23,11 +23,18 @@ _FLAG = re.compile(r"(?<![\w-])(--?[a-zA-Z][\w-]*)")
 _CHOICES = re.compile(r"\{([a-z,]+)\}")
 _VARIABLE = re.compile(r"\b([a-z]+_[a-z_0-9]+) *(?:\| *default|is defined|is not defined)")
 _DECLARED = """
-import json
+import json, runpy
 from lvs_agent.control import events
 from lvs_agent.monitoring import metrics
 named = [each for each in vars(events).values() if isinstance(each, events.Event)]
+reference = runpy.run_path("tools/write-reference")
+keywords = {}
+for path, block in reference["blocks"]():
+    title = (path or "The top of the file") + (" (lvs-agent)" if getattr(block, "agent", False) else "")
+    for each in reference["spec"](block).keywords:
+        keywords.setdefault(title, []).extend([each.word, reference["key_of"](each.attribute), *each.legacy])
 print(json.dumps({
+    "keywords": keywords,
     "log": {each.name: [each.identifier, *each.fields] for each in named},
     "metrics": {each.full: [each.kind, *each.labels] for each in metrics.FAMILIES},
 }))
@@ -38,7 +45,6 @@ def offered(root: Path) -> dict[str, dict[str, list[str]]]:
     """By kind: each name with what belongs to it."""
     return {
         "commands": _commands(root),
-        "keywords": _keywords((root / "docs" / "reference.md").read_text()),
         "modules": _modules(root),
         "returns": _modules(root, "RETURN"),
         "roles": {
@@ -77,20 +83,6 @@ def _commands(root: Path) -> dict[str, list[str]]:
         name: [word for each in _CHOICES.findall(text) for word in each.split(",")] for name, text in help_texts.items()
     }
     return {name: sorted({*_FLAG.findall(text), *chosen[name]}) for name, text in help_texts.items()}
-
-
-def _keywords(reference: str) -> dict[str, list[str]]:
-    """The words of each block, older spellings and the keys in YAML included."""
-    sections: dict[str, list[str]] = {}
-    title = ""
-    for line in reference.splitlines():
-        if line.startswith("#"):
-            title = line.lstrip("# ").strip("`")
-        elif line.startswith("| `"):
-            cells = [each.strip() for each in line.strip("|").replace("\\|", " ").split("|")]
-            words = [word for cell in (cells[0], *cells[5:]) for word in re.findall(r"`([^`]+)`", cell)]
-            sections.setdefault(title, []).extend(words)
-    return sections
 
 
 def _options(options: dict[str, object], before: str = "") -> list[str]:

@@ -96,7 +96,7 @@ class Entry:
     created: float = 0.0
     runs: bool = True
     routers: tuple[Router, ...] = ()
-    real_servers: Mapping[str, Sequence[object]] | None = None
+    real_servers: Mapping[str, Sequence[Any]] | None = None
 
 
 @dataclass(frozen=True)

@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ..host import real_server, tunnels
-from ..host.linux_io import Run, has_systemd
+from ..host.linux_io import Run, has_systemd, read_facts
 from ..host.real_server import OWNER
 from ..host.real_server_firewall import HostRules
 from ..host.settings import Desired, Kind, Record, with_owners
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 Options = Mapping[str, Any]
 DescribeLoadAgent = Callable[[dict[str, Any]], Desired]
 
+_DATA_PATH = (Kind.TUNNEL, Kind.GUE_PORT, Kind.ADDRESS, Kind.ROUTE, Kind.RULE)
 _SERVICE = {
     "lvs_method": {"type": "str", "choices": list(real_server.METHODS), "default": "DR"},
     "virtual_ipaddress": {"type": "list", "elements": "str", "default": []},
@@ -59,6 +60,7 @@ OPTIONS: dict[str, Any] = {
     "firewall": {"type": "str", "choices": ["auto", "nftables", "firewalld", "ufw", "none"], "default": "auto"},
     "tunnel_mtu": {"type": "int"},
     "phase": {"type": "str", "choices": ["all", "add", "remove"], "default": "all"},
+    "only": {"type": "list", "elements": "str"},
     "load_agent": {"type": "dict", "options": load_agent.OPTIONS},
     "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -84,13 +86,20 @@ def describe(run: Run, record: Record, options: Options, describe_load_agent: De
     units, phase = options["service_manager"] == "systemd", options["phase"]
     rules = HostRules(run, options["firewall"], units=units, mtu=options["tunnel_mtu"])
     by_owner = _describe_clusters(options, record, rules)
+    if options["only"] is not None:
+        by_owner = {owner: desired for owner, desired in by_owner.items() if owner[len(OWNER) :] in options["only"]}
     combined = {owner: _add_old(owner, record.owners.get(owner), desired) for owner, desired in by_owner.items()}
+    outdated = [
+        owner[len(OWNER) :] for owner, desired in by_owner.items() if set(combined[owner] or ()) - set(desired or ())
+    ]
     others = {OWNER + name for name in real_server.owners(record)} - set(by_owner)
     is_real_server = bool(others) or any(desired is not None for desired in by_owner.values())
     agent = None
     if options["load_agent"] is not None and is_real_server and describe_load_agent:
         agent = _describe_agent(options, rules, describe_load_agent)
     by_owner[load_agent.OWNER] = combined[load_agent.OWNER] = agent
+    if outdated and not is_real_server:  # directors ask its load agent until it has left
+        combined[load_agent.OWNER] = record.owners.get(load_agent.OWNER)
     stages: list[DesiredByOwner] = (
         [combined] if phase == "add" else [combined, by_owner] if phase == "remove" else [by_owner]
     )
@@ -101,6 +110,7 @@ def describe(run: Run, record: Record, options: Options, describe_load_agent: De
     results: dict[str, object] = {
         "virtual_ipaddress": sorted(addresses),
         "kept": [f"{one.kind.name.lower()} {one.name}" for one in sorted(stays)],
+        "outdated": sorted(outdated) if phase == "add" else [],
         "joined": sorted(set(real_server.owners(target)) - set(real_server.owners(record))),
     }
     if options["clusters"] is not None:
@@ -154,3 +164,13 @@ def _describe_agent(options: Options, rules: HostRules, describe_load_agent: Des
         return {**describe_load_agent(agent), **rules.of_load_agent(agent["port"], agent["allow"])}
     except ValueError as error:
         raise ValueError(f"load_agent: {error}") from error
+
+
+def list_unprepared(run: Run, clusters: Sequence[Mapping[str, Any]], route: str) -> list[str]:
+    """Return the clusters for which this host lacks a VIP, a tunnel or a route. Raises HostError and ValueError."""
+    unprepared = []
+    for cluster in clusters:
+        needed = [setting for setting in real_server.live(cluster["services"], route) if setting.kind in _DATA_PATH]
+        if None in read_facts(run, sorted(needed)).values():
+            unprepared.append(cluster["name"])
+    return unprepared

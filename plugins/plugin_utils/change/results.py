@@ -1,7 +1,17 @@
 # Copyright (c) 2026, lvs.cluster authors
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts the registered results of a play to a Progress, and its decisions to what the playbooks use; pure."""
+"""Reads the records of a change from the variables that its plays have set; pure.
+
+| variable | set by | has |
+|---|---|---|
+| lvs_change | the first play | the kind of change, the named clusters, and the time that tells it from an earlier one |
+| lvs_changes_directors, lvs_changes_servers | the first play | whether the tags allow that |
+| site_check | the check | the cluster configurations |
+| health_first, health_preflight | the preflight | the host's report, and the decision on all reports |
+| director_inspection | the inspection | where a director stands |
+| lvs_outcomes | each later stage | the outcomes so far |
+| health_compared | the stage `judge` | the regressions |
+"""
 
 from __future__ import annotations
 
@@ -11,265 +21,213 @@ from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.progress import Director, Progress, Step
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
+    Change,
+    Cluster,
+    Director,
+    Kind,
+    Outcome,
+    Server,
+    Stage,
+)
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Description
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 Variables = Mapping[str, Any]
-NOBODY = ["ungrouped", "!ungrouped"]
-"""A pattern without hosts. Ansible refuses an empty list."""
+_OUTCOME_KEYS = ("rejection", "standing", "outdated", "joined", "unprepared", "leaves")
 
 
-def read_director(variables: Variables, host: str, cluster: str) -> Director:
-    """A director from its variables. Results of an earlier playbook in the same run have another token."""
-    state = variables.get("director_inspection") or {}
-    if not state.get("standing"):
-        return Director(cluster)
-    results = {name: variables.get(f"lvs_{name}") or {} for name in ("turn", "settled", "reverted", "final")}
-    results = {name: one if one.get("token") == state["token"] else {} for name, one in results.items()}
-    turn, settled, reverted, final = (
-        Standing.load(one["standing"]) if one.get("standing") else None for one in results.values()
-    )
-    judged = variables.get("lvs_judged") or {}
-    regression = judged.get("rejection", "") if judged.get("token") == state["token"] else ""
-    check = variables.get("site_check") or {}
-    known = check.get("directors", {}).get(host, {})
-    standing = Standing.load(state["standing"])
-    probed = (variables.get("health_probed") or {}).get("report", {}).get("director")
-    return Director(
-        cluster,
-        initial=standing,
-        needs_change=not state.get("settled"),
-        target=load_routers(known["routers"]) if state.get("revision") and known else standing.routers,
-        is_master=host in check.get("masters", ()),
-        leaves=bool(state.get("leaves")),
-        is_behind_routers=known.get("needs", {}).get("announce") is not None,
-        has_new_file="file" in state.get("differs", ()),
-        is_idle=bool(probed) and not any(probed[name] for name in ("engine", "holds", "table")) and not standing.engine,
-        has_finished=bool(results["turn"]) and not results["turn"].get("rejection"),
-        rejection=str(results["turn"].get("rejection") or results["settled"].get("rejection") or regression),
-        turn=turn,
-        settled=settled,
-        reverted=reverted,
-        final=final,
-        is_lost=bool((results["final"] or results["settled"]).get("lost")),
-        was_failing=host in (variables.get("health_preflight") or {}).get("failing", ()),
-        has_regressed=bool(regression),
+def dump_outcomes(result: Variables, stage: str, host: str) -> list[dict[str, Any]]:
+    """Return the entries of lvs_outcomes for a task's result. A loop has asked the hosts that are its items."""
+    if "results" in result:
+        return [entry for asked in result["results"] for entry in dump_outcomes(asked, stage, asked["item"])]
+    entry = {key: plain(result[key]) for key in _OUTCOME_KEYS if result.get(key)}
+    entry["is_changed"] = bool(result.get("changed"))
+    entry["is_lost"] = bool(result.get("unreachable") or result.get("lost"))
+    if result.get("failed") or entry["is_lost"]:
+        entry["error"] = str(result.get("msg") or "the task has failed").strip()
+    return [{"host": host, "stage": stage, "outcome": entry}]
+
+
+def _load_outcome(entry: Variables) -> Outcome:
+    return Outcome(
+        error=str(entry.get("error", "")),
+        is_lost=bool(entry.get("is_lost")),
+        is_changed=bool(entry.get("is_changed")),
+        rejection=str(entry.get("rejection", "")),
+        standing=Standing.load(plain(entry["standing"])) if entry.get("standing") else None,
+        outdated=tuple(entry.get("outdated", ())),
+        joined=tuple(entry.get("joined", ())),
+        unprepared=tuple(entry.get("unprepared", ())),
+        leaves=bool(entry.get("leaves")),
     )
 
 
-class Plan:
-    """Answers the questions of the playbooks. Each public method is one."""
+class Run:
+    """The variables of the latest change. Hosts that --limit leaves out have none, or those of an earlier change."""
 
-    def __init__(self, known: inventory.Inventory) -> None:
-        self._known = known
-        hosts = known.every_director()
-        states = [known.variables(host).get("director_inspection") or {} for host in hosts]
-        self._progress = Progress(
-            {host: read_director(known.variables(host), host, known.cluster_name(host)) for host in hosts},
-            is_rollback=any(one.get("standing") and "settled" not in one for one in states),
-            force=any(boolean(known.variables(host).get(FORCE, False)) for host in hosts),  # type: ignore[no-untyped-call]
-        )
+    def __init__(self, inventory: Inventory) -> None:
+        self._inventory = inventory
+        self._directors = inventory.every_director()
+        self._servers = list(inventory.groups.get(inventory.real_servers_group, ()))
+        self._probe_hosts = self._list_probe_hosts()
+        hosts = dict.fromkeys([*self._directors, *self._servers, *self._probe_hosts])
+        begun = {host: inventory.variables(host).get("lvs_change") or {} for host in hosts}
+        self._begun: Variables = max(begun.values(), key=lambda change: float(change.get("time", 0)), default={})
+        self._selected = {
+            host: inventory.variables(host) for host in hosts if begun[host] and begun[host] == self._begun
+        }
+        self.kind = Kind(self._begun.get("kind", Kind.SITE.value))
+        named = self._begun.get("clusters") or []
+        self._named = [str(name).strip() for name in (named if isinstance(named, list) else str(named).split(","))]
+        self._check = {} if self.kind is Kind.ROLLBACK else self._read_shared("site_check")
+        self._preflight = self._read_shared("health_preflight")
+        self._broken = {**self._check.get("left_out", {}), **self._preflight.get("broken", {})}
 
-    def pending(self) -> list[str]:
-        """The hosts of the play that ends earlier changes."""
-        return self._progress.list_pending() or NOBODY
-
-    def release(self, host: str) -> bool:
-        """Whether the pending change of this director is finished rather than reverted."""
-        return self._progress.may_release(host)
-
-    def wanted(self, host: str) -> str:
-        """The id of the revision that this director keeps if it is pending there, or ''."""
-        return str(self._read_state(host).get("revision") or "") if self._progress.may_finish(host) else ""
-
-    def summary(self) -> dict[str, Any]:
-        """`refused`, and as `text` the reason or the order of the directors."""
-        try:
-            steps = self._progress.plan_turns()
-        except RefusalError as error:
-            return {"refused": True, "text": f"Nothing was changed: {error}"}
-        names = [
-            host + (f" to revision {step.restore.id}" if step.restore else "") + (" (held)" if step.hold else "")
-            for host, step in steps.items()
-        ]
-        separator = " and " if self._progress.may_change_together() else ", then "
-        return {"refused": False, "text": separator.join(names) or "no director needs a change"}
-
-    def turns(self) -> list[str]:
-        """The hosts of the play that changes directors."""
-        return list(self._progress.plan_turns()) or NOBODY
-
-    def batch(self) -> str:
-        """The keyword `serial` of that play."""
-        return "100%" if self._progress.may_change_together() else "1"
-
-    def receivers(self) -> list[str]:
-        """The hosts that get the agent's new version before the turns, all at the same time."""
-        return [host for host in self._progress.plan_turns() if self._read_state(host).get("lacks_version")] or NOBODY
-
-    def _read_state(self, host: str) -> Variables:
-        return self._known.variables(host).get("director_inspection") or {}
-
-    def turn(self, host: str) -> dict[str, Any]:
-        """The option `change` of director_commit for this director's turn."""
-        step, variables = self._progress.plan_turns()[host], self._known.variables(host)
-        if step.restore:
-            return self._format_step(host, step)
-        cluster = self._known.cluster_name(host)
-        servers = variables["site_check"]["real_servers"]
-        own = {name: [one for one in memberships if one["name"] == cluster] for name, memberships in servers.items()}
-        revision = variables["director_inspection"].get("revision", "")
-        has_version = bool(
-            self._read_state(host).get("lacks_version") and variables.get("lvs_unpacked", {}).get("version")
-        )
-        details = {"real_servers": own, "has_version": has_version, "preview": self._read_state(host).get("preview")}
-        return {**self._format_step(host, step), "revision": revision, **details}
-
-    def unsettled(self) -> list[str]:
-        """The hosts of the plays that follow the turns and the reverts."""
-        return self._progress.list_unsettled() or NOBODY
-
-    def probe_hosts(self) -> list[str]:
-        """The hosts that act as clients. cluster_check and cluster_health_info report an invalid variable."""
+    def _list_probe_hosts(self) -> list[str]:
+        """cluster_check and cluster_health_info report an invalid variable."""
         hosts: list[str] = []
-        for directors in self._known.clusters().values():
+        for directors in self._inventory.clusters().values():
             with contextlib.suppress(ValueError):
-                hosts += self._known.list_probe_hosts(directors[0])
+                hosts += self._inventory.list_probe_hosts(directors[0])
         return hosts
 
-    def changed(self) -> list[str]:
-        """The directors whose change is judged by its effect on clients."""
-        return self._progress.list_changed()
+    def _read(self, host: str, name: str) -> Any:
+        return self._selected.get(host, {}).get(name) or {}
 
-    def judged(self) -> list[str]:
-        """The hosts of the play that judges the change."""
-        known = self._known
-        if not self.changed():
-            return NOBODY
-        return [*known.every_director(), *known.groups.get(known.real_servers_group, ()), *self.probe_hosts()]
+    def _read_shared(self, name: str) -> Any:
+        """A variable that a task with run_once has set for all hosts of its play."""
+        for host in self._selected:
+            value = self._read(host, name)
+            if value:
+                return value
+        return {}
 
-    def is_final(self) -> bool:
-        """Whether no later play changes a host, unless the change is rejected."""
-        return self.surplus() == NOBODY
+    def _is_excluded(self, host: str) -> bool:
+        return bool(self._named) and host in self._directors and self._inventory.cluster_name(host) not in self._named
 
-    def has_final_reports(self) -> bool:
-        """Whether the reports by which the change was judged still hold."""
-        for host in self.changed():
-            judged = self._known.variables(host).get("lvs_judged") or {}
-            if judged.get("token") == self._read_state(host)["token"]:
-                return bool(judged.get("is_final"))
-        return False
+    def _find_refusal(self, cluster: str) -> str:
+        return str(self._check.get("refused", {}).get(cluster) or self._preflight.get("refused", {}).get(cluster, ""))
 
-    def reverts(self) -> list[str]:
-        """The hosts of the play that returns directors to their previous revision."""
-        return list(self._progress.plan_reverts()) or NOBODY
+    def _is_examined(self, host: str) -> bool:
+        return "report" in self._read(host, "health_first") and host not in self._broken
 
-    def revert(self, host: str) -> dict[str, Any]:
-        """The option `change` of director_commit for this director's revert."""
-        return self._format_step(host, self._progress.plan_reverts()[host])
+    def list_examined_hosts(self) -> list[str]:
+        """Return the hosts of the preflight, or of verify."""
+        skipped = set(self._servers) - set(self._directors) if self.kind is Kind.UPGRADE else set()
+        hosts = [host for host in self._selected if host not in skipped or host in self._probe_hosts]
+        return [host for host in hosts if not self._is_excluded(host)]
 
-    def _format_step(self, host: str, step: Step) -> dict[str, Any]:
-        return {
-            "token": self._read_state(host)["token"],
-            "version": self._read_state(host).get("version", ""),
-            "hold": step.hold.dump() if step.hold else None,
-            "revision": step.restore.id if step.restore else "",
-            "discard": step.discard,
+    def list_inspected_hosts(self) -> list[str]:
+        """Return the directors that the change may concern."""
+        hosts = [host for host in self._directors if self._is_examined(host)]
+        return [host for host in hosts if not self._find_refusal(self._inventory.cluster_name(host))]
+
+    def read_change(self) -> Change:
+        """Return the records of all hosts."""
+        outcomes: dict[str, dict[Stage, Outcome]] = {}
+        for host in self._selected:
+            for entry in self._read(host, "lvs_outcomes"):
+                outcomes.setdefault(str(entry["host"]), {})[Stage(entry["stage"])] = _load_outcome(entry["outcome"])
+        members: dict[str, list[str]] = {}
+        for host in self._directors:
+            members.setdefault(self._inventory.cluster_name(host), []).append(host)
+        settings = plain(self._check.get("real_servers", {}))
+        clusters = {name: self._read_cluster(name, hosts, settings, outcomes) for name, hosts in members.items()}
+        changes_servers = bool(self._read_shared("lvs_changes_servers"))
+        servers = {
+            host: self._read_server(host, outcomes.get(host, {}), is_allowed=changes_servers)
+            for host in self._list_servers(clusters, settings)
         }
+        errors = [str(text) for host, text in self._broken.items() if self._read(host, "health_first").get("report")]
+        for name in self._named:
+            if name not in members:
+                errors.append(f"{CLUSTERS}: the inventory has no cluster {name!r}; it has {', '.join(members)}")
+        first_reports = {host: self._read(host, "health_first") for host in self._selected}
+        return Change(
+            self.kind,
+            clusters,
+            servers,
+            live_hosts=tuple(host for host, first in first_reports.items() if not first or not _has_failed(first)),
+            probe_hosts=tuple(host for host in self._probe_hosts if "measurements" in first_reports.get(host, ())),
+            names_clusters=bool(self._named),
+            changes_directors=bool(self._read_shared("lvs_changes_directors")),
+            changes_servers=changes_servers,
+            is_check_mode=bool(self._begun.get("is_check_mode")),
+            errors=tuple(errors),
+        )
 
-    def real_servers(self) -> list[str]:
-        """The hosts that get the settings of the new revision in addition to those that they have."""
-        known = self._known
-        if self._progress.is_rollback:
-            stored = self._progress.find_real_servers(final=False) or {}
-            return [host for host, settings in stored.items() if settings and known.hosts(host) == [host]] or NOBODY
-        local = [
-            host
-            for host in known.every_director()
-            if host in (known.variables(host).get("site_check") or {}).get("local_nodes", ())
-            or (known.variables(host).get("director_inspection") or {}).get("director", {}).get("real_server_of")
-            or self._is_absent(host)
-        ]
-        return [*known.groups.get(known.real_servers_group, ()), *local] or NOBODY
+    def _read_cluster(
+        self, name: str, hosts: Sequence[str], settings: Variables, outcomes: Mapping[str, Mapping[Stage, Outcome]]
+    ) -> Cluster:
+        regressions = self._read_shared("health_compared").get("rejections", {})
+        forces = (self._inventory.variables(host).get(FORCE, False) for host in hosts)
+        return Cluster(
+            {host: self._read_director(host, outcomes.get(host, {}), str(regressions.get(host, ""))) for host in hosts},
+            {host: [one for one in memberships if one["name"] == name] for host, memberships in settings.items()},
+            is_rollback=self.kind is Kind.ROLLBACK,
+            force=any(boolean(value) for value in forces),  # type: ignore[no-untyped-call]
+            refusal=self._find_refusal(name),
+            is_excluded=self._is_excluded(hosts[0]),
+            silent=tuple(self._preflight.get("silent", {}).get(name, ())),
+        )
 
-    def surplus(self) -> list[str]:
-        """The hosts that lose settings. A director that was left out may still send them packets, so then none does."""
-        known, progress = self._known, self._progress
-        if progress.is_rollback or progress.list_rejections():
-            stored = progress.find_real_servers(final=True)
-            if stored is None:
-                return NOBODY
-            hosts = [host for host in known.groups["all"] if known.variables(host).get("real_server_settled")]
-            hosts += [host for host in stored if host in known.groups.get(known.real_servers_group, ())]
-            return [host for host in dict.fromkeys(hosts) if not self._is_absent(host)] or NOBODY
-        is_complete = progress.is_complete()
-        return [
-            host
-            for host in known.groups["all"]
-            if (known.variables(host).get("real_server_settled") or {}).get("kept")
-            and (is_complete or self._is_absent(host))
-        ] or NOBODY
+    def _read_director(self, host: str, outcomes: Mapping[Stage, Outcome], regression: str) -> Director:
+        inspection = self._read(host, "director_inspection")
+        if not inspection.get("standing"):
+            leaves = self._inventory.variables(host).get("director_state") == "absent"
+            return Director(is_selected=host in self._selected, leaves=leaves, outcomes=outcomes)
+        standing = Standing.load(plain(inspection["standing"]))
+        checked = self._check.get("directors", {}).get(host, {})
+        report = self._read(host, "health_first")["report"].get("director")
+        return Director(
+            inspected=standing,
+            needs_change=self.kind is not Kind.ROLLBACK and not inspection.get("settled"),
+            revision=str(inspection.get("revision") or ""),
+            target=load_routers(checked["routers"]) if inspection.get("revision") and checked else standing.routers,
+            is_master=host in self._check.get("masters", ()),
+            leaves=bool(inspection.get("leaves")),
+            is_behind_routers=checked.get("needs", {}).get("announce") is not None,
+            has_new_file="file" in inspection.get("differs", ()),
+            is_idle=bool(report) and not (report["engine"] or report["holds"] or report["table"] or standing.engine),
+            lacks_version=bool(inspection.get("lacks_version")),
+            was_failing=host in self._preflight.get("failing", ()),
+            regression=regression,
+            outcomes=outcomes,
+        )
 
-    def settings(self, host: str, phase: str) -> list[Any]:
-        """The variable real_server_clusters of a real server, in the phase `add` or `remove`."""
-        progress, variables = self._progress, self._known.variables(host)
-        if progress.is_rollback:
-            return (progress.find_real_servers(final=phase == "remove") or {}).get(host, [])
-        described = list(variables["site_check"]["real_servers"].get(host, ()))
-        if not progress.list_rejections():
-            return described
-        # What an earlier play has prepared for a cluster without an engine may serve another tool's directors.
-        earlier = set(progress.list_unserved()) - set((variables.get("real_server_settled") or {}).get("joined", ()))
-        stored = (progress.find_real_servers(final=True) or {}).get(host, [])
-        return [*stored, *(one for one in described if one["name"] in earlier)]
+    def _list_servers(self, clusters: Mapping[str, Cluster], settings: Variables) -> list[str]:
+        """The group of the real servers, and the other hosts that are, were or may become one."""
+        hosts = list(self._servers)
+        for host in self._directors:
+            if settings.get(host) or self._read(host, "director_inspection").get("director", {}).get("real_server_of"):
+                hosts.append(host)
+        if self.kind is Kind.ROLLBACK:
+            standings = [one.inspected for cluster in clusters.values() for one in cluster.directors.values()]
+            stored = [entry.real_servers or {} for standing in standings if standing for entry in standing.history]
+            used = {host for entry in stored for host, memberships in entry.items() if memberships}
+            hosts += [host for host in self._inventory.groups["all"] if host in used]
+        return list(dict.fromkeys(hosts))
 
-    def _is_absent(self, host: str) -> bool:
-        return bool(self._known.variables(host).get("real_server_state") == "absent")
-
-    def rejecters(self) -> list[str]:
-        """The hosts of the play that reports a failure."""
-        return list(self._progress.list_rejections()) or NOBODY
-
-    def report(self) -> str:
-        """Why the change failed, and where each host stands."""
-        return self._progress.format_report()
-
-    def advice(self) -> list[str]:
-        """The lines to add to the verdict on a cluster that does not serve."""
-        directors = self._progress.directors.values()
-        has_replaced = any(one.has_finished and one.initial and one.initial.engine for one in directors)
-        return ["The change stays in force; lvs.cluster.rollback undoes it."] if has_replaced else []
-
-    def running(self, results: Sequence[Variables]) -> dict[str, Description]:
-        """The clusters as the directors run them. results: those of director_info, in a loop over directors.
-
-        A file counts if it is a confirmed revision. An edit by hand may be the fault, so other directors are described
-        like one that has such a file, or else as in the inventory.
-        """
-        files = {one["item"]: one["expected"] for one in results if _runs_confirmed(one)}
-        clusters: dict[str, Description] = {}
-        for name, hosts in self._known.clusters().items():
-            checks = (self._known.variables(host).get("site_check") or {} for host in hosts)
-            described: Variables = next(
-                (one["expected"][name] for one in checks if name in one.get("expected", ())), {}
-            )
-            known = {host: files[host] for host in hosts if host in files} or described.get("directors")
-            if known:
-                sample = next(iter(known.values()))
-                clusters[name] = {
-                    "directors": {host: inventory.plain(known.get(host, sample)) for host in hosts},
-                    "addresses": {host: self._known.addresses(host) for host in hosts},
-                    "digests": inventory.plain(described.get("digests", {})),
-                }
-        return clusters
+    def _read_server(self, host: str, outcomes: Mapping[Stage, Outcome], *, is_allowed: bool) -> Server:
+        variables, first = self._inventory.variables(host), self._read(host, "health_first")
+        if "unchanged" in first:  # the preflight has found that this stage would change nothing
+            leaves = first["unchanged"]["options"]["state"] == "absent"
+            outcomes = {Stage.PREPARE: _load_outcome({**first["unchanged"]["result"], "leaves": leaves}), **outcomes}
+        is_examined = self._is_examined(host)
+        return Server(
+            is_selected=is_allowed and self.kind is not Kind.UPGRADE and bool(first),
+            is_examined=is_examined,
+            is_dead=not is_examined and (host in self._broken or _has_failed(first)),
+            is_absent=variables.get("real_server_state") == "absent",
+            has_own_addresses=bool(variables.get("real_server_virtual_ipaddress")),
+            outcomes=outcomes,
+        )
 
 
-def _runs_confirmed(result: Variables) -> bool:
-    if not result.get("expected"):
-        return False
-    standing = Standing.load(result["standing"])
-    return bool(standing.history) and standing.history[0].id in (standing.revision, standing.stopped)
+def _has_failed(result: Variables) -> bool:
+    return bool(result.get("failed") or result.get("unreachable"))

@@ -105,12 +105,6 @@ def _check_holder(targets: Mapping[str, Sequence[Router]], holder: str, held: Ma
                 )
 
 
-def order_pending(standings: Standings) -> tuple[str, ...]:
-    """The directors with a pending change. Held ones come last, because they follow their holder."""
-    pending = {host: standing for host, standing in standings.items() if standing and standing.pending}
-    return tuple(sorted(pending, key=lambda host: pending[host].hold is not None))
-
-
 def may_release(hold: Hold | None, standings: Standings) -> bool:
     """Whether the holder has confirmed the adverts for which a director is held."""
     holder = standings.get(hold.holder) if hold else None

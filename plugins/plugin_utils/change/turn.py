@@ -14,11 +14,14 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import watch
+from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import WatchPlan
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import compare_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import KernelTable, Preview
@@ -67,6 +70,18 @@ class Turn:
         if wanted is None and text is not None:
             raise TurnError(f"{path} is empty: there is nothing to serve")
         return cls(preview, path, config_id, text, old, wanted)
+
+    def check_alone(self, peers: Sequence[str]) -> None:
+        """Raise TurnError if this running director would become deaf to its peers. Only a playbook may do that."""
+        if not peers or self.preview.starts_engine:
+            return
+        changes = compare_routers(list_routers(self.old), list_routers(self.wanted))
+        words = sorted({word for each in changes.values() for word in each})
+        if words:
+            raise TurnError(
+                f"Nothing was changed: {', '.join(words)} must change together with {', '.join(peers)}, or there would"
+                f" be two masters. Run lvs.cluster.site, or set {FORCE}=true if they have the change already"
+            )
 
     def list_diffs(self) -> list[Mapping[str, str]]:
         """List the differences of the file, of its meaning and of the host, and the systemctl commands."""

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
@@ -102,39 +102,52 @@ def check_all(inventory: Inventory) -> Outcome:
     except ValueError as error:
         total.errors.append(str(error))
     for directors in inventory.clusters().values():
-        rendered, engines = {}, {}
-        for host in directors:
-            description = inventory.description(host)
-            if description is None:
-                total.errors.append(f"{host}: neither lvs_cluster nor director_config is set for this director")
-                continue
-            name = "director_config" if "director_config" in inventory.variables(host) else "lvs_cluster"
-            rendered[host] = render.of_host(description, host, inventory, name)
-            engines[host] = str(inventory.variables(host).get("director_engine", "agent"))
-        out = check(rendered, engines)
-        total.errors.extend(out.errors)
-        total.cluster_warnings.extend(out.cluster_warnings)
-        total.warnings.update(out.warnings)
-        total.documents.update(out.documents)
-        total.texts.update(out.texts)
-        total.errors.extend(_local_nodes(directors, out.documents, inventory))
-        for served in list(out.documents.values())[:1]:
-            total.errors.extend(inventory_findings.errors(directors, served, inventory))
-            total.cluster_warnings.extend(inventory_findings.warnings(served, inventory))
-            try:
-                for host in directors:
-                    inventory.marks(host)
-                    inventory.opens_ports(host)
-                    inventory.list_probe_hosts(host)
-                    if mistake := acceptance.find_error(inventory.variables(host).get(acceptance.VARIABLE) or []):
-                        raise ValueError(mistake)
-                total.errors.extend(real_server_findings.mark_errors(served, inventory.marks(directors[0])))
-                total.cluster_warnings.extend(real_server_findings.warnings(served, inventory, directors[0]))
-            except ValueError as error:
-                total.errors.append(str(error))
+        merge(total, check_cluster(directors, inventory))
     if not total.errors and total.documents:
-        total.cluster_warnings.extend(_warn_of_unused_hosts(total.documents, inventory))
+        total.cluster_warnings.extend(warn_of_unused_hosts(total.documents, inventory))
     return total
+
+
+def merge(total: Outcome, part: Outcome) -> None:
+    """Add the result for one cluster to that for all."""
+    total.errors.extend(part.errors)
+    total.cluster_warnings.extend(part.cluster_warnings)
+    total.warnings.update(part.warnings)
+    total.documents.update(part.documents)
+    total.texts.update(part.texts)
+
+
+def check_cluster(directors: Sequence[str], inventory: Inventory, skipped: Collection[str] = ()) -> Outcome:
+    """Check one cluster, and compare it with the inventory. skipped: directors whose description cannot be read."""
+    rendered, engines, missing = {}, {}, []
+    for host in directors:
+        if host in skipped:
+            continue
+        description = inventory.description(host)
+        if description is None:
+            missing.append(f"{host}: neither lvs_cluster nor director_config is set for this director")
+            continue
+        name = "director_config" if "director_config" in inventory.variables(host) else "lvs_cluster"
+        rendered[host] = render.of_host(description, host, inventory, name)
+        engines[host] = str(inventory.variables(host).get("director_engine", "agent"))
+    out = check(rendered, engines)
+    out.errors[:0] = missing
+    out.errors.extend(_local_nodes(directors, out.documents, inventory))
+    for served in list(out.documents.values())[:1]:
+        out.errors.extend(inventory_findings.errors(directors, served, inventory))
+        out.cluster_warnings.extend(inventory_findings.warnings(served, inventory))
+        try:
+            for host in directors:
+                inventory.marks(host)
+                inventory.opens_ports(host)
+                inventory.list_probe_hosts(host)
+                if mistake := acceptance.find_error(inventory.variables(host).get(acceptance.VARIABLE) or []):
+                    raise ValueError(mistake)
+            out.errors.extend(real_server_findings.mark_errors(served, inventory.marks(directors[0])))
+            out.cluster_warnings.extend(real_server_findings.warnings(served, inventory, directors[0]))
+        except ValueError as error:
+            out.errors.append(str(error))
+    return out
 
 
 def memberships(host: str, inventory: Inventory) -> list[Membership]:
@@ -151,27 +164,36 @@ def memberships(host: str, inventory: Inventory) -> list[Membership]:
 def all_memberships(
     documents: Mapping[str, model.Document], inventory: Inventory
 ) -> tuple[dict[str, list[Membership]], list[str]]:
-    """The real server settings of all real servers and directors, and errors about missing information.
+    """The settings that the clusters with these documents need of each host, and errors about missing information.
 
-    Hosts that set real_server_virtual_ipaddress themselves are left out.
+    A host that leaves, or sets its VIPs itself, is listed too: the planner must know whether clients are sent to it.
     """
     clusters = [
         (name, hosts, next(documents[host] for host in hosts if host in documents))
         for name, hosts in inventory.clusters().items()
+        if not documents.keys().isdisjoint(hosts)
     ]
     servers = inventory.groups.get(inventory.real_servers_group, ())
     by_host: dict[str, list[Membership]] = {}
     unknown: list[str] = []
     for host in dict.fromkeys([*servers, *inventory.every_director()]):
-        variables = inventory.variables(host)
-        if variables.get("real_server_state") == "absent":
-            by_host[host] = []
-        elif not variables.get("real_server_virtual_ipaddress"):
-            try:
-                by_host[host] = _memberships(host, clusters, inventory)
-            except ValueError as error:  # a director without a known address is rarely also a real server
-                unknown += [str(error)] if host in servers else []
+        try:
+            by_host[host] = _memberships(host, clusters, inventory)
+        except ValueError as error:  # a director without a known address is rarely also a real server
+            if host in servers and is_derived(host, inventory):
+                unknown.append(str(error))
     return by_host, unknown
+
+
+def is_derived(host: str, inventory: Inventory) -> bool:
+    """Return whether a real server gets its settings from the cluster configurations."""
+    variables = inventory.variables(host)
+    return not variables.get("real_server_virtual_ipaddress") and variables.get("real_server_state") != "absent"
+
+
+def describe_unknown_address(host: str) -> str:
+    """Return the error for a real server without an address."""
+    return f"the address of {host} is not known: set lvs_address (or ansible_host) in the inventory"
 
 
 def _memberships(
@@ -179,7 +201,7 @@ def _memberships(
 ) -> list[Membership]:
     addresses = inventory.addresses(host)
     if not addresses:
-        raise ValueError(f"the address of {host} is not known: set lvs_address (or ansible_host) in the inventory")
+        raise ValueError(describe_unknown_address(host))
     result: list[Membership] = []
     for name, directors, served in clusters:
         marks = inventory.marks(directors[0])
@@ -260,12 +282,9 @@ def _local_nodes(
             )
 
 
-def _warn_of_unused_hosts(documents: Mapping[str, model.Document], inventory: Inventory) -> Iterator[str]:
+def warn_of_unused_hosts(documents: Mapping[str, model.Document], inventory: Inventory) -> Iterator[str]:
     """Warnings about hosts in the real servers' group that no service uses."""
     used = set().union(*(real_server_plan.addresses_of(document) for document in documents.values()))
     for host in inventory.groups.get(inventory.real_servers_group, ()):
-        variables = inventory.variables(host)
-        if variables.get("real_server_virtual_ipaddress") or variables.get("real_server_state") == "absent":
-            continue
-        if not set(inventory.addresses(host)) & used:
+        if is_derived(host, inventory) and not set(inventory.addresses(host)) & used:
             yield f"{host}: warning[unused-real-server]: no service has this host's address as a real server"

@@ -48,6 +48,12 @@ def list_pending(survey: Survey) -> list[str]:
     return [host for host in codes if "change-pending" in codes[host]]
 
 
+def list_silent(survey: Survey) -> list[str]:
+    """Return the VIPs for which the directors have asked, and no host has responded."""
+    asked = {address for report in survey.directors.values() for address in report["neighbours"]["answers"]}
+    return [address for address in survey.list_routers() if address in asked and not survey.list_answers(address)]
+
+
 def _check_new_addresses(survey: Survey) -> Iterator[Problem]:
     """A conflict over an address that the cluster has already stops nothing: the play may be what repairs it."""
     # Before the first play, a director that is not examined may hold the address with other software.

@@ -75,6 +75,13 @@ argument_specs:
         type: str
         choices: [all, add, remove]
         default: all
+      real_server_only:
+        description:
+          - The names of the clusters whose settings may change. The default is all.
+          - The playbook C(lvs.cluster.site) sets it.
+        type: list
+        elements: str
+        version_added: 1.1.0
       real_server_load_agent:
         description:
           - Runs C(lvs-load-agent) on the host, a small service without root rights that tells the directors how

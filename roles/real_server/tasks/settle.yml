@@ -11,6 +11,7 @@
     firewall: "{{ real_server_firewall }}"
     tunnel_mtu: "{{ real_server_tunnel_mtu | default(omit) }}"
     phase: "{{ real_server_phase }}"
+    only: "{{ real_server_only | default(omit, true) }}"
     load_agent: "{{ real_server_load_agent_settings if real_server_load_agent | bool else omit }}"
     service_manager: "{{ real_server_service_manager }}"
     state: "{{ real_server_state }}"

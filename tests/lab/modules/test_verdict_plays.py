@@ -20,6 +20,12 @@ PLAYBOOKS = Path(__file__).parents[3] / "playbooks"
 VIP = "10.8.0.80"
 UNREACHABLE = {"ansible_ssh_common_args": "-F none -o ProxyCommand=false", "lvs_address": "10.8.0.3"}
 
+PREFLIGHT = {"import_playbook": str(PLAYBOOKS / "plays/preflight.yml"), "vars": {"change_kind": "site"}}
+
+
+def read_plays(name):
+    return yaml.safe_load((PLAYBOOKS / "plays" / name).read_text())
+
 
 @pytest.fixture(scope="module")
 def director():
@@ -98,24 +104,27 @@ def test_verify_passes_for_a_served_port_though_a_director_is_unreachable(direct
 def test_an_unchanged_play_examines_once_and_fails_only_if_serving_is_required(
     director, tmp_path, is_required, expected
 ):
-    check = yaml.safe_load((PLAYBOOKS / "site.yml").read_text())[0]
-    (tmp_path / "tasks").symlink_to(PLAYBOOKS / "tasks")
-    steps = [{"import_playbook": str(PLAYBOOKS / "plays" / name)} for name in ("preflight.yml", "verdict.yml")]
-    (tmp_path / "play.yml").write_text(json.dumps([check, *steps]))
+    """Without the plays that need systemd."""
+    finish = {**read_plays("change.yml")[-1], "vars_files": [str(PLAYBOOKS / "vars/health.yml")]}
+    finish["tasks"] = [{"import_tasks": str(PLAYBOOKS / "tasks/start.yml")}]
+    (tmp_path / "play.yml").write_text(json.dumps([PREFLIGHT, finish]))
     variables = json.dumps({"lvs_verify_ports": [5432], "lvs_require_serving": is_required})
     status, output = play(director, tmp_path, tmp_path / "play.yml", "-e", variables)
     assert status == expected, output
-    assert "[WARNING]: the cluster DOES NOT SERVE: d1: error[no-listener]" in output
+    assert "d1: error[no-listener]" in output
+    assert ("[WARNING]: the cluster DOES NOT SERVE: d1: error[no-listener]" in output) != is_required
     assert output.count("TASK [Examine the host]") == 1
 
 
 @pytest.mark.parametrize("is_forced", [False, True])
 def test_upgrade_stops_at_a_holder_without_a_successor(director, tmp_path, is_forced):
-    """upgrade.yml without the role, which needs systemd. So d2 stays without an engine."""
-    plays = yaml.safe_load((PLAYBOOKS / "upgrade.yml").read_text())[1:]
-    for folder in ("tasks", "vars"):
-        (tmp_path / folder).symlink_to(PLAYBOOKS / folder)
-    (tmp_path / "play.yml").write_text(json.dumps([{**one, "roles": []} for one in plays]))
+    """The master's turn without the role, which needs systemd. So d2 stays without an engine."""
+    (move,) = yaml.safe_load((PLAYBOOKS / "tasks/stages/hand_over.yml").read_text())
+    tasks = [task for task in move["block"] if "ansible.builtin.include_tasks" not in task]
+    turn = {"hosts": "d1", "gather_facts": False, "ignore_unreachable": True, "vars": move["vars"], "tasks": tasks}
+    (tmp_path / "play.yml").write_text(
+        json.dumps([PREFLIGHT, {**turn, "vars_files": [str(PLAYBOOKS / "vars/health.yml")]}])
+    )
     file, backup = tmp_path / "keepalived.conf", Host("d2")
     file.write_text(
         f"vrrp_instance V {{\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {{\n{VIP}/24\n}}\n}}\n"
@@ -132,10 +141,8 @@ def test_upgrade_stops_at_a_holder_without_a_successor(director, tmp_path, is_fo
         director.batch(f"address replace {VIP}/24 dev eth0")
         backup.close()
     assert status == (4 if is_forced else 2), output  # 4: a host was unreachable, and none failed
-    assert ("cannot serve it: d2 runs no engine" in output, "the cluster serves" in output) == (
-        not is_forced,
-        is_forced,
-    )
+    assert ("cannot serve it: d2 runs no engine" in output) != is_forced
+    assert ("TASK [Return to the priorities of the file]" in output) == is_forced
 
 
 def test_segment_finds_a_nat_server_that_answers_past_the_director(director, tmp_path):

@@ -27,6 +27,8 @@ COMMITS = {
     "before-revisions": "2718b369ac8695548e48aec3d126ddbbac6aac14",
 }
 """The commits whose clusters later versions must take over."""
+WITH_REVISIONS = "c9fb5f587068d653d47cdfbffa5400f015ea3282"
+"""The first commit with stored revisions and weights."""
 METHODS = ("DR", "NAT", "TUN")
 SETTLED = 60  # s
 STATE = ("/var/lib/lvs-cluster", "/var/lib/lvs-agent", "/run/lvs-cluster", "/run/lvs-agent")

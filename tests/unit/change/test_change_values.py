@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The values that a change passes between directors and controller, and the report of a play that failed."""
+"""The values that a change passes between directors and controller."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, judge
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, make_unique
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Hold, Standing
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import transaction
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.progress import Director, Progress
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, transaction
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster, Director
 
 VIP = "192.0.2.80"
 
@@ -63,48 +63,15 @@ def test_only_servers_of_a_service_with_a_backup_pool_wait():
 
 KEPT = (Entry("new", 2.0, real_servers={"r1": []}), Entry("old", 1.0, real_servers={"r1": []}))
 OLD, NEW = Standing("old", "agent", history=KEPT[1:]), Standing("new", "agent", history=KEPT)
-RESTORED, BOTH = "real servers: as these revisions need", "real servers: have the old and the new settings"
-
-
-@pytest.mark.parametrize(
-    ("other", "line", "servers"),
-    [
-        (Director(initial=OLD, turn=NEW, reverted=OLD), "revision old (reverted)", RESTORED),
-        (Director(initial=OLD), "revision old (as before)", RESTORED),
-        (Director(initial=OLD, turn=NEW), "revision new (CHANGED)", BOTH),
-        (Director(initial=OLD, turn=replace(NEW, pending=True)), "revision new (CHANGED), a change is pending", BOTH),
-        (Director(initial=Standing("none")), "no engine (as before)", BOTH),
-        (Director(initial=OLD, is_lost=True), "lost; it reverts an unconfirmed change by itself", BOTH),
-        (Director(), "not reached, and not changed", BOTH),
-    ],
-)
-def test_the_report_says_where_each_host_stands(other, line, servers):
-    rejecter = Director(initial=replace(OLD, holds=(VIP,)), rejection="worse")
-    assert Progress({"d1": rejecter, "d2": other}).format_report().splitlines() == [
-        "d1 rejected the change: worse",
-        f"d1: revision old (as before), holds {VIP}",
-        f"d2: {line}",
-        servers,
-    ]
-
-
-def test_a_rollback_skips_a_cluster_that_it_does_not_reach():
-    progress = Progress({"d1": Director(initial=NEW), "e1": Director("other")}, is_rollback=True)
-    assert {host: step.restore.id for host, step in progress.plan_turns().items()} == {"d1": "old"}
-    assert progress.find_real_servers(final=True) is None, "a real server may serve the other cluster too"
-
-
-def test_settings_of_real_servers_that_were_not_stored_are_unknown_and_not_empty():
-    adopted = Director(initial=replace(OLD, history=(Entry("old"),)))
-    assert Progress({"d1": adopted}).find_real_servers(final=True) is None
 
 
 def test_behind_routers_a_new_director_does_not_join_while_the_file_changes():
-    new = Director(initial=Standing("none"), needs_change=True, has_new_file=True, is_behind_routers=True)
-    present = replace(new, initial=OLD)
+    new = Director(inspected=Standing("none"), needs_change=True, has_new_file=True, is_behind_routers=True)
+    present = replace(new, inspected=OLD)
     with pytest.raises(transaction.RefusalError, match=r"d2 is a new director.* of d1 changes.*--limit '!d2'"):
-        Progress({"d1": present, "d2": new}).plan_turns()
-    assert list(Progress({"d1": replace(present, has_new_file=False), "d2": new}).plan_turns()) == ["d1", "d2"]
+        progress.plan_turns(Cluster({"d1": present, "d2": new}))
+    unchanged = replace(present, has_new_file=False)
+    assert list(progress.plan_turns(Cluster({"d1": unchanged, "d2": new}))) == ["d1", "d2"]
 
 
 @pytest.mark.parametrize(("changed", "reverts"), [(["d2"], {"d2": KEPT[1]}), ([], {})])

@@ -1,254 +1,285 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Random sequences of changes, bad changes, interruptions and rollbacks on simulated hosts.
+"""Random sequences of plays on simulated clusters, with limits, tags, dead hosts, bad changes and interruptions.
 
-The decisions (`Progress`) and the history (`push`) are the real ones. The hosts and their guards are a model of what
-test_watch.py shows: an unconfirmed change is reverted after a time, and a held director follows the holder.
+At every step no director sends clients to a server that lacks the VIP, and no cluster has two masters (`World.wait`).
+This file checks after each play that clusters are independent, and that a dead host prevents no repair.
 """
 
 from __future__ import annotations
 
 import random
 from collections import Counter
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, push
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Hold, Router, Standing
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files.original_state import File
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.progress import Director, Progress
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import RefusalError
-
-ADDRESS, SERVERS = "192.0.2.80", ("r1", "r2", "r3")
-CONFIRM_WITHIN = 28.0
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, real_servers, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind
+from simulated_plays import SERVERS, Command, InterruptError, Playbook, World, list_addresses, make_revision
 
 
-def make_revision(name, vrid, servers, created):
-    routers = (Router("V", (ADDRESS,), {"virtual_router_id": str(vrid)}),)
-    settings = {host: [{"name": "default"}] if host in servers else [] for host in SERVERS}
-    files = {"conf": File(name, True)}
-    return Revision(name, "conf", "agent", files, created=created, routers=routers, real_servers=settings)
+def pick(rng, choices, chance):
+    return frozenset(choice for choice in choices if rng.random() < chance)
 
 
-def servers_of(settings):
-    return {host for host, memberships in settings.items() if memberships}
+def draw_revision(world, cluster, number):
+    rng, present = world.rng, world.directors[world.holders[cluster]].history[0]
+    if rng.random() < 0.25:
+        return present
+    used = [host for host in SERVERS if present.real_servers[host]]
+    ((_cluster, vip),) = list_addresses(present.real_servers[used[0]])
+    vrid = present.routers[0].values["virtual_router_id"] if rng.random() < 0.6 else number + 2
+    servers = used if rng.random() < 0.3 else rng.sample(SERVERS, rng.randint(1, 3))
+    return make_revision(
+        cluster, f"{cluster}-{number}", vrid, rng.choice((vip, vip, f"vip{number}")), servers, world.now
+    )
 
 
-class InterruptError(Exception):
-    """The play has ended."""
+def draw_command(world, number):
+    rng, names = world.rng, list(world.holders)
+    hosts = [*world.directors, *SERVERS]
+    kind = rng.choice((Kind.SITE, Kind.SITE, Kind.SITE, Kind.UPGRADE, Kind.ROLLBACK))
+    wanted = {name: draw_revision(world, name, number) for name in names if rng.random() < 0.93}
+    left_out = pick(rng, hosts, rng.choice((0, 0, 0, 0.2, 0.7)))
+    if rng.random() < 0.2:
+        left_out = frozenset(world.list_directors(rng.choice(names)))
+    return Command(
+        kind,
+        wanted,
+        left_out=left_out,
+        tags=rng.choice([("directors", "real_servers")] * 8 + [("directors",), ("real_servers",)]),
+        named=(rng.choice(names),) if rng.random() < (0.5 if kind is Kind.ROLLBACK else 0.1) else (),
+        dead=pick(rng, hosts, rng.choice((0, 0, 0.2))),
+        failing=pick(rng, SERVERS, 0.03),
+        absent=pick(rng, SERVERS, 0.05),
+        rejecters=pick(rng, world.directors, rng.choice((0, 0, 0.25))),
+        harmed=pick(rng, names, 0.1),
+    )
 
 
-@dataclass
-class Host:
-    history: tuple[Revision, ...]
-    pending: Revision | None = None
-    hold: Hold | None = None
-    deadline: float = 0.0
-
-    @property
-    def runs(self):
-        return self.pending or self.history[0]
-
-    def confirm(self, *, discard=False):
-        self.history = push(self.history, None if discard else self.history[0], self.pending)
-        self.revert()
-
-    def revert(self):
-        self.pending = self.hold = None
+def list_runs(world, cluster):
+    return {host: world.directors[host].runs for host in world.list_directors(cluster)}
 
 
-class Site:
-    """Directors and real servers. `steps`: how many steps a play gets before `accident` happens."""
+def list_prepared(world, cluster):
+    return {(host, item) for host, items in world.servers.items() for item in items if item[0] == cluster}
 
-    def __init__(self, rng):
-        self.rng, self.now, self.steps, self.accident, self.had_power_cut = rng, 0.0, None, None, False
-        first = make_revision("first", 1, SERVERS, 0.0)
-        self.hosts = {f"d{number}": Host((first,)) for number in range(rng.choice((2, 2, 3, 4)))}
-        self.holder, self.prepared, self.discards = rng.choice(list(self.hosts)), set(SERVERS), set()
-        self.seen = Counter()
 
-    def find_deaf(self):
-        """The directors that are second masters, because they do not understand the holder."""
-        routers = self.hosts[self.holder].runs.routers
-        return [name for name, host in self.hosts.items() if not host.hold and host.runs.routers != routers]
+def list_needed(revision):
+    return {(host, item) for host, memberships in revision.real_servers.items() for item in list_addresses(memberships)}
 
-    def wait(self, seconds):
-        self.now += seconds
-        for host in sorted(self.hosts.values(), key=lambda one: one.deadline):
-            if host.pending and host.deadline <= self.now:
-                follows = host.hold and self.hosts[self.holder].runs.routers == host.pending.routers
-                host.confirm() if follows else host.revert()
-                self.seen["followed" if follows else "timed out"] += 1
-        assert self.had_power_cut or not self.find_deaf(), "two holders"
-        for host in self.hosts.values():
-            assert servers_of(host.runs.real_servers) <= self.prepared, "a real server lacks the address"
 
-    def step(self):
-        self.wait(self.rng.uniform(0.5, 3))
-        if self.steps is not None:
-            self.steps -= 1
-            if self.steps < 0:
-                self.steps = None
-                if self.accident in self.hosts:
-                    self.hosts[self.accident].revert()
-                    self.had_power_cut = True
-                raise InterruptError
+def check_cluster(world, command, cluster, before, can_roll_back):
+    """What a play owes one cluster depends only on that cluster. before: its revisions before the play."""
+    directors, after = set(before), list_runs(world, cluster)
+    played = directors - command.left_out - command.dead
+    is_named = not command.named or cluster in command.named
+    if not played or not is_named or "directors" not in command.tags:
+        assert after == before, "a cluster that the play is not meant for has changed"
+        return
+    was_uniform = len({revision.id for revision in before.values()}) == 1
+    is_bad = played & command.rejecters or cluster in command.harmed
+    blocked = (command.left_out | command.dead | command.failing | command.absent) & set(SERVERS)
+    if command.kind is Kind.UPGRADE or "real_servers" not in command.tags:
+        blocked = set(SERVERS)
+    if command.kind is Kind.ROLLBACK:
+        if len(can_roll_back) > 1 and not command.named:
+            assert after == before, "the operator has not said which cluster to roll back"
+        elif can_roll_back == [cluster] and command.named and was_uniform and played == directors and not blocked:
+            assert is_bad or not world.orphans.isdisjoint(world.holders.values()) or after != before, "no rollback"
+        return
+    wanted = command.wanted.get(cluster)
+    if wanted is None:
+        assert after == before
+        return
+    if not was_uniform or world.holders[cluster] in world.orphans:
+        return
+    present = next(iter(before.values()))
+    is_possible = all(host not in blocked for host, _item in list_needed(wanted) - list_needed(present))
+    is_possible = is_possible and (played == directors or wanted.routers == present.routers)
+    if played & command.rejecters:
+        assert after == before, "a rejected change was not reverted"
+    elif is_possible and not is_bad:
+        assert all(after[host].id == wanted.id for host in played), "a change was blocked"
+        world.seen["changed beside a dead host"] += bool(command.dead)
+    if played == directors and not blocked:
+        assert list_prepared(world, cluster) == list_needed(after[world.holders[cluster]]), "a cluster is half-finished"
 
-    def state_of(self, name):
-        host = self.hosts[name]
-        holds = (ADDRESS,) if name == self.holder or name in self.find_deaf() else ()
-        history = tuple(one.entry for one in host.history)
-        return Standing(host.runs.id, "agent", holds, host.runs.routers, bool(host.pending), host.hold, history)
 
-    def turn(self, name, revision, step, rejecter):
-        """Returns whether the director accepts the revision."""
-        host = self.hosts[name]
-        self.step()
-        if name == rejecter:
-            return False
-        if step.hold:
-            self.holder = step.hold.holder
-        host.pending, host.hold = revision, step.hold
-        self.discards = self.discards | {name} if step.discard else self.discards - {name}
-        host.deadline = self.now + (step.hold.seconds if step.hold else CONFIRM_WITHIN)
-        self.step()
-        if step.hold:
-            self.seen["held"] += 1
-        else:
-            host.confirm(discard=step.discard)
-        return True
+def run_play(world, command):
+    before = {name: list_runs(world, name) for name in world.holders}
+    can_roll_back = [
+        name
+        for name in world.holders
+        if (not command.named or name in command.named)
+        and set(before[name]) - command.left_out
+        and all(len(world.directors[host].history) > 1 for host in before[name])
+        and len({tuple(one.id for one in world.directors[host].history[:2]) for host in before[name]}) == 1
+    ]
+    failure = Playbook(world, command).run()
+    assert not any(host.pending for host in world.directors.values())
+    for name in world.holders:
+        check_cluster(world, command, name, before[name], can_roll_back)
+    for words in ("not prepared for them", "absent is refused", "could each be rolled back"):
+        world.seen[words] += words in failure
 
-    def play(self, wanted, rejecter):
-        """The plays of site.yml, or of rollback.yml without `wanted`. Returns whether they succeed."""
-        known = {}
 
-        def progress():
-            return Progress(known, is_rollback=wanted is None)
+def interrupt_and_repeat(world, command):
+    """An interrupted play ends like an undisturbed one if it is run again."""
+    rng, before = world.rng, {name: world.directors[host].runs for name, host in world.holders.items()}
+    for _attempt in range(rng.choice((1, 1, 2))):
+        power_cut = rng.choice(("", "", *world.directors))
+        try:
+            Playbook(world, replace(command, steps=rng.randrange(18), power_cut=power_cut)).run()
+            break
+        except InterruptError:
+            world.seen["interrupted"] += 1
+            world.wait(rng.choice((1, 1, 40, 1000)))
+    else:
+        failure = Playbook(world, command).run()
+        if command.kind is Kind.SITE:
+            assert bool(failure) == bool(command.rejecters), failure
+    world.had_power_cut = False
+    world.wait(1000)
+    for name in world.holders:
+        (revision,) = {revision.id: revision for revision in list_runs(world, name).values()}.values()
+        if command.kind is Kind.SITE:
+            is_rejected = not command.rejecters.isdisjoint(world.list_directors(name))
+            assert revision.id == (before[name] if is_rejected else command.wanted[name]).id, "a change was blocked"
+            assert list_prepared(world, name) == list_needed(revision)
 
-        def inspect(name):
-            standing = self.state_of(name)
-            differs = bool(wanted) and (standing.revision != wanted.id or standing.pending)
-            known[name] = Director(initial=standing, needs_change=differs, target=wanted.routers if wanted else ())
 
-        def settle(name, field=None):
-            self.step()
-            host = self.hosts[name]
-            release = host.hold and progress().may_release(name)
-            is_wanted = field is None and wanted and host.pending and host.pending.id == wanted.id
-            if is_wanted and not host.hold and progress().may_finish(name):
-                release = True
-                self.seen["finished"] += 1
-            host.confirm(discard=name in self.discards) if release else host.revert()
-            known[name] = replace(known[name], **({field: self.state_of(name)} if field else {}))
-
-        def stored(name, step):
-            return next(one for one in self.hosts[name].history if one.id == step.restore.id)
-
-        for name in self.hosts:
-            inspect(name)
-        for name in progress().list_pending():
-            settle(name)
-            inspect(name)
-        turns = progress().plan_turns()
-        self.prepared |= servers_of(wanted.real_servers if wanted else progress().find_real_servers(final=False))
-        for name, step in turns.items():
-            if not self.turn(name, wanted or stored(name, step), step, rejecter):
-                known[name] = replace(known[name], rejection="worse")
-                break
-            known[name] = replace(known[name], has_finished=True, turn=self.state_of(name))
-        for name in progress().list_unsettled():
-            settle(name, "settled")
-        for name, step in progress().plan_reverts().items():
-            self.turn(name, stored(name, step), step, None)
-            known[name] = replace(known[name], reverted=self.state_of(name))
-            self.seen["reverted"] += 1
-        for name in progress().list_unsettled():
-            settle(name, "final")
-        self.step()
-        has_failed = bool(progress().list_rejections())
-        if has_failed or wanted is None:
-            self.prepared = servers_of(progress().find_real_servers(final=True))
-        elif progress().is_complete():
-            self.prepared = servers_of(wanted.real_servers)
-        return not has_failed
+def repair(world):
+    """With all hosts back, one play brings every cluster to one revision."""
+    wanted = {name: world.directors[host].runs for name, host in world.holders.items()}
+    assert not Playbook(world, Command(Kind.SITE, wanted)).run()
+    for name, revision in wanted.items():
+        assert {one.id for one in list_runs(world, name).values()} == {revision.id}
+        assert list_prepared(world, name) == list_needed(revision)
+    return wanted
 
 
 def run_sequence(seed):
     rng = random.Random(seed)
-    site = Site(rng)
+    world = World(rng, rng.choice(("a", "ab", "ab")))
     for number in range(rng.randint(1, 5)):
-        present = site.hosts["d0"].runs
-        vrid = rng.choice((present.routers[0].values["virtual_router_id"], number + 2))
-        wanted = make_revision(f"change{number}", vrid, rng.sample(SERVERS, rng.randint(1, 3)), site.now)
-        wanted = None if rng.random() < 0.25 else wanted
-        rejecter = rng.choice(list(site.hosts)) if wanted and rng.random() < 0.35 else None
-        interruptions = rng.choice((0, 1, 1, 2))
-        for attempt in range(interruptions + 1):
-            site.steps = rng.randrange(14) if attempt < interruptions else None
-            site.accident = rng.choice(("controller", "controller", *site.hosts))
-            try:
-                assert site.play(wanted, rejecter) == (rejecter is None)
-                break
-            except InterruptError:
-                site.seen["interrupted"] += 1
-                site.wait(rng.choice((1, 1, 40, 1000)))
-            except RefusalError:
-                assert wanted is None
-                assert len({host.runs.id for host in site.hosts.values()}) == 1, "a rollback is refused half-way"
-                break
-        site.had_power_cut = False
-        site.wait(1000)
-        (revision,) = {host.runs.id for host in site.hosts.values()}
-        assert not any(host.pending for host in site.hosts.values())
-        assert wanted is None or revision == (present.id if rejecter else wanted.id)
-        assert site.prepared == servers_of(site.hosts["d0"].runs.real_servers)
-    return site.seen
+        command = draw_command(world, number)
+        if rng.random() < 0.35:
+            present = repair(world)
+            wanted = {name: draw_revision(world, name, number) for name in world.holders}
+            changed = [host for name in wanted if wanted[name] != present[name] for host in world.list_directors(name)]
+            rejecters = frozenset(rng.sample(changed, 1) if changed and rng.random() < 0.35 else ())
+            rollback = Command(Kind.ROLLBACK, {}, named=(rng.choice(list(wanted)),))
+            interrupt_and_repeat(
+                world, rollback if rng.random() < 0.25 else Command(Kind.SITE, wanted, rejecters=rejecters)
+            )
+        elif rng.random() < 0.1 and all(
+            one.routers == repair(world)[name].routers for name, one in command.wanted.items()
+        ):
+            world.orphans = {world.holders["a"]}
+            world.seen["unknown master"] += 1
+            Playbook(world, replace(command, kind=Kind.SITE)).run()
+            world.orphans = set()
+        else:
+            run_play(world, command)
+    repair(world)
+    return world.seen
 
 
-@pytest.mark.parametrize(("first", "end"), [(0, 500), (500, 2500), (2500, 10_000)])
-def test_every_sequence_ends_on_one_revision_that_serves(first, end):
+SITUATIONS = (
+    "held",
+    "finished",
+    "followed",
+    "timed out",
+    "interrupted",
+    "revert",
+    "reread",
+    "ask_directors",
+    "ask_servers",
+    "ask_users",
+    "unknown master",
+    "changed beside a dead host",
+    "not prepared for them",
+    "absent is refused",
+    "could each be rolled back",
+)
+
+
+@pytest.mark.parametrize(("first", "end"), [(0, 300), (300, 1500), (1500, 10_000)])
+def test_every_sequence_keeps_the_invariants(first, end):
     seen = Counter()
     for seed in range(first, end):
         try:
             seen += run_sequence(seed)
         except Exception as error:
             raise AssertionError(f"seed {seed}") from error
-    assert min(seen[name] for name in ("held", "finished", "followed", "timed out", "reverted", "interrupted")) > 20, (
-        seen
-    )
+    assert [name for name in SITUATIONS if not seen[name]] == []
+
+
+def prepare_no_server_unless_all_clusters_are_known(change, plan=stages._plan_preparation):
+    return {host: request for host, request in plan(change).items() if request.only is None}
+
+
+def stop_all_clusters_at_a_rejection(change):
+    return {} if any(one.list_rejections() for one in change.clusters.values()) else stages._plan_turns(change)
+
+
+def replace_stage(monkeypatch, play, old, new):
+    rows = [row._replace(plan=new) if row.plan is old else row for row in stages.PLAYS[play]]
+    monkeypatch.setitem(stages.PLAYS, play, rows)
+
+
+FAULTS = {
+    "an unreachable server gets clients": (
+        lambda patch: patch.setattr(real_servers, "list_doubtful", lambda *_arguments: []),
+        "a real server lacks the address",
+    ),
+    "a server in use is restored": (
+        lambda patch: patch.setattr(real_servers, "find_user", lambda *_arguments: None),
+        "a real server lacks the address",
+    ),
+    "an unknown master loses its servers": (
+        lambda patch: patch.setattr(real_servers, "_find_unknown_master", lambda _cluster: None),
+        "a real server lacks the address",
+    ),
+    "a rollback takes every cluster": (
+        lambda patch: patch.setattr(admission, "_select_rollback", lambda _change, *plans: plans),
+        "has not said which cluster",
+    ),
+    "servers wait for all clusters": (
+        lambda patch: replace_stage(
+            patch, stages.Play.PREPARE, stages._plan_preparation, prepare_no_server_unless_all_clusters_are_known
+        ),
+        "a change was blocked|no rollback|half-finished",
+    ),
+    "a rejection stops the other cluster": (
+        lambda patch: replace_stage(patch, stages.Play.TURNS, stages._plan_turns, stop_all_clusters_at_a_rejection),
+        "a change was blocked",
+    ),
+}
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_the_sequences_find_a_fault_that_is_put_back(monkeypatch, fault):
+    put_back, symptom = FAULTS[fault]
+    put_back(monkeypatch)
+    with pytest.raises(AssertionError, match=symptom):
+        list(map(run_sequence, range(1000)))
 
 
 @pytest.mark.parametrize("seed", range(4))
 def test_a_held_director_that_restarts_unnoticed_fails_the_play_and_all_return(seed):
-    site = Site(random.Random(seed))
-    held, take_turn = next(name for name in site.hosts if name != site.holder), site.turn
+    world = World(random.Random(seed), "a")
+    held = next(name for name in world.directors if name != world.holders["a"])
 
-    def turn(name, *arguments):
-        is_accepted = take_turn(name, *arguments)
-        if name == site.holder:
-            site.hosts[held].revert()
-            site.had_power_cut = True
-        return is_accepted
+    class Restarting(Playbook):
+        def turn(self, name, *arguments):
+            outcomes = super().turn(name, *arguments)
+            if name == world.holders["a"]:
+                world.directors[held].revert()
+                world.had_power_cut = True
+            return outcomes
 
-    site.turn = turn
-    assert not site.play(make_revision("joint", 2, SERVERS, 1.0), None)
-    assert {host.runs.id for host in site.hosts.values()} == {"first"}
-
-
-IDLE = Director(initial=Standing("none"), needs_change=True, is_idle=True)
-
-
-@pytest.mark.parametrize(
-    ("other", "together"),
-    [
-        (IDLE, True),
-        (replace(IDLE, is_idle=False), False),  # another tool serves there
-        (replace(IDLE, is_idle=False, needs_change=False), False),
-        (Director(), False),  # it cannot be reached, and may serve
-        (replace(IDLE, leaves=True), False),
-        (replace(IDLE, cluster="other", is_idle=False), False),
-        (replace(IDLE, cluster="other", is_idle=False, needs_change=False), True),
-    ],
-)
-def test_directors_change_together_only_if_their_clusters_serve_nothing(other, together):
-    assert Progress({"d1": IDLE, "d2": other}).may_change_together() == together
+    failure = Restarting(world, Command(Kind.SITE, {"a": make_revision("a", "joint", 2, "vip", SERVERS)})).run()
+    assert failure.startswith(f"{held} rejected the change: it left the new revision")
+    assert {host.runs.id for host in world.directors.values()} == {"a-first"}

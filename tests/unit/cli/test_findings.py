@@ -17,7 +17,9 @@ from lvs_agent.config.load import load
 
 ROUTER = "vrrp_instance WEB {{\n    interface eth0\n    virtual_router_id 51\n"
 ROUTER += "    virtual_ipaddress {{\n        192.0.2.80\n    }}\n{}\n}}\n"
-SERVICE = "virtual_server 192.0.2.80 80 {{\n    lvs_sched rr\n    lvs_method DR\n    protocol TCP\n    delay_loop 5\n{}\n}}\n"
+SERVICE = (
+    "virtual_server 192.0.2.80 80 {{\n    lvs_sched rr\n    lvs_method DR\n    protocol TCP\n    delay_loop 5\n{}\n}}\n"
+)
 SERVER = "    real_server 192.0.2.{} 80 {{\n        {}\n        TCP_CHECK {{\n        }}\n    }}\n"
 WEB = SERVICE.format(SERVER.format(11, ""))
 WEAK = ROUTER.format("state MASTER\npriority {}\ntrack_script {\na\n}")

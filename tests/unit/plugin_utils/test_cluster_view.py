@@ -167,10 +167,11 @@ def test_the_file_of_each_director_is_the_one_that_it_gets():
 def test_what_all_hosts_have_to_be_at_once():
     known = inventory(CLUSTER, r2={"real_server_state": "absent"})
     by_host, unknown = all_memberships(check_all(known).documents, known)
-    assert by_host == {"r1": memberships("r1", known), "r2": [], "d1": [], "d2": []}
+    assert by_host == {"r1": memberships("r1", known), "r2": memberships("r2", known), "d1": [], "d2": []}
+    assert by_host["r2"], "the directors still send clients to it"
     assert unknown == []
     known = inventory(CLUSTER, r2={"real_server_virtual_ipaddress": ["192.0.2.9"]})
-    assert "r2" not in all_memberships(check_all(known).documents, known)[0]
+    assert all_memberships(check_all(known).documents, known) == (by_host, [])
 
 
 def test_an_address_that_is_not_known_is_told_before_any_host_is_touched():

@@ -6,9 +6,11 @@
   loop: "{{ groups[hostvars[groups['all'][0]].lvs_directors_group | default('directors')] | select('in', ansible_play_hosts) | list }}"
   delegate_to: "{{ item }}"
   register: lvs_running
+  ignore_errors: true # it is described like another director, and examined next
+  ignore_unreachable: true
   run_once: true
 
 - name: Describe what they run
   ansible.builtin.set_fact:
-    lvs_running_clusters: "{{ hostvars | lvs.cluster.change_plan(groups, 'running', lvs_running.results) }}"
+    lvs_running_clusters: "{{ hostvars | lvs.cluster.running_clusters(groups, lvs_running.results | default([]), site_check.expected | default({})) }}"
   run_once: true

@@ -1,0 +1,21 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Forgets the results of an earlier playbook in the same run. plugins/plugin_utils/change/results.py lists the variables.
+- name: Begin the records
+  ansible.builtin.set_fact:
+    lvs_change:
+      kind: "{{ change_kind }}"
+      time: "{{ now().timestamp() }}"
+      clusters: "{{ lvs_clusters | default([]) }}"
+      is_check_mode: "{{ ansible_check_mode }}"
+    lvs_changes_directors: false
+    lvs_changes_servers: false
+    lvs_outcomes: []
+    lvs_plan: {}
+    health_first: {}
+    health_probed: {}
+    health_preflight: {}
+    health_compared: {}
+    director_inspection: {}
+    director_committed: {}
+  run_once: true

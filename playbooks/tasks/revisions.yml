@@ -1,0 +1,5 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Read the revisions of the director
+  lvs.cluster.director_info:
+  register: director_inspection

@@ -1,0 +1,12 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Ask the directors that the play leaves out what they run
+  lvs.cluster.director_info:
+  loop: "{{ change_request.hosts | list }}"
+  delegate_to: "{{ item }}"
+  register: lvs_result
+  ignore_errors: true # the planner decides what follows
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"

@@ -1,0 +1,16 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Change the director
+  block:
+    - name: Set up the director
+      ansible.builtin.import_role:
+        name: lvs.cluster.director
+      vars:
+        director_change: "{{ change_commit | combine({'preview': director_inspection.preview | default(none)}) }}"
+
+    - name: Record the outcome
+      ansible.builtin.set_fact:
+        lvs_outcomes: "{{ lvs_outcomes + director_committed | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
+  rescue:
+    - name: Record the failure
+      ansible.builtin.include_tasks: failed_turn.yml

@@ -1,0 +1,91 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turns the planner's decisions into the plain values that the playbooks use; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Any
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import report, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Stage
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import Run
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests import CommitRequest, Request
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change
+
+HostVariables = Mapping[str, Mapping[str, Any]]
+Groups = Mapping[str, Sequence[str]]
+NOBODY = ["ungrouped", "!ungrouped"]
+"""A pattern without hosts. Ansible refuses an empty list."""
+EXAMINE, INSPECT = "examine", "inspect"
+"""The plays before those that have stages."""
+
+
+def read_inventory(hostvars: HostVariables, groups: Groups) -> inventory.Inventory:
+    """Return the inventory as a filter sees it."""
+    first = hostvars[groups["all"][0]] if groups["all"] else {}
+    names = {name: first.get(name) for name in (inventory.DIRECTORS_GROUP, inventory.REAL_SERVERS_GROUP)}
+    return inventory.of_task({"hostvars": hostvars, "groups": groups, **names})
+
+
+def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> list[str]:
+    """Return the pattern for the hosts of a play. --syntax-check and --list-hosts have no hostvars."""
+    if hostvars is None:
+        usual = [name for name in (inventory.DIRECTORS, inventory.REAL_SERVERS) if name in groups]
+        return (usual if play == EXAMINE else []) or NOBODY
+    run = Run(read_inventory(hostvars, groups))
+    if play == EXAMINE:
+        return run.list_examined_hosts() or NOBODY
+    if play == INSPECT:
+        return run.list_inspected_hosts() or NOBODY
+    return stages.list_hosts(run.read_change(), stages.Play(play)) or NOBODY
+
+
+def dump_plan(hostvars: HostVariables, groups: Groups, play: str, position: int = 0) -> dict[str, Any]:
+    """Return the next stage of a play, as the filter change_plan documents it."""
+    change = Run(read_inventory(hostvars, groups)).read_change()
+    plan = stages.plan_next(change, stages.Play(play), int(position))
+    values: dict[str, Any] = {"position": plan.position, "requests": {}, "serial": "1", "is_last": True}
+    if plan.row is not None:
+        values.update(
+            stage=plan.row.stage.value,
+            is_last=plan.row.is_last,
+            requests={host: _dump_request(change, plan.row, request) for host, request in plan.requests.items()},
+            **_dump_details(change, plan.row.stage),
+        )
+    return dict(inventory.plain(values))
+
+
+def _dump_request(change: Change, row: stages.Row, request: Request) -> dict[str, object]:
+    if not isinstance(request, CommitRequest):
+        return {"tasks": row.tasks, **(asdict(request) if request else {})}
+    options = asdict(request)
+    tasks = "restore" if change.kind is Kind.ROLLBACK else row.tasks
+    return {"tasks": "hand_over" if options.pop("hands_over") else tasks, "change": options}
+
+
+def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
+    if stage is Stage.SHOW_ORDER:
+        return {"text": report.format_order(change)}
+    if stage is Stage.TURN:
+        return {"serial": "100%" if report.may_change_together(change) else "1"}
+    if stage is Stage.JUDGE:
+        return {"changed": stages.list_changed(change)}
+    if stage is Stage.REPORT:
+        return {"failure": report.format_failure(change), "notes": report.list_notes(change)}
+    if stage is Stage.VERDICT:
+        servers = [host for host, server in change.servers.items() if server.is_examined]
+        others = [host for host in (*servers, *change.probe_hosts) if host not in change.directors]
+        return {
+            "failure": report.format_failure(change),
+            "notes": report.list_notes(change),
+            "advice": report.list_advice(change),
+            "hosts": list(dict.fromkeys([*stages.list_judged_directors(change), *others])),
+            "has_changed": stages.has_changed(change),
+            "reports": "health_probed" if stages.has_changed(change) else "health_first",
+        }
+    return {}

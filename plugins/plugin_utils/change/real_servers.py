@@ -1,0 +1,191 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps real servers and directors in step; pure.
+
+No director gets a revision that sends clients to a managed server that is not prepared for them. No server loses a
+setting that a director may still use. What the play does not know counts against a change, unless the cluster has
+director_force.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
+        Change,
+        Cluster,
+        Membership,
+        Server,
+        Settings,
+    )
+
+Need = tuple[tuple[str, str], ...]
+"""One thing that a server must have for a client's request: a VIP with its forwarding method, or a NAT gateway."""
+
+
+class Obstacle(NamedTuple):
+    """Why the settings of a cluster stay on a server. is_unknown: asking its directors could remove the obstacle."""
+
+    reason: str
+    is_unknown: bool = False
+
+
+def list_needs(memberships: Iterable[Membership]) -> set[Need]:
+    """Return what a server must have for these memberships."""
+    needs: set[Need] = set()
+    for membership in memberships:
+        for service in membership["services"]:
+            options = tuple(sorted((key, str(value)) for key, value in service.items() if key != "virtual_ipaddress"))
+            needs.update((*options, ("vip", address)) for address in service.get("virtual_ipaddress", ()))
+            if service.get("gateway"):
+                needs.add(options)
+    return needs
+
+
+def find_target(cluster: Cluster) -> Settings | None:
+    """Return the settings of the revision that the turns lead to; None if they were not stored. Raises RefusalError."""
+    if cluster.is_rollback:
+        stored = (entry.real_servers for entry in progress.find_rollback_entries(cluster).values())
+        return next((settings for settings in stored if settings is not None), None)
+    return {} if all(director.leaves for director in cluster.directors.values()) else cluster.settings
+
+
+def list_doubtful(change: Change, cluster: Cluster) -> list[str]:
+    """Return the servers that get new traffic from the turns, and that are not known to be prepared for it."""
+    turns = progress.plan_turns(cluster)
+    if cluster.force or not change.changes_directors or all(cluster.directors[host].leaves for host in turns):
+        return []
+    confirmed = _list_confirmed(cluster)
+    if confirmed is None:
+        return []
+    doubtful = []
+    for host, memberships in (find_target(cluster) or {}).items():
+        server = change.servers.get(host)
+        if server is None or _is_prepared(server, memberships):
+            continue
+        if server.has_own_addresses and any(host not in settings for settings in confirmed):
+            continue
+        if list_needs(memberships) - list_needs(one for settings in confirmed for one in settings.get(host, ())):
+            doubtful.append(host)
+    return doubtful
+
+
+def _list_confirmed(cluster: Cluster) -> list[Settings] | None:
+    """The last settings that each director has stored. The servers still have them.
+
+    None if the cluster runs a configuration that came without any, as one that other tools have set up.
+    """
+    confirmed = []
+    has_engine = False
+    for director in cluster.directors.values():
+        standing = director.initial or director.outcomes.get(Stage.ASK_DIRECTORS, Outcome()).standing
+        if standing is None:
+            continue
+        has_engine = has_engine or bool(standing.engine)
+        for entry in standing.history:
+            if not entry.runs:
+                break
+            if entry.real_servers is not None:
+                confirmed.append(entry.real_servers)
+                break
+    return None if has_engine and not confirmed else confirmed
+
+
+def _is_prepared(server: Server, memberships: Sequence[Membership]) -> bool:
+    names = {membership["name"] for membership in memberships}
+    for stage in (Stage.PREPARE, Stage.ASK_SERVERS):
+        outcome = server.outcomes.get(stage)
+        if outcome and not outcome.error and not server.leaves and names.isdisjoint(outcome.unprepared):
+            return True
+    return False
+
+
+def find_final(cluster: Cluster) -> Settings | Obstacle:
+    """Return all that the directors of a cluster use at the end of the play, if that is certain."""
+    missing = [host for host, director in cluster.directors.items() if director.latest is None]
+    if missing:
+        return Obstacle(f"the play has not reached {', '.join(missing)}", is_unknown=True)
+    obstacle = _find_unknown_master(cluster)
+    if obstacle:
+        return obstacle
+    if cluster.is_rollback or cluster.list_rejections():
+        used = [_find_used(director.latest) for director in cluster.directors.values() if director.latest]
+        if None in used:
+            return Obstacle("a director runs a file that no play has confirmed")
+        running = [settings for settings in used if settings]
+        if any(settings != running[0] for settings in running):
+            return Obstacle("the directors run different revisions")
+        return running[0] if running else {}
+    behind = [host for host in progress.plan_turns(cluster) if not cluster.directors[host].has_finished]
+    if behind:
+        return Obstacle(f"the play has not changed {', '.join(behind)}")
+    if any(director.latest and director.latest.hold for director in cluster.directors.values()):
+        return Obstacle("a director is still held")
+    return find_target(cluster) or {}
+
+
+def find_user(cluster: Cluster, host: str, server: Server) -> Obstacle | None:
+    """Return why a server that leaves may still get clients from a cluster that the play has not finished."""
+    if cluster.force:
+        return None
+    standings = {name: _find_last_standing(cluster, name) for name in cluster.directors}
+    users = []
+    for name, standing in standings.items():
+        if standing is None:
+            continue
+        used = _find_used(standing)
+        if used is None:
+            return Obstacle(f"{name} runs a file that no play has confirmed")
+        is_unlisted = bool(used) and server.has_own_addresses and host not in used
+        if cluster.settings.get(host) if is_unlisted else used.get(host):
+            users.append(name)
+    if users:
+        return describe_use(users)
+    missing = [name for name, standing in standings.items() if standing is None]
+    if missing:
+        return Obstacle(f"{', '.join(missing)} cannot be asked, and may still send clients to it", is_unknown=True)
+    return _find_unknown_master(cluster)
+
+
+def describe_use(directors: Iterable[str]) -> Obstacle:
+    """Return the obstacle for a server that these directors use."""
+    return Obstacle(f"it is still a real server on {', '.join(directors)}")
+
+
+def _find_last_standing(cluster: Cluster, host: str) -> Standing | None:
+    director = cluster.directors[host]
+    return director.latest or director.outcomes.get(Stage.ASK_USERS, Outcome()).standing
+
+
+def _find_used(standing: Standing) -> Settings | None:
+    """The settings that a director uses, or would use when its engine starts again. None if they are not known."""
+    if standing.pending:
+        return None
+    if not standing.engine and not (standing.history and standing.history[0].runs):
+        return {}
+    revision = standing.revision if standing.engine else standing.stopped
+    return next((entry.real_servers for entry in standing.history if entry.id == revision), None)
+
+
+def _find_unknown_master(cluster: Cluster) -> Obstacle | None:
+    """A VIP that none of the directors has may be on one that the inventory lacks, with an older revision."""
+    configured: list[str] = []
+    held = set(cluster.silent)
+    for host, director in cluster.directors.items():
+        last = _find_last_standing(cluster, host)
+        first = director.initial or last
+        if first is None or last is None:
+            continue
+        held.update(first.holds, last.holds)
+        if first.engine and not director.leaves:
+            configured += [address for router in first.routers for address in router.addresses]
+    for address in configured:
+        if address not in held:
+            return Obstacle(f"no director of the inventory is master of {address}, so another host may be")
+    return None

@@ -1,0 +1,254 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a play knows during a change: one record for each director, real server and cluster; pure."""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Router, Standing
+
+Membership = Mapping[str, Any]
+"""What one cluster needs of a real server: an entry of the option `clusters` of the module real_server."""
+Settings = Mapping[str, Sequence[Membership]]
+"""What one revision of a cluster needs of each real server, by host."""
+
+LOST_HOLD = "it left the new revision while it was held: it was restarted, or nobody held an address (see its journal)"
+
+
+class Kind(enum.Enum):
+    """The playbook that makes the change."""
+
+    SITE = "site"
+    UPGRADE = "upgrade"
+    ROLLBACK = "rollback"
+
+
+class Stage(enum.Enum):
+    """A step of a change. stages.py has their order."""
+
+    END_PENDING = "end_pending"
+    ASK_DIRECTORS = "ask_directors"
+    ASK_SERVERS = "ask_servers"
+    PREPARE = "prepare"
+    UNPACK = "unpack"
+    SHOW_ORDER = "show_order"
+    TURN = "turn"
+    SETTLE = "settle"
+    DESCRIBE = "describe"
+    EXAMINE = "examine"
+    JUDGE = "judge"
+    REREAD = "reread"
+    REVERT = "revert"
+    SETTLE_REVERTS = "settle_reverts"
+    ASK_USERS = "ask_users"
+    REMOVE = "remove"
+    VERDICT = "verdict"
+    REPORT = "report"
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The result of one stage on one host.
+
+    error: why the task failed, or why the connection was lost.
+    is_lost: the host no longer responds.
+    is_changed: the task has changed the host.
+    rejection: why a director's guard has reverted the change.
+    standing: where a director stands afterwards.
+    outdated: the clusters for which a real server has settings that their new revisions do not need.
+    joined: the clusters for which a real server had no settings before.
+    unprepared: the clusters for which a real server that was only asked lacks settings.
+    leaves: the real server has real_server_state=absent.
+    """
+
+    error: str = ""
+    is_lost: bool = False
+    is_changed: bool = False
+    rejection: str = ""
+    standing: Standing | None = None
+    outdated: tuple[str, ...] = ()
+    joined: tuple[str, ...] = ()
+    unprepared: tuple[str, ...] = ()
+    leaves: bool = False
+
+
+@dataclass(frozen=True)
+class Director:
+    """A director.
+
+    is_selected: --limit includes it. If it has no `inspected` then, it is dead or broken.
+    inspected: where it stood before the turns.
+    needs_change, revision, target: whether it differs from the cluster configuration, and that one's id and routers.
+    is_master: its priority makes it master when all directors run.
+    leaves: it has director_state=absent.
+    is_idle: it has no engine, no VIP and no IPVS service, not even another tool's.
+    lacks_version: it needs the agent's files.
+    was_failing: its clients were not served before the play.
+    regression: how the change has cut its clients off.
+    """
+
+    is_selected: bool = True
+    inspected: Standing | None = None
+    needs_change: bool = False
+    revision: str = ""
+    target: tuple[Router, ...] = ()
+    is_master: bool = False
+    leaves: bool = False
+    is_behind_routers: bool = False
+    has_new_file: bool = False
+    is_idle: bool = False
+    lacks_version: bool = False
+    was_failing: bool = False
+    regression: str = ""
+    outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)
+
+    @property
+    def initial(self) -> Standing | None:
+        """Where it stood before the turns. None if the play does not change it."""
+        ended = self.outcomes.get(Stage.END_PENDING)
+        return None if ended and ended.error else self.inspected
+
+    @property
+    def latest(self) -> Standing | None:
+        """Where it stands now. None if that is not known."""
+        return self.find_standing(Stage.SETTLE_REVERTS)
+
+    def find_standing(self, last: Stage) -> Standing | None:
+        """Return where the director stood after a stage. None if that is not known."""
+        standing = self.initial
+        for stage in (Stage.TURN, Stage.SETTLE, Stage.REREAD, Stage.REVERT, Stage.SETTLE_REVERTS):
+            outcome = self.outcomes.get(stage)
+            if outcome and outcome.standing:
+                standing = outcome.standing
+            elif outcome and outcome.error and stage not in (Stage.TURN, Stage.REVERT):  # those are settled afterwards
+                standing = None
+            if stage is last:
+                break
+        return standing
+
+    @property
+    def is_holder(self) -> bool:
+        """Whether it had a VIP before the turns."""
+        return bool(self.initial and self.initial.holds)
+
+    @property
+    def turn_rejection(self) -> str:
+        """Why its turn has failed."""
+        turn = self.outcomes.get(Stage.TURN, Outcome())
+        return turn.rejection or turn.error
+
+    @property
+    def has_finished(self) -> bool:
+        """Whether its turn has succeeded."""
+        return Stage.TURN in self.outcomes and not self.turn_rejection
+
+    @property
+    def has_lost_hold(self) -> bool:
+        """Whether it was held on the new revision, and had another one when it was to be released."""
+        held = self.outcomes.get(Stage.TURN, Outcome()).standing
+        settled = self.outcomes.get(Stage.SETTLE, Outcome()).standing
+        return bool(held and held.hold and settled and settled.revision != held.revision)
+
+
+@dataclass(frozen=True)
+class Server:
+    """A real server that the play manages. It may be a director too.
+
+    is_selected: --limit, the tags and the playbook allow to change it.
+    is_examined, is_dead: the preflight has reached it, or has tried in vain.
+    is_absent: the inventory gives it real_server_state=absent.
+    has_own_addresses: it sets real_server_virtual_ipaddress, so a stored revision may not list it.
+    """
+
+    is_selected: bool = True
+    is_examined: bool = True
+    is_dead: bool = False
+    is_absent: bool = False
+    has_own_addresses: bool = False
+    outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)
+
+    @property
+    def leaves(self) -> bool:
+        """Whether it is to lose all of its settings."""
+        return self.is_absent or self.outcomes.get(Stage.PREPARE, Outcome()).leaves
+
+    @property
+    def is_changeable(self) -> bool:
+        """Whether the play can give it settings, or take them away."""
+        return self.is_selected and self.is_examined and not self.outcomes.get(Stage.PREPARE, Outcome()).error
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """The directors of a cluster, in the order of the inventory.
+
+    settings: what the cluster configuration needs of the real servers. A rollback has none.
+    refusal: why the check or the preflight has refused the cluster.
+    is_excluded: the operator has named other clusters.
+    silent: the VIPs for which no host responded in the preflight.
+    """
+
+    directors: Mapping[str, Director]
+    settings: Settings = field(default_factory=dict)
+    is_rollback: bool = False
+    force: bool = False
+    refusal: str = ""
+    is_excluded: bool = False
+    silent: tuple[str, ...] = ()
+
+    @property
+    def is_selected(self) -> bool:
+        """Whether the play is meant for at least one of its directors."""
+        return not self.is_excluded and any(director.is_selected for director in self.directors.values())
+
+    def list_rejections(self, *, with_regressions: bool = True) -> dict[str, str]:
+        """Return the directors that rejected the change, each with its reasons."""
+        rejections = {}
+        for host, director in self.directors.items():
+            reason = director.turn_rejection or director.outcomes.get(Stage.SETTLE, Outcome()).rejection
+            if with_regressions:
+                reason = reason or director.regression
+            if reason:
+                rejections[host] = reason
+        # After a rejection, held directors give the revision up on purpose.
+        return rejections or {host: LOST_HOLD for host, director in self.directors.items() if director.has_lost_hold}
+
+
+@dataclass(frozen=True)
+class Change:
+    """One run of site, upgrade or rollback.
+
+    live_hosts: the hosts that --limit includes, without those that have dropped out of the plays.
+    probe_hosts: those that have sent requests in the preflight.
+    names_clusters: the operator has named the clusters to change.
+    changes_directors, changes_servers: the tags allow that.
+    errors: faults that belong to no cluster, each with its remedy.
+    """
+
+    kind: Kind
+    clusters: Mapping[str, Cluster] = field(default_factory=dict)
+    servers: Mapping[str, Server] = field(default_factory=dict)
+    live_hosts: tuple[str, ...] = ()
+    probe_hosts: tuple[str, ...] = ()
+    names_clusters: bool = False
+    changes_directors: bool = True
+    changes_servers: bool = True
+    is_check_mode: bool = False
+    errors: tuple[str, ...] = ()
+
+    @property
+    def directors(self) -> dict[str, Director]:
+        """The directors of all clusters."""
+        return {host: director for cluster in self.clusters.values() for host, director in cluster.directors.items()}
+
+    def list_outcomes(self) -> list[tuple[str, Stage, Outcome]]:
+        """Return each outcome so far, with its host and stage."""
+        by_host = {host: director.outcomes for host, director in self.directors.items()}
+        for host, server in self.servers.items():
+            by_host[host] = {**by_host.get(host, {}), **server.outcomes}
+        return [(host, stage, outcome) for host, outcomes in by_host.items() for stage, outcome in outcomes.items()]

@@ -1,0 +1,143 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Says in words what a change will do, why it has failed, and where each host stands; pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, progress, real_servers, removal
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Director
+
+_FAILED_AT = {
+    Stage.END_PENDING: "could not end the change of an earlier play",
+    Stage.PREPARE: "could not be prepared",
+    Stage.SETTLE: "could not be settled",
+    Stage.REVERT: "could not be reverted",
+    Stage.SETTLE_REVERTS: "could not be settled",
+    Stage.REMOVE: "could not remove its old settings",
+}
+
+
+def format_order(change: Change) -> str:
+    """Return the order of the turns, one line for each cluster that has any."""
+    admitted, refusals = admission.list_admitted(change)
+    lines = []
+    for name, cluster in admitted.items():
+        turns = []
+        for host, step in progress.plan_turns(cluster).items():
+            revision = f" to revision {step.restore.id}" if step.restore else ""
+            turns.append(f"{host}{revision}{' (held)' if step.hold else ''}")
+        if turns:
+            lines.append(_label(change, name) + (" and " if may_change_together(change) else ", then ").join(turns))
+    lines += [f"{_label(change, name)}refused; the reason follows at the end" for name in refusals]
+    return "\n".join(lines) or "no director needs a change"
+
+
+def may_change_together(change: Change) -> bool:
+    """Return whether all turns can be taken at the same time, because none of their clusters serves anything yet."""
+    clusters = admission.list_admitted(change)[0].values()
+    return all(progress.serves_nothing(cluster) for cluster in clusters if progress.plan_turns(cluster))
+
+
+def list_failed_clusters(change: Change) -> list[str]:
+    """Return the names of the clusters that were refused, or that have rejected the change."""
+    refusals = admission.list_admitted(change)[1]
+    return [
+        name for name, cluster in change.clusters.items() if {name, ""} & set(refusals) or cluster.list_rejections()
+    ]
+
+
+def format_failure(change: Change) -> str:
+    """Return why the play fails, the cause first. Empty if it does not."""
+    lines = []
+    for cluster in change.clusters.values():
+        if cluster.list_rejections():
+            lines += _describe_rejection(cluster)
+    is_untouched = not any(outcome.is_changed for _host, _stage, outcome in change.list_outcomes())
+    for name, refusal in admission.list_admitted(change)[1].items():
+        lines.append(f"{_label(change, name)}{'Nothing' if is_untouched else 'No director'} was changed: {refusal}")
+    lines += _describe_kept_servers(change)
+    for host, stage, outcome in change.list_outcomes():
+        reason = outcome.error or (outcome.rejection if stage is Stage.REVERT else "")
+        is_known = outcome.is_lost and stage is not Stage.REVERT and any(f"{host}: lost" in line for line in lines)
+        if reason and stage in _FAILED_AT and not is_known:
+            lines.append(f"{host} {_FAILED_AT[stage]}: {reason}")
+    return "\n".join([*lines, *change.errors])
+
+
+def list_notes(change: Change) -> list[str]:
+    """Return what the play has left undone without failing."""
+    notes = []
+    for name, cluster in change.clusters.items():
+        if cluster.refusal and not cluster.is_selected:
+            notes.append(f"{_label(change, name)}its configuration has errors, so its real servers stay as they are")
+    servers: dict[str, list[str]] = {}
+    for host, plan in removal.plan_removals(change).items():
+        for name, obstacle in plan.obstacles.items():
+            cluster = change.clusters[name]
+            if not change.servers[host].leaves and cluster.is_selected and not cluster.list_rejections():
+                servers.setdefault(obstacle.reason, []).append(host)
+    return notes + [f"old settings stay on {', '.join(hosts)}: {reason}" for reason, hosts in servers.items()]
+
+
+def list_advice(change: Change) -> dict[str, str]:
+    """Return, by cluster, the line to add to the verdict if the cluster does not serve."""
+    advice = {}
+    for name, cluster in change.clusters.items():
+        if any(one.has_finished and one.initial and one.initial.engine for one in cluster.directors.values()):
+            option = f" -e {admission.CLUSTERS}={name}" if len(change.clusters) > 1 else ""
+            advice[name] = f"The change stays in force; lvs.cluster.rollback{option} undoes it."
+    return advice
+
+
+def _label(change: Change, name: str) -> str:
+    return f"cluster {name}: " if name and len(change.clusters) > 1 else ""
+
+
+def _describe_rejection(cluster: Cluster) -> list[str]:
+    lines = [f"{host} rejected the change: {reason}" for host, reason in cluster.list_rejections().items()]
+    lines += [f"{host}: {_describe_director(director)}" for host, director in cluster.directors.items()]
+    is_restored = not isinstance(real_servers.find_final(cluster), real_servers.Obstacle)
+    return [
+        *lines,
+        f"real servers: {'as these revisions need' if is_restored else 'have the old and the new settings'}",
+    ]
+
+
+def _describe_director(director: Director) -> str:
+    now, before = director.latest, director.initial
+    if before is None:
+        return "not reached, and not changed"
+    if now is None:
+        return "lost; it reverts an unconfirmed change by itself"
+    if director.outcomes.get(Stage.REVERT, Outcome()).standing:
+        since = "reverted"
+    else:
+        since = "as before" if now.revision == before.revision else "CHANGED"
+    text = f"revision {now.revision} ({since})" if now.engine else f"no engine ({since})"
+    if now.holds:
+        text += f", holds {', '.join(now.holds)}"
+    if now.pending:
+        text += ", a change is pending"
+    return text
+
+
+def _describe_kept_servers(change: Change) -> list[str]:
+    servers: dict[str, list[str]] = {}
+    for host, plan in removal.plan_removals(change).items():
+        if change.servers[host].leaves and plan.obstacles:
+            reasons = "; ".join(obstacle.reason for obstacle in plan.obstacles.values())
+            servers.setdefault(reasons, []).append(host)
+    lines = [f"real_server_state=absent is refused for {', '.join(hosts)}: {text}" for text, hosts in servers.items()]
+    if lines:
+        lines.append(
+            "  help: first take the server out of its services in the cluster configuration, keep it in the group of"
+            " the real servers, and run lvs.cluster.site on all directors and that server, which also removes its"
+            f" settings. {FORCE}=true accepts that clients fail"
+        )
+    return lines

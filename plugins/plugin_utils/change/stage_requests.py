@@ -1,0 +1,70 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a stage of a change asks of a host; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Union
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Hold
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Membership, Settings
+
+
+@dataclass(frozen=True)
+class SettleRequest:
+    """End a pending change.
+
+    release: finish it if the director is held.
+    wanted: finish it if it has this revision.
+    """
+
+    release: bool = False
+    wanted: str = ""
+
+
+@dataclass(frozen=True)
+class CommitRequest:
+    """Change a director.
+
+    revision: the id that it gets.
+    discard: forget its present revision.
+    real_servers: the settings to store with a new revision.
+    has_version: the agent's files are there.
+    hands_over: move its VIPs away first if its engine changes.
+    """
+
+    revision: str
+    hold: Hold | None = None
+    discard: bool = False
+    real_servers: Settings | None = None
+    has_version: bool = False
+    hands_over: bool = False
+
+
+@dataclass(frozen=True)
+class ServerRequest:
+    """Give a real server these memberships. only: change no other clusters; None for all."""
+
+    clusters: Sequence[Membership]
+    only: Sequence[str] | None
+
+
+@dataclass(frozen=True)
+class AskRequest:
+    """Read hosts that the play does not change. A real server is asked whether it has these memberships."""
+
+    hosts: Mapping[str, Sequence[Membership]]
+
+
+@dataclass(frozen=True)
+class ExamineRequest:
+    """Examine a host. keeps_report: it is a real server that has not changed since the preflight."""
+
+    keeps_report: bool = False
+
+
+Request = Union[SettleRequest, CommitRequest, ServerRequest, AskRequest, ExamineRequest, None]
+Requests = Mapping[str, Request]

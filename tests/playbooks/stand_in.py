@@ -1,0 +1,135 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An action plugin that stands in for every module that needs a host, so that the real playbooks run in seconds.
+
+A host's state is a JSON file in `stand_in_folder`, and each call is a line in the file `calls` there. The host variable
+`stand_in_fault` is dead, broken, rejects or harms.
+"""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+from ansible.plugins.action import ActionBase
+
+NAMES = (
+    "agent_package",
+    "cluster_health_info",
+    "cluster_verdict",
+    "director_commit",
+    "director_drift_info",
+    "director_info",
+    "real_server",
+    "real_server_health_info",
+)
+
+
+def list_addresses(clusters):
+    return [[one["name"], vip] for one in clusters for vip in one["services"][0]["virtual_ipaddress"]]
+
+
+class ActionModule(ActionBase):
+    _requires_connection = False
+
+    def run(self, tmp=None, task_vars=None):
+        self.variables, name = task_vars, self._task.action.rpartition(".")[2]
+        args = json.loads(json.dumps(self._task.args))
+        self.host = self._task.delegate_to or task_vars["inventory_hostname"]
+        self.own = task_vars["hostvars"][self.host]
+        self.fault = self.own.get("stand_in_fault")
+        if name == "cluster_verdict":
+            return self.judge(args)
+        if self.fault == "dead":
+            return {"unreachable": True, "msg": "no route to host"}
+        if self.fault == "broken":
+            return {"failed": True, "msg": "Python has crashed"}
+        folder = Path(task_vars["stand_in_folder"])
+        path = folder / f"{self.host}.json"
+        self.state = json.loads(path.read_text()) if path.exists() else {"history": [], "addresses": [], "hold": None}
+        result = getattr(self, name)(args)
+        path.write_text(json.dumps(self.state))
+        with (folder / "calls").open("a") as calls:
+            print(self.host, name, args.get("state") if name == "director_commit" else args.get("phase"), file=calls)
+        return {"changed": False, **result}
+
+    def judge(self, args):
+        hostvars, examined = (
+            self.variables["hostvars"],
+            [host for host, one in args["results"].items() if "report" in one],
+        )
+        harmed = [host for host in args.get("directors", ()) if hostvars[host].get("stand_in_fault") == "harms"]
+        return {
+            "rejections": dict.fromkeys(harmed, "its clients fail {{ 1 + 1 }}"),
+            "moves": [{"host": "a2", "command": "takeover", "instances": ["V"], "successor": "a2"}],
+            "lines": [f"verdict on {' '.join(sorted(examined))}"],
+            "serves": True,
+            "dark": [],
+        }
+
+    def read_standing(self):
+        history = self.state["history"]
+        running = history[0] if history else {"id": "none", "routers": []}
+        addresses = [address for router in running["routers"] for address in router["addresses"]]
+        return {
+            "revision": running["id"],
+            "engine": "agent" if history else "",
+            "holds": addresses if self.host.endswith("1") else [],
+            "routers": running["routers"],
+            "pending": bool(self.state["hold"]),
+            "hold": self.state["hold"],
+            "history": history,
+            "stopped": "",
+        }
+
+    def agent_package(self, _args):
+        return {}
+
+    def cluster_health_info(self, args):
+        result = {"report": {"director": None}, "engine": "agent"}
+        wanted = args.get("real_server")
+        if wanted and self.state["addresses"] and self.state["addresses"] == list_addresses(wanted["clusters"]):
+            outdated = [name for name, _vip in self.state["addresses"] if wanted["state"] == "absent"]
+            result["unchanged"] = {"options": wanted, "result": {"outdated": outdated}}
+        return result
+
+    def director_info(self, _args):
+        return {"standing": self.read_standing(), "token": "t"}
+
+    def director_drift_info(self, args):
+        standing = self.read_standing()
+        is_settled = standing["revision"] == args["revision"]
+        return {"standing": standing, "token": "t", "revision": args["revision"], "settled": is_settled, "differs": []}
+
+    def director_commit(self, args):
+        change, history = args["change"], self.state["history"]
+        if args.get("state") == "settled":
+            if self.state["hold"] and not change["release"]:
+                del history[0]
+            self.state["hold"] = None
+            return {"standing": self.read_standing()}
+        if args.get("state") == "previous":
+            entry = next(one for one in history if one["id"] == change["revision"])
+        elif self.fault == "rejects":
+            return {"rejection": "a script fails {{ 1 + 1 }}"}
+        else:
+            routers = json.loads(json.dumps(self.variables["site_check"]["directors"][self.host]["routers"]))
+            entry = {"id": change["revision"], "created": 0, "runs": True, "routers": routers}
+            entry["real_servers"] = change["real_servers"]
+        kept = history[1:] if change["discard"] else history
+        self.state.update(history=[entry, *(one for one in kept if one["id"] != entry["id"])], hold=change["hold"])
+        return {"changed": True, "standing": self.read_standing()}
+
+    def real_server(self, args):
+        before, only = self.state["addresses"], args.get("only")
+        wanted = [item for item in before if only and item[0] not in only]
+        if args["state"] == "present":
+            wanted += list_addresses(args["clusters"])
+        surplus = [item for item in before if item not in wanted]
+        self.state["addresses"] = sorted(wanted + (surplus if args["phase"] == "add" else []))
+        return {"changed": self.state["addresses"] != before, "outdated": [name for name, _vip in surplus]}
+
+    def real_server_health_info(self, args):
+        return {
+            "unprepared": [item[0] for item in list_addresses(args["clusters"]) if item not in self.state["addresses"]]
+        }

@@ -1,0 +1,255 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The real playbooks site, upgrade, rollback and verify, on stand-ins for the hosts (stand_in.py).
+
+The cluster `a` has the directors a1 and a2 and the servers r1 and r2; `b` has b1, b2, r2 and r3. a1 and b1 are master.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+from stand_in import NAMES
+
+from testrun.oldest_ansible import build_playbook_command, needs_oldest_ansible
+
+ROOT = Path(__file__).parents[2]
+ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(("a1", "a2", "b1", "b2", "r1", "r2", "r3"), 1)}
+CONFIGURATION = {
+    "vrrp_instances": [
+        {
+            "name": "V",
+            "interface": "{{ interface | default('eth0') }}",
+            "virtual_router_id": "{{ vrid }}",
+            "virtual_ipaddress": ["{{ vip }}/24"],
+        }
+    ],
+    "virtual_servers": [
+        {
+            "address": "{{ vip }}",
+            "port": "{{ port | default(80) }}",
+            "protocol": "TCP",
+            "lvs_sched": "rr",
+            "lvs_method": "DR",
+            "real_servers": "{{ servers }}",
+            "TCP_CHECK": {"connect_timeout": 3},
+        }
+    ],
+}
+VERSIONS = [pytest.param(False, id="newest"), pytest.param(True, id="oldest", marks=needs_oldest_ansible)]
+
+
+class Site:
+    """variables: by host or group; they stay from one play to the next."""
+
+    def __init__(self, folder, *, oldest=False):
+        self.folder, self.oldest = folder, oldest
+        self.collection = folder / "ansible_collections/lvs/cluster"
+        (self.collection / "plugins/action").mkdir(parents=True)
+        paths = [ROOT / name for name in ("agent", "galaxy.yml", "meta", "playbooks", "roles")]
+        paths += [*ROOT.glob("plugins/[!a]*"), *ROOT.glob("plugins/action/*.py")]
+        targets = {path.relative_to(ROOT): path for path in paths}
+        targets.update({Path(f"plugins/action/{name}.py"): Path(__file__).with_name("stand_in.py") for name in NAMES})
+        for link, target in targets.items():
+            (self.collection / link).symlink_to(target)
+        self.variables = {host: {"lvs_address": address} for host, address in ADDRESSES.items()}
+        self.variables["a"] = {"lvs_cluster_name": "a", "vrid": 1, "vip": "192.0.2.80", "servers": ["r1", "r2"]}
+        self.variables["b"] = {"lvs_cluster_name": "b", "vrid": 2, "vip": "192.0.2.90", "servers": ["r2", "r3"]}
+        self.output, self.calls = "", []
+
+    def set(self, name, **variables):
+        self.variables[name].update(variables)
+
+    def play(self, name, *arguments):
+        """Return the exit status."""
+
+        def group(*hosts):
+            return {host: self.variables[host] for host in hosts}
+
+        clusters = {name: {"hosts": group(f"{name}1", f"{name}2"), "vars": self.variables[name]} for name in "ab"}
+        groups = {
+            "directors": {"children": clusters, "vars": {"lvs_cluster": CONFIGURATION}},
+            "real_servers": {"hosts": group("r1", "r2", "r3")},
+        }
+        # Any other module fails, so nothing can change this machine.
+        shared = {"ansible_connection": "local", "ansible_python_interpreter": "/nowhere"}
+        inventory = {"all": {"children": groups, "vars": {**shared, "stand_in_folder": str(self.folder)}}}
+        (self.folder / "inventory.json").write_text(json.dumps(inventory))
+        (self.folder / "calls").write_text("")
+        settings = {"ANSIBLE_NOCOLOR": "1", "ANSIBLE_STRATEGY": "free", "ANSIBLE_COLLECTIONS_PATH": str(self.folder)}
+        done = subprocess.run(
+            [*build_playbook_command(oldest=self.oldest), "-i", "inventory.json", f"lvs.cluster.{name}", *arguments],
+            cwd=self.folder,
+            env={**os.environ, **settings, "PYTHONPATH": ""},
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
+        self.output = done.stdout
+        self.calls = [line.split() for line in (self.folder / "calls").read_text().splitlines()]
+        print(self.output)
+        return done.returncode
+
+    def list_commits(self):
+        return [f"{host} {state}" for host, module, state in self.calls if module == "director_commit"]
+
+    def read(self, host):
+        return json.loads((self.folder / f"{host}.json").read_text())
+
+    def list_vips(self):
+        """The last number of each VIP on r1, r2 and r3."""
+        return [[vip.rpartition(".")[2] for _name, vip in self.read(host)["addresses"]] for host in ("r1", "r2", "r3")]
+
+
+@pytest.fixture(scope="module")
+def installed(tmp_path_factory):
+    """The state of each host after the first play."""
+    site = Site(tmp_path_factory.mktemp("installed"))
+    assert site.play("site") == 0
+    assert site.list_vips() == [["80"], ["80", "90"], ["90"]]
+    assert "skipping: [" not in site.output
+    return {host: site.read(host) for host in ADDRESSES}
+
+
+@pytest.fixture
+def site(installed, tmp_path):
+    for host, state in installed.items():
+        (tmp_path / f"{host}.json").write_text(json.dumps(state))
+    return Site(tmp_path)
+
+
+def test_an_unchanged_play_is_short(site):
+    assert site.play("site") == 0
+    assert site.output.count("no hosts matched") <= 3
+    assert {module for _host, module, _state in site.calls} == {"cluster_health_info", "director_drift_info"}
+    assert len(site.calls) == 7 + 4
+    assert "verdict on a1 a2 b1 b2 r1 r2 r3" in site.output
+    assert "WARNING" not in site.output
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_one_cluster_is_changed_and_rolled_back_beside_dead_and_broken_hosts(site, oldest):
+    site.oldest = oldest
+    site.set("a", vip="192.0.2.81")
+    site.set("b2", stand_in_fault="dead")
+    site.set("r3", stand_in_fault="broken")
+    assert site.play("site") == 4
+    assert site.list_commits()[:2] == ["a2 None", "a1 None"]
+    assert "a2 (held), then a1" in site.output
+    assert site.list_vips() == [["81"], ["81", "90"], ["90"]]
+    assert site.play("rollback", "--limit", "a,r1,r2") == 0
+    assert site.list_vips() == [["80"], ["80", "90"], ["90"]]
+    assert "verdict on a1 a2 r1 r2" in site.output
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+@pytest.mark.parametrize("fault", ["rejects", "harms"])
+def test_a_rejection_reverts_its_own_cluster_only_and_is_reported_once(site, installed, fault, oldest):
+    site.oldest = oldest
+    site.set("a1", stand_in_fault=fault)
+    site.set("a", servers=["r1", "r3"])
+    site.set("b", servers=["r3"])
+    assert site.play("site") == 2
+    assert [site.read(host) == installed[host] for host in ("a1", "a2", "b1", "b2")] == [True, True, False, False]
+    assert site.list_vips() == [["80"], ["80"], ["90"]]
+    (error,) = re.findall(r"^fatal: .*?^}", site.output, re.MULTILINE | re.DOTALL)
+    assert re.search(r"a1 rejected the change: [a-z ]* \{\{ 1 \+ 1 \}\}", error)
+    assert "verdict on b1 b2 r1 r2 r3" in error
+
+
+def test_an_error_in_one_configuration_blocks_no_other(site):
+    site.set("a", port="eighty")
+    site.set("b", servers=["r3"])
+    assert site.play("site") == 2
+    assert site.list_commits() == ["b2 None", "b1 None"]
+    assert site.list_vips() == [["80"], ["80"], ["90"]]
+    assert "cluster a: No director was changed" in site.output
+    assert site.play("verify", "--limit", "b") == 0
+    assert site.play("verify") == 2
+    assert "eighty" in site.output
+
+
+def test_two_clusters_cannot_have_one_vip(site):
+    site.set("b", vip="192.0.2.80")
+    assert site.play("site") == 2
+    assert "error[clusters-collide]" in site.output
+    assert not site.calls
+
+
+def test_a_new_server_that_is_dead_gets_no_clients(site):
+    site.set("a", servers=["r1", "r2", "r3"])
+    site.set("r3", stand_in_fault="dead")
+    assert site.play("site") == 2
+    assert "not prepared for them: r3 (unreachable or broken)" in site.output
+    assert not site.list_commits()
+
+
+def test_directors_follow_real_servers_that_an_earlier_play_has_prepared(site):
+    site.set("a", servers=["r1", "r2", "r3"])
+    assert site.play("upgrade") == 2
+    assert "r3 (left out of this play)" in site.output
+    assert site.play("site", "--tags", "real_servers") == 0
+    assert not site.list_commits()
+    assert site.play("site", "--limit", "a2") == 0
+    assert site.list_commits() == ["a2 None"]
+
+
+def test_a_server_is_restored_only_when_no_director_uses_it(site):
+    site.set("b2", stand_in_fault="dead")
+    restore = ("site", "--limit", "r1", "-e", "real_server_state=absent")
+    assert site.play(*restore) == 2
+    assert "refused for r1: it is still a real server on a1, a2" in site.output
+    site.set("a", servers=["r2"])
+    assert site.play("site", "--limit", "a") == 0
+    assert site.list_vips()[0] == ["80"]
+    assert site.play(*restore) == 0
+    assert site.list_vips()[0] == []
+
+
+def test_a_rollback_of_several_changed_clusters_needs_a_name(site):
+    site.set("a", port=81)
+    site.set("b", port=81)
+    assert site.play("site") == 0
+    assert site.play("rollback") == 2
+    assert "-e lvs_clusters=a" in site.output
+    assert site.play("rollback", "-e", "lvs_clusters=b") == 0
+    assert site.list_commits() == ["b2 previous", "b1 previous"]
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_upgrade_moves_the_vips_before_the_turn_of_the_master(site, oldest):
+    """The command that moves them fails here, like any real module."""
+    site.oldest = oldest
+    site.set("a", port=81)
+    assert site.play("upgrade") == 0
+    assert site.list_commits() == ["a2 None", "a1 None"]
+    assert "WARNING: /usr/local/sbin/lvs-agent takeover on a2 did not move the addresses" in site.output
+    assert not [call for call in site.calls if call[0].startswith("r")]
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_a_director_without_its_facts_is_skipped(site, oldest):
+    site.oldest = oldest
+    site.set("a2", interface="{{ ansible_facts.eth0.device }}", stand_in_fault="dead")
+    assert site.play("verify") == 0
+    assert "verdict on a1 b1 b2" in site.output
+    site.set("a", port=81)
+    assert site.play("site", "--limit", "a1") == 0
+    assert site.list_commits() == ["a1 None"]
+
+
+def test_the_change_of_an_interrupted_play_ends_first(site, installed):
+    state = installed["a2"]
+    hold = {"instances": ["V"], "holder": "a1", "expects": "other adverts", "seconds": 150}
+    pending = {**state, "hold": hold, "history": [{**state["history"][0], "id": "pending"}, *state["history"]]}
+    (site.folder / "a2.json").write_text(json.dumps(pending))
+    assert site.play("site") == 0
+    assert site.list_commits() == ["a2 settled"]
+    assert site.read("a2") == state
