@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import re
 
 import pages
 import pytest
@@ -18,6 +19,8 @@ from director_plays import VIP, Load, serve, table
 from netns import SLOWER
 from pages import shown, typed
 from topology import DEMO, HostSpec
+
+from testrun.oldest_ansible import OLDEST_PROGRAMS, needs_oldest_ansible
 
 pytestmark = pytest.mark.hosts
 
@@ -93,3 +96,19 @@ def test_a_server_is_added_and_another_removed(cluster, user):
         user.type(*typed("real-servers", "drain_state=serving"))
     assert f" {VIP}/" not in cluster.ssh("r2", "ip -o address").stdout
     assert all("192.168.140.139" not in cluster.ssh(name, "lvs-agent drain").stdout for name in ("d1", "d2"))
+
+
+@needs_oldest_ansible
+def test_ansible_runner_plays_the_site_and_keeps_its_events(user):
+    user.environment["ANSIBLE_PYTHON_INTERPRETER"] = "/usr/bin/python3"  # 2.16 finds none behind a noisy login
+    command = f"PATH={user.home}/bin:{OLDEST_PROGRAMS}:$PATH ansible-runner run . --ident site"
+    output = user.type(f"{command} --inventory {user.folder}/inventory.yml -p lvs.cluster.site")
+    assert set(pages.changes(re.sub(r"\x1b\[[0-9;]*m", "", output)).values()) == {0}
+    events = (user.folder / "artifacts/site/job_events").glob("*.json")
+    assert any("2 of 2 servers up" in path.read_text() for path in events)
+
+
+def test_a_stopped_director_does_not_block_a_weight(cluster, user):
+    cluster.ssh("d2", "systemctl stop lvs-agent")
+    assert "no engine runs" in user.type(f"! {typed('operate', 'weight_value')[0]}")
+    assert cluster.ssh("d1", "lvs-agent weight").stdout == "192.168.140.137  weight 5\n"

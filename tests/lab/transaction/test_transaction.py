@@ -16,6 +16,8 @@ from netns import SLOWER
 from topology import DEMO
 from transactions import Site
 
+from testrun.oldest_ansible import needs_oldest_ansible
+
 pytestmark = pytest.mark.hosts
 
 JOINT = {"virtual_router_id": 52, "authentication": {"auth_type": "PASS", "auth_pass": "s3cr3t"}}
@@ -66,9 +68,10 @@ def test_a_rollback_is_joint_too_and_includes_the_real_servers(site):
     assert all("virtual_router_id 51" in text for text in site.read("/etc/keepalived/keepalived.conf"))
 
 
+@needs_oldest_ansible
 def test_a_script_that_only_the_master_rejects_is_reverted_everywhere(site):
     before = site.revision(), site.read("/etc/keepalived/check.sh")
-    play = site.start(check='test "$(hostname)" != d1')
+    play = site.start(check='test "$(hostname)" != d1', oldest_ansible=True)
     assert not play.good, play.output
     assert f"d2: revision {before[0]} (reverted)" in play.output, play.output
     assert (site.revision(), site.read("/etc/keepalived/check.sh")) == before

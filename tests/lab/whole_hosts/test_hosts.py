@@ -120,6 +120,20 @@ def test_real_ipvs(cluster):
     assert cluster.ssh("h2", "ipvsadm -Sn").stdout == "-A -t 10.7.0.100:80 -s wrr\n"
 
 
+def test_ansible_gets_a_noisy_login_in_french_and_tests_a_quiet_one(cluster):
+    command = "id -un; sudo ls /absent"
+    login = subprocess.run(
+        ["ssh", "-F", f"{cluster.folder}/ssh_config", "ops@h1", command], capture_output=True, text=True, check=False
+    )
+    assert login.stdout.splitlines()[1:] == ["ops"]
+    _noise, warning, error = login.stderr.splitlines()
+    assert warning.startswith("sudo: ")
+    assert "Aucun fichier" in error
+    assert "LANG=fr_FR.UTF-8" in cluster.ssh("h1", "systemctl show-environment").stdout
+    root = cluster.ssh("h1", "ls /absent", check=False)
+    assert (root.stdout, root.stderr) == ("", "ls: cannot access '/absent': No such file or directory\n")
+
+
 def test_wrong_names_are_said(cluster):
     with pytest.raises(LabError, match="no host h9 here, but h1 h2"):
         cluster.kill("h9")
