@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts,
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import naming
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     check,
     collisions,
@@ -96,7 +96,7 @@ class ActionModule(ActionBase):
         for host in known.groups.get(known.real_servers_group, ()):
             if check.is_derived(host, known) and not known.addresses(host):
                 skipped[host] = check.describe_unknown_address(host)
-        _add_collisions(known, clusters, variables.get("lvs_ignore_findings"))
+        _add_collisions(known, clusters, variables)
         refused = {name: cluster.outcome.errors for name, cluster in clusters.items() if cluster.outcome.errors}
         if is_partial and len(refused) < len(clusters):
             clusters = {name: cluster for name, cluster in clusters.items() if name not in refused}
@@ -159,8 +159,9 @@ def _select_own_errors(known: inventory.Inventory, out: check.Outcome, errors: l
     return [error for error in errors if error not in others]
 
 
-def _add_collisions(known: inventory.Inventory, clusters: Mapping[str, _Checked], ignored: object) -> None:
-    if collisions.CODE in str(ignored):
+def _add_collisions(known: inventory.Inventory, clusters: Mapping[str, _Checked], variables: dict[str, Any]) -> None:
+    """A collision with a cluster that the play leaves out is a warning: the preflight finds a VIP that is in use."""
+    if collisions.CODE in str(variables.get("lvs_ignore_findings")):
         return
     members = {}
     for name, hosts in known.clusters().items():
@@ -169,8 +170,18 @@ def _add_collisions(known: inventory.Inventory, clusters: Mapping[str, _Checked]
             addresses = [address for host in hosts for address in known.addresses(host)]
             members[name] = collisions.Member(next(iter(outcome.documents.values())), addresses)
     for names, error in collisions.find_collisions(members):
-        for name in names:
-            clusters[name].outcome.errors.append(error)
+        selected = [name for name in names if _is_selected(name, known.clusters()[name], variables)]
+        for name in selected:
+            if len(selected) == len(names):
+                clusters[name].outcome.errors.append(error)
+            else:
+                clusters[name].outcome.cluster_warnings.append(error.replace("error[", "warning[", 1))
+
+
+def _is_selected(name: str, directors: list[str], variables: dict[str, Any]) -> bool:
+    named = admission.parse_names(variables.get(admission.CLUSTERS))
+    played = variables.get("ansible_play_hosts_all", directors)
+    return (not named or name in named) and any(host in played for host in directors)
 
 
 def _summarize(out: check.Outcome, known: inventory.Inventory) -> dict[str, object]:

@@ -133,11 +133,15 @@ def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) ->
 
 def _judge(surveys: list[Survey], *, after_change: bool, is_required: bool) -> dict[str, object]:
     verdicts = {survey.name: verdict.judge_cluster(survey, after_change=after_change) for survey in surveys}
-    lines = [
-        line
-        for one in verdicts.values()
-        for line in (*one.lines, *(part for problem in one.problems for part in problem.render().splitlines()))
-    ]
+    lines, warnings = [], []
+    for judged in verdicts.values():
+        headline = judged.lines[0]
+        findings = [line for problem in judged.problems for line in problem.render().splitlines()]
+        if judged.serves is False and is_required:  # the first line of an error is all that some programs show
+            headline += f": {findings[0]}"
+        elif judged.serves is False:
+            warnings.append(f"{headline}: {findings[0]}")
+        lines += [headline, *judged.lines[1:], *findings]
     return {
         "serves": bool(verdicts) and all(one.serves for one in verdicts.values()),
         "dark": [name for name, one in verdicts.items() if one.serves is False],
@@ -148,9 +152,5 @@ def _judge(surveys: list[Survey], *, after_change: bool, is_required: bool) -> d
             for one in verdicts.values()
             for host, (level, code, cause, remedy, *_place) in one.problems
         ],
-        "warnings": [
-            f"{one.lines[0]}: {one.problems[0].render().splitlines()[0]}"
-            for one in verdicts.values()
-            if one.serves is False and not is_required
-        ],
+        "warnings": warnings,
     }

@@ -71,6 +71,7 @@ def inventory(folder: Path, count: int) -> Path:
         "real_server_service_manager": "none",
         "director_kernel_modules": [],
         "director_firewall": "none",
+        "lvs_ignore_findings": ["no-such-interface"],
         "weight": 1,
         "lvs_cluster": {
             "vrrp_instances": [router],

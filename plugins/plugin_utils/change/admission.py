@@ -17,6 +17,12 @@ CLUSTERS = "lvs_clusters"
 """The variable that names the clusters to change."""
 
 
+def parse_names(value: object) -> list[str]:
+    """Return the names in the variable CLUSTERS, which is a list, or a text with commas."""
+    names = value if isinstance(value, list) else str(value or "").split(",")
+    return [str(name).strip() for name in names if str(name).strip()]
+
+
 def list_plannable(change: Change) -> tuple[dict[str, Cluster], dict[str, str]]:
     """Return the clusters whose turns can be planned, whatever their servers have, and the refusal of each other one.
 
@@ -54,7 +60,7 @@ def _select_rollback(
     if not with_history:
         return {}, refusals
     refusal = (
-        f"the clusters {', '.join(with_history)} could each be rolled back. Name the one to roll back, for example"
+        f"the clusters {', '.join(with_history)} could each be meant. Name the one to roll back, for example"
         f" -e {CLUSTERS}={with_history[0]}, or several with commas"
     )
     return {}, {"": refusal}

@@ -65,7 +65,11 @@ def _dump_request(change: Change, row: stages.Row, request: Request) -> dict[str
         return {"tasks": row.tasks, **(asdict(request) if request else {})}
     options = asdict(request)
     tasks = "restore" if change.kind is Kind.ROLLBACK else row.tasks
-    return {"tasks": "hand_over" if options.pop("hands_over") else tasks, "change": options}
+    if options.pop("leaves"):
+        tasks = "leave"
+    if options.pop("hands_over"):
+        tasks = "hand_over"
+    return {"tasks": tasks, "change": options}
 
 
 def _dump_details(change: Change, stage: Stage) -> dict[str, object]:

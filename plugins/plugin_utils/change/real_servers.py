@@ -69,8 +69,6 @@ def list_doubtful(change: Change, cluster: Cluster) -> list[str]:
         server = change.servers.get(host)
         if server is None or _is_prepared(server, memberships):
             continue
-        if server.has_own_addresses and any(host not in settings for settings in confirmed):
-            continue
         if list_needs(memberships) - list_needs(one for settings in confirmed for one in settings.get(host, ())):
             doubtful.append(host)
     return doubtful
@@ -130,7 +128,7 @@ def find_final(cluster: Cluster) -> Settings | Obstacle:
     return find_target(cluster) or {}
 
 
-def find_user(cluster: Cluster, host: str, server: Server) -> Obstacle | None:
+def find_user(cluster: Cluster, host: str) -> Obstacle | None:
     """Return why a server that leaves may still get clients from a cluster that the play has not finished."""
     if cluster.force:
         return None
@@ -142,7 +140,7 @@ def find_user(cluster: Cluster, host: str, server: Server) -> Obstacle | None:
         used = _find_used(standing)
         if used is None:
             return Obstacle(f"{name} runs a file that no play has confirmed")
-        is_unlisted = bool(used) and server.has_own_addresses and host not in used
+        is_unlisted = bool(used) and host not in used  # it was not managed when the revision was made
         if cluster.settings.get(host) if is_unlisted else used.get(host):
             users.append(name)
     if users:

@@ -140,6 +140,8 @@ class Director:
     def turn_rejection(self) -> str:
         """Why its turn has failed."""
         turn = self.outcomes.get(Stage.TURN, Outcome())
+        if self.leaves and turn.standing and turn.standing.history:
+            return "it still has its revisions: the connection was lost while it was removed"
         return turn.rejection or turn.error
 
     @property
@@ -162,7 +164,7 @@ class Server:
     is_selected: --limit, the tags and the playbook allow to change it.
     is_examined, is_dead: the preflight has reached it, or has tried in vain.
     is_absent: the inventory gives it real_server_state=absent.
-    has_own_addresses: it sets real_server_virtual_ipaddress, so a stored revision may not list it.
+    has_own_addresses: it sets real_server_virtual_ipaddress, so its settings do not have the name of a cluster.
     """
 
     is_selected: bool = True

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     )
 
 _NOT_CHANGED = Obstacle("the play has not changed the cluster", is_unknown=True)
+_UNLISTED = Obstacle("they were not managed when this revision was made, and it may use them")
 
 
 @dataclass(frozen=True)
@@ -64,6 +65,15 @@ def _plan_surplus(change: Change, host: str, prepared: Outcome, finals: Mapping[
     is_reverted = False
     for name, final in finals.items():
         cluster = change.clusters[name]
+        is_stored = cluster.is_rollback or cluster.list_rejections()
+        if (
+            is_stored
+            and not isinstance(final, Obstacle)
+            and final
+            and host not in final
+            and name not in prepared.joined
+        ):
+            final = _UNLISTED  # noqa: PLW2901
         if isinstance(final, Obstacle):
             if name in prepared.outdated and final is not _NOT_CHANGED:
                 obstacles[name] = final
@@ -97,8 +107,8 @@ def _plan_leave(change: Change, host: str, prepared: Outcome, finals: Mapping[st
         if name not in prepared.outdated and not has_other_name:
             continue
         final = finals[name]
-        if isinstance(final, Obstacle):
-            obstacle = real_servers.find_user(cluster, host, change.servers[host])
+        if isinstance(final, Obstacle) or cluster.list_rejections():
+            obstacle = real_servers.find_user(cluster, host)
         elif final.get(host) and not cluster.force:
             obstacle = real_servers.describe_use(name for name, one in cluster.directors.items() if not one.leaves)
         else:

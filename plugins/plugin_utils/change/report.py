@@ -32,7 +32,7 @@ def format_order(change: Change) -> str:
         for host, step in progress.plan_turns(cluster).items():
             revision = f" to revision {step.restore.id}" if step.restore else ""
             turns.append(f"{host}{revision}{' (held)' if step.hold else ''}")
-        if turns:
+        if turns and change.changes_directors:
             lines.append(_label(change, name) + (" and " if may_change_together(change) else ", then ").join(turns))
     lines += [f"{_label(change, name)}refused; the reason follows at the end" for name in refusals]
     return "\n".join(lines) or "no director needs a change"

@@ -8,6 +8,7 @@
 | lvs_changes_directors, lvs_changes_servers | the first play | whether the tags allow that |
 | site_check | the check | the cluster configurations |
 | health_first, health_preflight | the preflight | the host's report, and the decision on all reports |
+| health_probed | the stage `examine` | a later report |
 | director_inspection | the inspection | where a director stands |
 | lvs_outcomes | each later stage | the outcomes so far |
 | health_compared | the stage `judge` | the regressions |
@@ -21,7 +22,7 @@ from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS, parse_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
     Change,
     Cluster,
@@ -82,8 +83,7 @@ class Run:
             host: inventory.variables(host) for host in hosts if begun[host] and begun[host] == self._begun
         }
         self.kind = Kind(self._begun.get("kind", Kind.SITE.value))
-        named = self._begun.get("clusters") or []
-        self._named = [str(name).strip() for name in (named if isinstance(named, list) else str(named).split(","))]
+        self._named = parse_names(self._begun.get("clusters"))
         self._check = {} if self.kind is Kind.ROLLBACK else self._read_shared("site_check")
         self._preflight = self._read_shared("health_preflight")
         self._broken = {**self._check.get("left_out", {}), **self._preflight.get("broken", {})}
@@ -144,6 +144,10 @@ class Run:
             for host in self._list_servers(clusters, settings)
         }
         errors = [str(text) for host, text in self._broken.items() if self._read(host, "health_first").get("report")]
+        for host in self._selected:
+            probed = self._read(host, "health_probed")
+            if _has_failed(probed):
+                errors.append(f"{host} could not be examined after the change: {probed.get('msg', '')}")
         for name in self._named:
             if name not in members:
                 errors.append(f"{CLUSTERS}: the inventory has no cluster {name!r}; it has {', '.join(members)}")
@@ -170,7 +174,7 @@ class Run:
             {host: self._read_director(host, outcomes.get(host, {}), str(regressions.get(host, ""))) for host in hosts},
             {host: [one for one in memberships if one["name"] == name] for host, memberships in settings.items()},
             is_rollback=self.kind is Kind.ROLLBACK,
-            force=any(boolean(value) for value in forces),  # type: ignore[no-untyped-call]
+            force=any(boolean(value, strict=False) for value in forces),  # type: ignore[no-untyped-call]
             refusal=self._find_refusal(name),
             is_excluded=self._is_excluded(hosts[0]),
             silent=tuple(self._preflight.get("silent", {}).get(name, ())),

@@ -33,6 +33,7 @@ class CommitRequest:
     discard: forget its present revision.
     real_servers: the settings to store with a new revision.
     has_version: the agent's files are there.
+    leaves: remove the director.
     hands_over: move its VIPs away first if its engine changes.
     """
 
@@ -41,6 +42,7 @@ class CommitRequest:
     discard: bool = False
     real_servers: Settings | None = None
     has_version: bool = False
+    leaves: bool = False
     hands_over: bool = False
 
 

@@ -127,7 +127,7 @@ def _plan_preparation(change: Change) -> Requests:
         if not server.is_changeable or Stage.PREPARE in server.outcomes:
             continue
         memberships = [membership for target in known.values() for membership in target.get(host, ())]
-        if len(known) == len(change.clusters) or server.leaves:
+        if len(known) == len(change.clusters) or server.leaves or server.has_own_addresses:
             requests[host] = ServerRequest(memberships, None)
         elif known:
             only = dict.fromkeys([*known, *(membership["name"] for membership in memberships)])
@@ -171,6 +171,7 @@ def _plan_turns(change: Change) -> Requests:
                 step.hold,
                 real_servers=cluster.settings,
                 has_version=bool(unpacked and not unpacked.error),
+                leaves=director.leaves,
                 hands_over=change.kind is Kind.UPGRADE and not is_joint and not director.leaves and director.is_holder,
             )
     return {host: requests[host] for host in steps if host in requests}

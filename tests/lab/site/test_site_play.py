@@ -120,7 +120,7 @@ def test_a_mistake_is_refused_before_any_host_is_touched(cluster, before):
     assert not any(play.changes.values())
     assert re.search(r"d2:keepalived\.conf:\d+:5: error\[unknown-keyword\]", play.output), play.output
     assert "did you mean 'protocol'?" in play.output
-    assert "Prepare the change" not in play.output
+    assert "Check the hosts before any of them changes" not in play.output
     assert differences(cluster, before) == {}
 
 

@@ -120,7 +120,7 @@ def run_play(world, command):
     assert not any(host.pending for host in world.directors.values())
     for name in world.holders:
         check_cluster(world, command, name, before[name], can_roll_back)
-    for words in ("not prepared for them", "absent is refused", "could each be rolled back"):
+    for words in ("not prepared for them", "absent is refused", "could each be meant"):
         world.seen[words] += words in failure
 
 
@@ -201,7 +201,7 @@ SITUATIONS = (
     "changed beside a dead host",
     "not prepared for them",
     "absent is refused",
-    "could each be rolled back",
+    "could each be meant",
 )
 
 

@@ -303,6 +303,8 @@ DEAD = Server(is_examined=False, is_dead=True)
         (OLD, Server(is_absent=True), {}, "real_server_state is absent"),
         (OLD, Server(False, outcomes={Stage.ASK_SERVERS: Outcome(unprepared=("default",))}), {}, "left out"),
         (OLD, Server(False, outcomes={Stage.ASK_SERVERS: Outcome(unprepared=("other",))}), {}, ""),
+        (OLD, replace(DEAD, has_own_addresses=True), {}, "unreachable or broken"),
+        (replace(OLD, history=(Entry("old", real_servers={}),)), replace(DEAD, has_own_addresses=True), {}, "unreach"),
         (OLD, DEAD, {"force": True}, ""),
         (OLD, DEAD, {"settings": {"r1": [TUN]}}, ""),  # the change removes it
         (NEW, DEAD, {}, ""),  # it needs nothing new
@@ -314,6 +316,32 @@ def test_a_server_that_is_not_prepared_gets_no_new_clients(standing, server, opt
     play.hosts["r2"] = server
     assert list(play.ask(Stage.TURN)) == ([] if reason else ["d2", "d1"])
     assert f"r2 ({reason}" in play.failure if reason else not play.failure
+
+
+def test_a_server_that_the_stored_revision_does_not_list_keeps_its_settings():
+    play = Play(replace(OLD, history=(replace(HISTORY[1], real_servers={"r1": [DR]}),)))
+    play.record("d2", Stage.TURN, rejection="worse")
+    assert play.list_removals() == {"r1": [DR]}
+    play.set("r2", is_absent=True)
+    play.record("r2", Stage.PREPARE, outdated=("default",))
+    assert "r2" not in play.list_removals()
+
+
+def test_a_server_with_its_own_addresses_is_prepared_beside_a_refused_cluster():
+    play = Play()
+    play.others["other"] = Cluster({"e1": Director()}, refusal="an error")
+    play.hosts.update(r1=Server(), r2=Server(has_own_addresses=True))
+    assert {host: request.only for host, request in play.ask(Stage.PREPARE).items()} == {"r1": ["default"], "r2": None}
+
+
+@pytest.mark.parametrize(("left", "removals"), [(BARE, {"r1": []}), (OLD, {})])
+def test_servers_keep_their_settings_until_the_directors_are_really_removed(left, removals):
+    play = Play()
+    for host in ("d1", "d2"):
+        play.set(host, leaves=True)
+        play.record(host, Stage.TURN, left)
+    assert {host: own for host, own in play.list_removals().items() if not own and host == "r1"} == removals
+    assert bool(play.failure) == (not removals)
 
 
 @pytest.mark.parametrize(("silent", "removals"), [((), {}), ((VIP,), {"r1": [TUN]})])

@@ -1,0 +1,21 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The turn of a director with director_state=absent. The play ignores a lost connection, so the result is read back.
+- name: Remove the director, and check that it is gone
+  block:
+    - name: Remove the director
+      ansible.builtin.import_role:
+        name: lvs.cluster.director
+
+    - name: Read what is left
+      lvs.cluster.director_info:
+      register: lvs_result
+
+    - name: Record the outcome
+      ansible.builtin.set_fact:
+        lvs_outcomes: "{{ lvs_outcomes + change_result | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
+      vars:
+        change_result: "{{ {} if ansible_check_mode else lvs_result }}"
+  rescue:
+    - name: Record the failure
+      ansible.builtin.include_tasks: failed_turn.yml
