@@ -7,6 +7,7 @@
   delegate_to: "{{ item }}"
   delegate_facts: true
   register: lvs_gathered
+  no_log: true # one unreachable host would make Ansible print the results of all
   ignore_errors: true # the director is skipped and named
   ignore_unreachable: true
   run_once: true

@@ -5,6 +5,7 @@
   loop: "{{ change_request.hosts | list }}"
   delegate_to: "{{ item }}"
   register: lvs_result
+  no_log: true # one unreachable host would make Ansible print the results of all
   ignore_errors: true # the planner decides what follows
 
 - name: Record the outcome

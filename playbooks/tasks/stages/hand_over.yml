@@ -16,6 +16,7 @@
       loop: "{{ upgrade_cluster }}"
       delegate_to: "{{ item }}"
       register: upgrade_probed
+      no_log: true # one unreachable host would make Ansible print the results of all
       ignore_errors: true # a broken director is no successor
 
     - name: Find a director that can serve the VIPs

@@ -129,7 +129,8 @@ def test_one_cluster_is_changed_and_rolled_back_while_a_host_of_the_other_is_dea
 def test_commands_that_would_cut_clients_off_are_refused(site):
     with undisturbed(site):
         absent = site.start("site", "--limit", "r2", real_server_state="absent", ansible_timeout=20)
-        assert "refused for r2: it is still a real server on d1, d2" in " ".join(absent.output.split()), absent.output
+        for words in ("absent is refused for r2", "a real server on e1", "a real server on d1, d2"):
+            assert words in " ".join(absent.output.split()), absent.output
         upgrade = site.start("upgrade", web_vips=[WEB, SECOND], lvs_clusters="web")
         assert "r1, r2 (left out of this play)" in " ".join(upgrade.output.split()), upgrade.output
     assert (absent.process.returncode, upgrade.process.returncode) == (2, 2)
