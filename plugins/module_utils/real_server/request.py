@@ -89,9 +89,8 @@ def describe(run: Run, record: Record, options: Options, describe_load_agent: De
     if options["only"] is not None:
         by_owner = {owner: desired for owner, desired in by_owner.items() if owner[len(OWNER) :] in options["only"]}
     combined = {owner: _add_old(owner, record.owners.get(owner), desired) for owner, desired in by_owner.items()}
-    outdated = [
-        owner[len(OWNER) :] for owner, desired in by_owner.items() if set(combined[owner] or ()) - set(desired or ())
-    ]
+    owned = with_owners(record, by_owner).owners  # with the directories of their files
+    outdated = [owner[len(OWNER) :] for owner, both in combined.items() if set(both or ()) - set(owned.get(owner, ()))]
     others = {OWNER + name for name in real_server.owners(record)} - set(by_owner)
     is_real_server = bool(others) or any(desired is not None for desired in by_owner.values())
     agent = None
