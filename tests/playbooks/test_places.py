@@ -10,8 +10,6 @@ import subprocess
 import sys
 from pathlib import Path
 
-import yaml
-
 ROOT = Path(__file__).parents[2]
 HERE = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
 
@@ -37,9 +35,7 @@ def test_a_description_with_facts_that_nobody_gathered(tmp_path):
     groups = {
         "all": {"vars": {"lvs_cluster": {"vrrp_instances": [router]}}, "children": {"directors": {"hosts": hosts}}}
     }
-    check = next(one for one in yaml.safe_load((ROOT / "playbooks/site.yml").read_text()) if one["hosts"] == "all")
-    (task,) = check["tasks"]
-    checked = {"ansible.builtin.import_tasks": str(ROOT / "playbooks" / task["ansible.builtin.import_tasks"])}
+    checked = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/check.yml")}
     say = {"ansible.builtin.debug": {"msg": "{{ site_check.directors.d2.needs.firewall.routers[0].interface }}"}}
     assert '"msg": "eth7"' in play(tmp_path, groups, {"hosts": "all", "tasks": [checked, {**say, "run_once": True}]})
 
