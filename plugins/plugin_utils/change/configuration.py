@@ -67,7 +67,7 @@ def render_text(args: Values, variables: Values) -> render.Rendering:
     if description is not None:
         host, known = str(variables["inventory_hostname"]), inventory.of_task(variables)
         name = "director_config" if "director_config" in variables else "lvs_cluster"
-        rendered = render.of_host(inventory.plain(description), host, known, name)
+        rendered = render.of_host(inventory.plain(description), host, known, name, args.get("engine"))
         # Before ansible-core 2.19, only the variable has the positions, not an argument that refers to it.
         sources = [(name, description), (name, variables.get(name))]
     else:

@@ -56,7 +56,12 @@ def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> s
     known, own = inventory.of_task(task_vars), str(task_vars["inventory_hostname"])
     try:
         hosts = known.clusters().get(known.cluster_name(own), ())
-        texts = {host: render.of_host(known.description(host) or "", host, known, "lvs_cluster").text for host in hosts}
+        # An engine that only the play sets applies to all directors.
+        engine = None if "director_engine" in known.variables(own) else task_vars.get("director_engine")
+        texts = {
+            host: render.of_host(known.description(host) or "", host, known, "lvs_cluster", engine).text
+            for host in hosts
+        }
         digests = {host: file_io.digest(octets(texts[host] or "")) for host in hosts}
         return name_revision(action, task_vars, digests) if texts.get(own) == text else ""
     except (AnsibleError, OSError):  # the variables of another director cannot be read in this play

@@ -13,6 +13,7 @@ inventory:
                                preempt_delay)
   vrrp_instances[].unicast_src_ip, where there are unicast peers: the host's address
   virtual_servers[].real_servers[].port, for hosts: that of the virtual server, or the one port of its group
+  virtual_servers[].real_servers[].name, for hosts: the host's name (server_names.py)
 
 The description can also have these entries, for which keepalived has no keywords:
 
@@ -42,7 +43,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
     summarize_groups,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, unknown_key
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, port_lists
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, port_lists, server_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
 
 if TYPE_CHECKING:
@@ -65,11 +66,15 @@ class Derivation(NamedTuple):
     places: dict[str, str]
 
 
-def derive(description: object, host: str, inventory: Inventory, path: str) -> Derivation:
-    """The configuration of the director `host`. path: the name of the description in findings."""
+def derive(description: object, host: str, inventory: Inventory, path: str, engine: str | None = None) -> Derivation:
+    """The configuration of the director `host`.
+
+    path: the name of the description in findings.
+    engine: the director's engine, if it is not that of the inventory.
+    """
     if not isinstance(description, dict):
         return Derivation(description, [], {})
-    deriving = _Deriving(host, inventory)
+    deriving = _Deriving(host, inventory, engine or inventory.variables(host).get("director_engine"))
     selected, findings, moved_paths = directors.select(description, host, path, deriving.order)
     config = deriving.derive_config(selected, path) if isinstance(selected, dict) else selected
     places = {**moved_paths, **{new: place(old, moved_paths) for new, old in deriving.places.items()}}
@@ -83,8 +88,9 @@ def placed(finding: mapping.PathFinding, places: Mapping[str, str]) -> mapping.P
 
 
 class _Deriving:
-    def __init__(self, host: str, inventory: Inventory) -> None:
+    def __init__(self, host: str, inventory: Inventory, engine: str | None) -> None:
         self.host = host
+        self.engine = engine
         self.inventory = inventory
         self.order = inventory.directors(host)
         self.findings: list[mapping.PathFinding] = []
@@ -247,7 +253,8 @@ class _Deriving:
                 places = {key: f"{host}: {OWN}.{key}" for key in own if word == "group" or key not in rest}
                 if "address" not in rest:  # ansible_host counts only if it is an address, not a name
                     places.setdefault("address", f"{host}: lvs_address")
-                servers.append(({"address": address, **ports, **more}, places))
+                server = server_names.name_after_host({"address": address, **ports, **more}, host, self.engine)
+                servers.append((server, places))
         return servers
 
     def _named_item(self, service: Block, text: str) -> Block:

@@ -50,11 +50,15 @@ def render_description(config: object, path: str) -> Rendering:
     return _render_derived(derive.Derivation(config, [], {}), path)
 
 
-def of_host(description: object, host: str, inventory: Inventory, path: str) -> Rendering:
-    """The file of one director from the description of its cluster, or from a text. path: its name in errors."""
+def of_host(description: object, host: str, inventory: Inventory, path: str, engine: str | None = None) -> Rendering:
+    """The file of one director from the description of its cluster, or from a text.
+
+    path: its name in errors.
+    engine: the director's engine, if it is not that of the inventory.
+    """
     if isinstance(description, dict) and includes.has_includes(description):
         return _join_parts(description, host.split(".", 1)[0], path)
-    return _render_derived(derive.derive(description, host, inventory, path), path)
+    return _render_derived(derive.derive(description, host, inventory, path, engine), path)
 
 
 def _join_parts(description: Mapping[str, object], config_id: str | None, path: str) -> Rendering:

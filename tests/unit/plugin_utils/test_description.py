@@ -62,7 +62,7 @@ def test_a_director_s_part_in_a_virtual_router(host, words, state, priority):
 def test_real_servers_get_what_the_members_of_a_group_share(members, server):
     groups, services = [{"name": "G", "members": members}], [{"group": "G", "real_servers": "r1"}]
     (service,) = derived({"virtual_server_groups": groups, "virtual_servers": services})["virtual_servers"]
-    assert service["real_servers"] == [server]
+    assert service["real_servers"] == [{**server, "snmp_name": "r1"}]
 
 
 def test_a_virtual_router_of_some_directors_only():
@@ -108,7 +108,7 @@ def test_router_id():
 
 
 CHECK = {"TCP_CHECK": {"connect_timeout": 3}}
-R1, R2 = ({"address": f"192.0.2.{number}", "port": 80, **CHECK} for number in (11, 12))
+R1, R2 = ({"address": f"192.0.2.1{number}", "port": 80, "snmp_name": f"r{number}", **CHECK} for number in (1, 2))
 
 
 @pytest.mark.parametrize(
@@ -122,7 +122,7 @@ R1, R2 = ({"address": f"192.0.2.{number}", "port": 80, **CHECK} for number in (1
          [{**R1, "weight": 3}, {**R2, "weight": 5}]),
         ([{"host": "r1", "weight": 3}], {"r1": {"lvs_real_server": {"weight": 5}}}, [{**R1, "weight": 3}]),
         ([{"host": "r1", "port": 8080, "PING_CHECK": None}], {},
-         [{"address": "192.0.2.11", "port": 8080, "PING_CHECK": None}]),
+         [{"address": "192.0.2.11", "port": 8080, "snmp_name": "r1", "PING_CHECK": None}]),
         ([{"address": "10.0.0.1", "port": 80}], {}, [{"address": "10.0.0.1", "port": 80, **CHECK}]),
     ],
 )  # fmt: skip
@@ -239,11 +239,13 @@ virtual_server 192.0.2.80 80 {
     lvs_method DR
     protocol TCP
     real_server 192.0.2.11 80 {
+        snmp_name r1
         TCP_CHECK {
             connect_timeout 3
         }
     }
     real_server 192.0.2.12 80 {
+        snmp_name r2
         TCP_CHECK {
             connect_timeout 3
         }

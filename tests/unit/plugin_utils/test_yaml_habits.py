@@ -94,6 +94,9 @@ def test_a_number_for_any_text_is_reported() -> None:
             assert "read-as-number" not in read_key(block, keyword, "051")[1], keyword.word
 
 
+UNNAMED = {"service": "real_servers: {group: real_servers, name: false}"}
+
+
 @pytest.mark.parametrize(
     ("habit", "plain"),
     [
@@ -106,8 +109,8 @@ def test_a_number_for_any_text_is_reported() -> None:
         ({"top": f"vrrp_instances: {{{ROUTER}}}"}, {}),
         ({"service": "address: '192.0.2.80:80'", "without": "port"}, {}),
         ({"service": "address: 192.0.2.80 80"}, {}),
-        ({"service": "real_servers: [192.0.2.11, '192.0.2.12:80']"}, {}),
-        ({"service": "real_servers: [{address: '192.0.2.11:80'}, 'r2:80']"}, {}),
+        ({"service": "real_servers: [192.0.2.11, '192.0.2.12:80']"}, UNNAMED),
+        ({"service": "real_servers: [{address: '192.0.2.11:80', name: r1}, 'r2:80']"}, {}),
         ({"service": "TCP_CHECK: true, PING_CHECK: false, sorry_server: false"}, {}),
         (
             {"service": "real_servers: r1, sorry_server: '192.0.2.12:80'"},

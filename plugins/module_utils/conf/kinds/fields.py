@@ -106,7 +106,7 @@ class Keyword:
     only lvs-agent has it, so it is written with the prefix `@lvs_agent`. guard: it protects something, so a mistake in
     it is an error, although keepalived would continue without it. ignored: why lvs-agent ignores it, or what it does
     instead. first: if its line is repeated, the first one applies. joint: directors with different values do not
-    understand each other, so a play changes it on all of them together.
+    understand each other, so a play changes it on all of them together. short: a second key for it in YAML.
     """
 
     word: str
@@ -124,6 +124,7 @@ class Keyword:
     ignored: str
     first: bool
     joint: bool = False
+    short: str = ""
 
 
 def key(
@@ -142,6 +143,7 @@ def key(
     ignored: str = "",
     first: bool = False,
     joint: bool = False,
+    short: str = "",
 ) -> Any:
     """Declare a keyword as a dataclass field. If it is missing, its value is None, or an empty tuple if it can be
     repeated."""
@@ -160,6 +162,7 @@ def key(
         ignored,
         first or kind.first,
         joint,
+        short,
     )
     # pylint does not see that the caller uses this in a dataclass.
     default_value = () if many or kind.listed else None

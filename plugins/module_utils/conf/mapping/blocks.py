@@ -45,8 +45,7 @@ class PathFinding:
 
 
 class _Keys:
-    """The possible keys of a block: the values of its first line, and its keywords, including names of health
-    checks."""
+    """The possible keys of a block: the values of its first line, its keywords, and the names of health checks."""
 
     def __init__(self, block: type) -> None:
         self.heads = {key_of(name): name for name in head_names(block)}
@@ -59,7 +58,8 @@ class _Keys:
             self.by_name[word] = key_entry
             self.by_name[word.replace("-", "_")] = key_entry
         for keyword in of.keywords:
-            self.by_name[key_of(keyword.attribute)] = (keyword, None, False)
+            for name in filter(None, (key_of(keyword.attribute), keyword.short)):
+                self.by_name[name] = (keyword, None, False)
         flags = [keyword.word for keyword in of.keywords if isinstance(keyword.kind, Flag)]
         self.opposites = {word: other for word in flags for other in (f"no{word}", f"no_{word}") if other in flags}
         self.display_names = (*self.heads, *(key_of(keyword.attribute) for keyword in of.keywords))

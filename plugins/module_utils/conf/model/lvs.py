@@ -44,18 +44,18 @@ class RealServer(Declared):
     delay_loop: float | None = key(Seconds(0.000001), "default of its checks")
     smtp_alert: bool | None = key(OnOff(), "mail when it goes up or down")
     virtualhost: str | None = key(Word(), "Host header of its HTTP checks")
-    snmp_name: str | None = key(Word(), "its name in SNMP")
+    snmp_name: str | None = key(Word(), "its name in the status, logs, metrics, commands and SNMP", short="name")
     agent_check: int | None = key(
         Int(1, 65535), "port of the agent that reports its load, in the format of HAProxy", agent=True
     )
     checks: tuple[Declared, ...] = key(Checks(), "health checks, which must all succeed", many=True)
 
     def settings(self) -> dict[str, object]:
-        """What the block says, without its weight and with only the family of its address.
+        """What the block says, without its weight and name, and with only the family of its address.
 
         These are equal for most servers of a virtual server, so what follows from them need not be computed again.
         """
-        return {**vars(self), "address": ":" in self.address, "weight": None}
+        return {**vars(self), "address": ":" in self.address, "weight": None, "snmp_name": None}
 
 
 @declared
@@ -94,7 +94,7 @@ class VirtualServer(Declared):
     ha_suspend: bool | None = key(Flag(), "no checks while the host does not have the address")
     smtp_alert: bool | None = key(OnOff(), "mail when servers go up or down or the quorum changes")
     virtualhost: str | None = key(Word(), "Host header of HTTP checks")
-    snmp_name: str | None = key(Word(), "its name in SNMP")
+    snmp_name: str | None = key(Word(), "its name in the status, logs, metrics, commands and SNMP", short="name")
     alpha: bool | None = key(Flag(), "all servers down until their checks succeed")
     omega: bool | None = key(Flag(), "also run the down and quorum scripts when stopping")
     quorum_up: Script | None = key(ScriptLine(), "script run when the quorum is gained")
