@@ -79,6 +79,7 @@ parts:
     paths: [tests/lab/monitoring]
     lane: alone
     setup: [promtool, trixie, chromium]
+  neutron: {title: OpenStack Neutron drives the agent, paths: [tests/lab/neutron], lane: alone, setup: [neutron]}
   plays:
     title: every method and the manual's pages on whole hosts
     paths: [tests/lab/plays]
@@ -245,6 +246,7 @@ tiers:
   tests/lab/floating: all
   tests/lab/interop: all
   tests/lab/monitoring: all
+  tests/lab/neutron: all
   tests/lab/plays: all
   tests/lab/pools: all
   tests/lab/safe: all

@@ -41,5 +41,7 @@ them on to the children that subscribe to them:
 """
 
 __version__ = "1.0.0"
+KEEPALIVED = "keepalived"
+"""Called by this name, as a program or as a command, the agent behaves as keepalived."""
 KEEPALIVED_VERSION = f"Keepalived v2.2.7 (lvs-agent {__version__})"
 """The answer to requests for keepalived's version: the release whose dumps, tables and labels the agent provides."""

@@ -8,18 +8,22 @@ import gc
 import os
 import sys
 
+from . import KEEPALIVED
+
 
 def main() -> int:
     """Run the command line. A start of the agent first sends its prepared table, before it imports the rest."""
     shared = os.path.join(os.path.dirname(__file__), "shared")  # only the Python package has it: see pyproject.toml
     if os.path.isdir(shared):
         sys.path.insert(0, shared)
+    if os.path.basename(sys.argv[0]) == KEEPALIVED:  # by a link of that name
+        sys.argv.insert(1, KEEPALIVED)
     serves = sys.argv[1:2] == ["run"]
-    if serves:
+    if serves or sys.argv[1:2] == [KEEPALIVED]:
         from .config.prepared_table_io import send  # noqa: PLC0415 - see there
 
         send(sys.argv[1:])
-    else:
+    if not serves:
         gc.disable()  # a command ends soon
     from .cli.main import main as command  # noqa: PLC0415
 

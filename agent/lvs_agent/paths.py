@@ -20,12 +20,16 @@ __all__ = [
     "AGENT_STATE",
     "CONFIG_FILE",
     "CONTROL_SOCKET",
+    "OTHER_AGENTS",
     "PID_FILE",
     "REVISION_FILE",
     "SEARCH_PATH",
     "SYSTEM_SEARCH_PATH",
     "find_weights_journal",
 ]
+
+OTHER_AGENTS = "agents"
+"""The directory in AGENT_STATE that has one for each agent but the main one (parent/directories_io.py)."""
 
 
 def find_weights_journal(drains: str) -> str:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import glob
 import json
 import os
 import sys
@@ -80,6 +81,7 @@ def examine_host(config: Config, socket_path: str) -> list[Finding]:
         for finding in config.findings
         if finding.code in _HOST_FAULTS
     ]
+    findings += check_compiled(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
     status = _ask_status(socket_path) if "lvs-agent" in facts.engines or not facts.engines else None
     # Outside its unit an agent is recognised by these children, which a file need not start.
     is_idle = status is not None and not {"vrrp", "checker"} & set(status["processes"])
@@ -90,6 +92,16 @@ def examine_host(config: Config, socket_path: str) -> list[Finding]:
     elif not facts.engines:
         findings.append(make_finding("no-engine", "", "neither lvs-agent nor keepalived runs"))
     return sorted(findings, key=lambda finding: finding.level != ERROR)
+
+
+def check_compiled(program: str) -> list[Finding]:
+    """Report an installed version that a play has compiled for another Python. program: its directory."""
+    tag = sys.implementation.cache_tag
+    compiled = glob.glob(f"{glob.escape(program)}/__pycache__/__main__.*.pyc")
+    if not compiled or any(path.endswith(f".{tag}.pyc") for path in compiled):
+        return []
+    text = f"lvs-agent was installed for another Python than {tag}, so it compiles its files when it first needs them"
+    return [make_finding("python-replaced", program, text, "run the playbook lvs.cluster.site")]
 
 
 def _ask_status(socket_path: str) -> Status | None:

@@ -15,7 +15,7 @@ import time
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
-from ..control import unix
+from ..control import agents, unix
 from ..control.client import DEFAULT_SECONDS
 from ..network import parse_server
 from ..paths import CONFIG_FILE
@@ -39,14 +39,29 @@ RESTART_TIMEOUT = 120.0
 def request_parser(name: str, text: str) -> argparse.ArgumentParser:
     """Make the parser for a command that sends requests to the agent."""
     p = parser(name, text)
-    p.add_argument("--socket", default=unix.PATH, metavar="PATH", help=f"control socket (default: {unix.PATH})")
+    which = p.add_mutually_exclusive_group()
+    which.add_argument("--agent", metavar="NAME", help="one of several agents: its pid file, instance or namespace")
+    which.add_argument("--socket", metavar="PATH", help=f"control socket (default: {unix.PATH})")
+    p.set_defaults(complete=_choose_socket)
     return p
+
+
+def _choose_socket(options: argparse.Namespace) -> None:
+    """Set `socket` to that of the agent for which the command is meant."""
+    if options.agent is not None:
+        try:
+            options.socket = agents.find_named_socket(options.agent)
+        except LookupError as error:
+            print(f"lvs-agent: {error}", file=sys.stderr)
+            sys.exit(UNREADABLE)
+    elif options.socket is None:
+        options.socket = agents.find_default_socket(getattr(options, "file", None) or "")
 
 
 def served_file(path: str = "") -> str:
     """The running agent's configuration file; keepalived's default path if none answers. path: the control socket."""
     try:
-        return str(unix.ask({"command": "status"}, path or unix.PATH)["status"]["config"]["file"])
+        return str(unix.ask({"command": "status"}, path or agents.find_default_socket())["status"]["config"]["file"])
     except (OSError, ValueError, LookupError, TypeError):
         return CONFIG_FILE
 
@@ -76,7 +91,9 @@ def _try_request(
         return None
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or error
-        print(f"lvs-agent: no agent answers at {path} ({reason}); see systemctl status lvs-agent", file=sys.stderr)
+        others = [record for record in agents.list_running() if record.socket_path != path]
+        advice = agents.format_choices(others) or "; see systemctl status lvs-agent"
+        print(f"lvs-agent: no agent answers at {path} ({reason}){advice}", file=sys.stderr)
         return None
 
 

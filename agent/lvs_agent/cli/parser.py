@@ -8,6 +8,7 @@ import argparse
 import os
 import re
 import sys
+from collections.abc import Sequence
 from typing import NoReturn
 
 from ..paths import CONFIG_FILE
@@ -32,6 +33,13 @@ class _Help(argparse.HelpFormatter):
 
 class _Parser(argparse.ArgumentParser):
     """A parser that suggests the right spelling of a mistyped option."""
+
+    def parse_args(self, args: Sequence[str] | None = None) -> argparse.Namespace:  # type: ignore[override]
+        """Parse, and call the default `complete`, a function that sets the options which depend on others."""
+        options = super().parse_args(args)
+        if hasattr(options, "complete"):
+            options.complete(options)
+        return options
 
     def error(self, message: str) -> NoReturn:
         unknown = re.match(r"unrecognized arguments:.*? (--[\w-]+)", message)

@@ -46,7 +46,7 @@ def _find_reason_to_keep(socket_path: str) -> str:
     """Why the addresses stay, or ''. Restores the settings of a checker that has ended, unless an engine serves."""
     try:  # a start refused because another engine serves must not remove its addresses
         engines.refuse_keepalived((True, False))
-        engines.place(socket_path, engines.Identity(engines.namespace()), fixed=True)
+        engines.take_lock(socket_path, None)
     except engines.EngineRunningError as error:
         return f"nothing is removed: {error}"
     path = handover_file.path_of(socket_path)

@@ -12,7 +12,7 @@ import signal
 import sys
 from typing import TYPE_CHECKING
 
-from .. import KEEPALIVED_VERSION, __version__
+from .. import KEEPALIVED, KEEPALIVED_VERSION, __version__
 from ..parent.run_options import GENHASH, OptionError, parse, split
 from ..system.signal_numbers import REQUESTS, SIGNALS
 
@@ -36,12 +36,12 @@ def keepalived(arguments: list[str]) -> int:
     except OptionError:
         wants_version = False  # `run` reports the error
     if not wants_version:
-        return run(arguments)
+        return run(arguments, as_keepalived=True)
     sys.stderr.write(VERSION)
     return 0
 
 
-def run(arguments: list[str]) -> int:
+def run(arguments: list[str], *, as_keepalived: bool = False) -> int:
     """Run the agent, or what the options request instead; return the exit status."""
     place = next((number for number, word in enumerate(arguments) if word in GENHASH), None)
     if place is not None:
@@ -49,6 +49,7 @@ def run(arguments: list[str]) -> int:
 
         return genhash.main(arguments[place + 1 :])
     options = parse(arguments)
+    options.as_keepalived = as_keepalived
     if options.version:
         print(f"lvs-agent {__version__}")
         return 0
@@ -66,12 +67,21 @@ def run(arguments: list[str]) -> int:
 
 def _serve(options: SimpleNamespace) -> int:
     """Run the agent."""
-    from ..control import unix  # noqa: PLC0415 - not needed above
+    from ..control import agents  # noqa: PLC0415 - not needed above
     from ..ipc import handover_file  # noqa: PLC0415
 
     # First: on a busy host the imports below take longer than the children of a killed agent wait for a new one.
-    handover_path = handover_file.path_of(os.path.abspath(options.socket or unix.PATH))
-    handover_file.claim(handover_path)
+    if options.socket:
+        sockets = [os.path.abspath(options.socket)]
+    else:
+        sockets = agents.guess_own_sockets(os.path.abspath(options.file), options.pid or "")
+    claimed = [handover_file.path_of(path) for path in sockets]
+    for path in claimed:
+        handover_file.claim(path)
+    if options.as_keepalived:
+        from ..system.title_io import rename  # noqa: PLC0415
+
+        rename(KEEPALIVED)  # a caller that does not find the process would start another
 
     from ..control import logs  # noqa: PLC0415
     from ..parent.start import REFUSED, UNREADABLE, serve  # noqa: PLC0415
@@ -83,12 +93,13 @@ def _serve(options: SimpleNamespace) -> int:
         detail=options.log_detail,
         facility=None if options.no_syslog else options.log_facility,
         file=options.log_file,
+        as_keepalived=options.as_keepalived,
     )
-    status = serve(options)
+    status = serve(options, claimed)
     if status in (REFUSED, UNREADABLE):
         from ..config import prepared_table_io  # noqa: PLC0415
 
-        prepared_table_io.remove_sent_services(handover_path)
+        prepared_table_io.remove_sent_services(sys.argv[1:])
         if not options.log_console and os.isatty(2):
             print("lvs-agent: not started; the log has the reason, and -l prints it here", file=sys.stderr)
     return status

@@ -15,7 +15,8 @@ from collections.abc import Sequence
 from .. import __version__
 from ..atomic_io import replace_file
 from ..ipvs.socket_io import IpvsSocket, NoIpvsError
-from ..paths import AGENT_STATE, PID_FILE
+from ..paths import AGENT_STATE, OTHER_AGENTS, PID_FILE
+from ..system import surroundings_io
 from .prepared_table import FILE, FOLDER, MAX_FILE_SIZE, DamagedTableError, PreparedTable, digest, listing, pack, unpack
 
 TYPE_CHECKING = False
@@ -31,13 +32,14 @@ def path_of(folder: str) -> str:
 
 
 def identity(words: Sequence[str], folder: str) -> str:
-    """What a prepared table belongs to besides files: the program, the host, and the command line with its folder.
+    """What a prepared table belongs to besides files: the program, the host, the agent, and the command line.
 
     A restart adds -n to the command line (parent/start.py).
     """
     added = len(words) > 1 and words[-1] == "-n" and not words[-2].startswith("-")
     program = (__version__, os.path.dirname(os.path.abspath(__file__)))  # an installed version has its own folder
-    return repr((*program, os.uname().nodename, folder, *(words[:-1] if added else words)))
+    agent = (surroundings_io.find_namespace_name(), surroundings_io.is_service())
+    return repr((*program, os.uname().nodename, *agent, folder, *(words[:-1] if added else words)))
 
 
 def answer(question: str) -> str:
@@ -65,12 +67,11 @@ def send(words: Sequence[str]) -> bool:
 
     Nothing is sent where another engine may run, nor where the processes of a former agent go on.
     """
-    folder = os.path.dirname(words[words.index("--socket") + 1]) if "--socket" in words[:-1] else STATE
-    path = path_of(folder)
+    found = _find(words)
+    if found is None:
+        return False
+    path, prepared = found
     try:
-        prepared = unpack(_read(path))
-        if prepared.identity != identity(words, os.getcwd()):
-            return False
         if any(answer(question) != recorded for question, recorded in prepared.inputs.items()):
             return False
         if os.path.exists(prepared.left) or _is_running(PID_FILE):
@@ -83,13 +84,38 @@ def send(words: Sequence[str]) -> bool:
     except (FileNotFoundError, NoIpvsError):
         return False
     except (OSError, ValueError) as error:
-        print(f"lvs-agent: the prepared table {path} is not used: {error}", file=sys.stderr)
+        _warn_unused(path, error)
         return False
     return True
 
 
-def remove_sent_services(left: str) -> None:
-    """Remove the services that `send` has sent, because the agent does not start. left: the handover file."""
+def _find(words: Sequence[str]) -> tuple[str, PreparedTable] | None:
+    """The path and content of this command line's table. The agent's directory is known only after reading the file."""
+    others = os.path.join(STATE, OTHER_AGENTS)
+    if "--socket" in words[:-1]:
+        folders = [os.path.dirname(words[words.index("--socket") + 1])]
+    elif os.access(others, os.R_OK):
+        folders = [STATE, *(os.path.join(others, name) for name in os.listdir(others))]
+    else:
+        folders = [STATE]
+    for path in map(path_of, folders):
+        try:
+            prepared = unpack(_read(path))
+            if prepared.identity == identity(words, os.getcwd()):
+                return path, prepared
+        except (FileNotFoundError, PermissionError):
+            continue
+        except (OSError, ValueError) as error:
+            _warn_unused(path, error)
+    return None
+
+
+def _warn_unused(path: str, error: Exception) -> None:
+    print(f"lvs-agent: the prepared table {path} is not used: {error}", file=sys.stderr)
+
+
+def remove_sent_services(words: Sequence[str]) -> None:
+    """Remove the services that `send` has sent for this command line, because the agent does not start."""
     import json  # noqa: PLC0415 - see above
 
     from ..ipc import handover_file  # noqa: PLC0415
@@ -97,6 +123,10 @@ def remove_sent_services(left: str) -> None:
     from ..ipvs.netlink_io import Ipvs  # noqa: PLC0415
     from ..ipvs.table import ServiceKey  # noqa: PLC0415
 
+    found = _find(words)
+    if found is None:
+        return
+    left = found[1].left
     report = handover_file.last_report("checker", left)
     if "prepared" not in report:
         return  # nothing was sent

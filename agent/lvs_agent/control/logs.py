@@ -24,6 +24,7 @@ from typing import Callable
 
 from ..text import octets, printable, printable_lines
 from .events import Event
+from .keepalived_log import TAGS, KeepalivedLines
 
 _PRIORITY = {logging.DEBUG: 7, logging.INFO: 6, logging.WARNING: 4, logging.ERROR: 3, logging.CRITICAL: 2}
 JOURNAL = "/run/systemd/journal/socket"
@@ -41,6 +42,14 @@ class _PriorityFormatter(logging.Formatter):
         """Format the record with the priority before each of its lines."""
         prefix = f"<{_PRIORITY.get(record.levelno, 6)}>"
         return "\n".join(prefix + line for line in super().format(record).splitlines())
+
+
+class _SyslogFormatter(logging.Formatter):
+    """Prepends the tag and the pid."""
+
+    def format(self, record: logging.LogRecord) -> str:
+        """Format the record as syslog(3) does."""
+        return f"{_choose_tag(record)}[{record.process}]: {super().format(record)}"
 
 
 class Dropping(logging.Handler):
@@ -189,17 +198,20 @@ class Journal(Dropping):
     def __init__(self, path: str = JOURNAL) -> None:
         super().__init__()
         self._path = path
-        self._own = {"SYSLOG_IDENTIFIER": "lvs-agent"}
 
     def put(self, record: logging.LogRecord) -> None:
         """Send one record."""
         fields = {"MESSAGE": self.format(record)[:MAX_RECORD_LENGTH], "PRIORITY": str(_PRIORITY.get(record.levelno, 6))}
-        fields.update(self._own, LVS_LOGGER=record.name, SYSLOG_PID=str(os.getpid()))
+        fields.update(SYSLOG_IDENTIFIER=_choose_tag(record), LVS_LOGGER=record.name, SYSLOG_PID=str(os.getpid()))
         if isinstance(record.msg, Event):
             fields.update(record.msg.journal_fields(record.args))
         data = b"".join(_field(name, text) for name, text in fields.items())
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sender:
             sender.sendto(data, socket.MSG_DONTWAIT, self._path)
+
+
+def _choose_tag(record: logging.LogRecord) -> str:
+    return record.name if record.name in TAGS else "lvs-agent"
 
 
 def _field(name: str, text: str) -> bytes:
@@ -218,14 +230,23 @@ def _stderr_is_journal() -> bool:
     return os.environ.get("JOURNAL_STREAM") == f"{stderr_stat.st_dev}:{stderr_stat.st_ino}"
 
 
-def set_up(*, console: bool, detail: bool, facility: int | None, file: str | None = None) -> None:
-    """Configure the root logger. facility: syslog's, None for neither syslog nor journal; file: one more log."""
+def set_up(
+    *, console: bool, detail: bool, facility: int | None, file: str | None = None, as_keepalived: bool = False
+) -> None:
+    """Configure the root logger.
+
+    facility: syslog's, None for neither syslog nor journal. file: one more log. as_keepalived: add keepalived's lines.
+    """
     handlers: list[logging.Handler] = []
     if facility is not None or console:
         handlers.append(_default_handler(console=console, facility=facility))
     if file is not None:
         handlers.append(File(file))
         handlers[-1].setFormatter(logging.Formatter(_DATED))
+    if as_keepalived:
+        handlers.append(KeepalivedLines())
+    for tag in TAGS:
+        logging.getLogger(tag).disabled = not as_keepalived
     logging.raiseExceptions = False  # a full disk or a missing journal must not stop a director
     root = logging.getLogger()
     root.handlers = handlers or [logging.NullHandler()]
@@ -246,7 +267,7 @@ def _default_handler(*, console: bool, facility: int | None) -> logging.Handler:
         handler.setFormatter(logging.Formatter(_DATED))
     else:
         handler = Syslog("/dev/log", facility)
-        handler.setFormatter(logging.Formatter("lvs-agent[%(process)d]: %(message)s"))
+        handler.setFormatter(_SyslogFormatter("%(message)s"))
     return handler
 
 

@@ -9,6 +9,7 @@ child continue from that state. Without a new parent the child stops gracefully.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import signal
@@ -18,6 +19,7 @@ from typing import TYPE_CHECKING, Any, Callable
 
 from ..atomic_io import replace_file
 from ..system import processes_io
+from ..system.process_start_io import start_time
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -63,6 +65,13 @@ def claim(path: str) -> None:
             file.write(f"{os.getpid()} {start_time(os.getpid())}")
     except (OSError, ValueError, KeyError, TypeError, AttributeError):
         return  # there are no children, or they stop after ORPHAN seconds
+
+
+def withdraw_claim(path: str) -> None:
+    """Undo `claim`: this parent succeeds another agent, so these children must not wait for it."""
+    with contextlib.suppress(OSError), open(path + CLAIM, encoding="ascii", errors="replace") as file:
+        if file.read().partition(" ")[0] == str(os.getpid()):
+            os.unlink(path + CLAIM)
 
 
 def is_claimed(path: str) -> bool:
@@ -169,13 +178,3 @@ def make_orphan_handler(loop: Loop, path: str, extra_time: float = 0.0) -> Calla
             loop.wake("orphaned", now + ORPHAN_TIME + extra_time, leave)
 
     return lambda: due(loop.now())
-
-
-def start_time(pid: int) -> int:
-    """The start time of a process in clock ticks since boot (proc(5), stat); 0 if there is none or it is a zombie."""
-    try:
-        with open(f"/proc/{pid}/stat", encoding="ascii", errors="replace") as file:
-            words = file.read().rpartition(")")[2].split()
-    except OSError:
-        return 0
-    return 0 if words[0] in "ZX" else int(words[19])

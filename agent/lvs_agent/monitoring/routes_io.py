@@ -3,7 +3,7 @@
 """What the HTTP listener answers: /metrics, the status page, /status.json and /master/NAME.
 
 However many clients ask, the children get one query of each kind at a time, with pauses between them. What renders an
-answer is imported at its first request, because few files enable the listener.
+answer is imported only for a file that enables the listener, because few do.
 """
 
 from __future__ import annotations
@@ -87,6 +87,14 @@ def _guard(answers: Answers, request: Request) -> Response:
     except Exception as error:  # noqa: BLE001 - as above
         log.error("bug in the answer to %s: %r; please report it", request.path, error)
         return make_text_response(500, "a bug in lvs-agent; its log has more")
+
+
+def import_renderers() -> None:
+    """Import all that answers need. By the first request, an upgrade may have removed this Python's library."""
+    from . import exporter_metrics, metrics, public_status  # noqa: F401, PLC0415 - see above
+    from .page import frame_io, view  # noqa: F401, PLC0415 - see above
+
+    frame_io.read_assets()
 
 
 class Routes:

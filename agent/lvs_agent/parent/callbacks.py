@@ -46,3 +46,5 @@ class Callbacks:
     over, and calls back with their names. Returns the function that ends this."""
     prepare_table: Callable[[Config], None] | None = None
     """Writes the table of an accepted configuration for the next start. It may take seconds."""
+    on_reachable: Callable[[], None] = lambda: None
+    """Called once, when the process has its name, pid file and control socket."""

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Callable
 
+from .. import KEEPALIVED
 from ..control import events
 from ..ipc.channel import Channel, pair
 from ..ipc.messages import Fact, Message, Send, Stop
@@ -65,6 +66,8 @@ class ChildKind:
     observes: bool = False
     """It reports events to others and serves no traffic: no start, reload, watchdog or status waits for it, and it ends
     last, because the end is an event too."""
+    in_keepalived: bool = False
+    """keepalived has this process too, and monitoring counts the processes of that name."""
     prepare: Callable[[], None] = _nothing
     """Imports its modules before the fork, once for all its restarts."""
 
@@ -72,8 +75,9 @@ class ChildKind:
 class Child:
     """One child process, and what is kept over its restarts. Its timer on the loop is that of its next start."""
 
-    def __init__(self, loop: Loop, kind: ChildKind, scripts_umask: int) -> None:
-        self._loop, self.kind, self.name, self._umask = loop, kind, kind.name, scripts_umask
+    def __init__(self, loop: Loop, kind: ChildKind, options: Options) -> None:
+        self._loop, self.kind, self.name, self._umask = loop, kind, kind.name, options.scripts_umask
+        self._process_name = KEEPALIVED if options.as_keepalived and kind.in_keepalived else f"lvs-{kind.name}"
         self.record = Respawn()
         self.pid = 0
         self.channel: Channel | None = None
@@ -125,7 +129,7 @@ class Child:
             if self.pid == 0:
                 parent_end.close()
                 after_fork()
-                _set_up_process(self.name)
+                _set_up_process(self._process_name)
                 if self._umask >= 0:
                     os.umask(self._umask)
         finally:
@@ -197,7 +201,7 @@ def _set_up_process(name: str) -> None:
     """
     for number in _GROUP_SIGNALS:
         signal.signal(number, _ignore_signal)
-    rename(f"lvs-{name}")
+    rename(name)
 
 
 def _ignore_signal(_number: int, _frame: object) -> None:

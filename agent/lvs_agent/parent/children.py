@@ -86,11 +86,20 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.TrackedChecks,
     )
     return (
-        ChildKind("checker", checker, _has_virtual_servers, to_checker, fills_table=True),
-        ChildKind("bfd", _bfd, _has_bfd_alone),
+        ChildKind("checker", checker, _has_virtual_servers, to_checker, fills_table=True, in_keepalived=True),
+        ChildKind("bfd", _bfd, _has_bfd_alone, in_keepalived=True),
         ChildKind("tracker", _tracker, _has_track_checks, (m.Quorums,)),
         ChildKind("peers", peers, _has_peers, to_peers, stop_message=m.HandedOver(), prepare=prepare_peers),
-        ChildKind("vrrp", vrrp, _has_vrrp, to_vrrp, advertises=True, states_as=m.VrrpStates, prepare=prepare_vrrp),
+        ChildKind(
+            "vrrp",
+            vrrp,
+            _has_vrrp,
+            to_vrrp,
+            advertises=True,
+            states_as=m.VrrpStates,
+            in_keepalived=True,
+            prepare=prepare_vrrp,
+        ),
         ChildKind("segment", _segment, _has_segment_watch),
         ChildKind("snmp", snmp, _has_snmp, (m.Event,), observes=True),
         ChildKind("dbus", _dbus, _has_dbus, (m.Event,), observes=True),

@@ -20,7 +20,7 @@ import sys
 import time
 from typing import TYPE_CHECKING, Callable
 
-from .. import __version__
+from .. import KEEPALIVED, __version__
 from ..config.revision_io import read_revision
 from ..control import events, requests, unix
 from ..control.mastership_requests import RequestsFile
@@ -30,7 +30,7 @@ from ..ipc.handover_file import CLAIM, path_of
 from ..loop import Loop
 from ..monitoring.dumps.files_io import Dumps
 from ..monitoring.http_io import Listener
-from ..monitoring.routes_io import Routes
+from ..monitoring.routes_io import Routes, import_renderers
 from ..plan.monitoring import http_settings
 from ..plan.parent import ParentSettings
 from ..problem import Finding, make_finding
@@ -74,7 +74,7 @@ class Parent:
         """`reread` reads the file again."""
         self.options, self.config, self._reread, self._callbacks = options, config, reread, callbacks
         self.loop = Loop()
-        self.children = {kind.name: Child(self.loop, kind, options.scripts_umask) for kind in callbacks.kinds}
+        self.children = {kind.name: Child(self.loop, kind, options) for kind in callbacks.kinds}
         self.server: unix.Server | None = None
         self.relay = Relay()
         self.mastership_requests = RequestsFile(os.path.join(os.path.dirname(options.socket_path), "mastership.json"))
@@ -106,7 +106,7 @@ class Parent:
         )
         self.supervisor = Supervisor(self.loop, options, self.children, self.handover, hooks, facts)
         self.settings, self.title = callbacks.parent_settings(config.document), Title()
-        self.timetable = settings_io.Timetable(self.loop, self.reload)
+        self.timetable = settings_io.Timetable(self.loop, self._hang_up)
         self.watchdog = Watchdog(
             self.loop, self.children.values(), lambda: self.settings.advert_int, self._report_ability
         )
@@ -115,9 +115,12 @@ class Parent:
         self._socket_error = ""  # why there is no control socket, '' if there is one
 
     def _show_name(self) -> None:
-        """Set the process name; with process_name the command line too."""
-        rename(self.settings.name)
-        self.title.show(self.settings.name if self.settings.name != ParentSettings.name else "", sys.argv[1:])
+        """Set the process name; with process_name, or as keepalived, the command line too."""
+        name, words = self.settings.name, sys.argv[1:]
+        if self.options.as_keepalived:
+            name, words = KEEPALIVED if name == ParentSettings.name else name, words[1:]
+        rename(name)
+        self.title.show("" if name == ParentSettings.name else name, words)
 
     # -- start and children ----------------------------------------------------
 
@@ -127,6 +130,7 @@ class Parent:
         self._watch_signals()
         pid_files.write_pid(self.options.pid_file, os.getpid())
         self._maintain_socket(0.0)
+        self._callbacks.on_reachable()
         self.handover.read()
         if not self.handover.succeeds:  # a restart is no start for the clients
             settings_io.run(
@@ -197,6 +201,8 @@ class Parent:
             self.server.admit(self._callbacks.socket_group(self.config.document))
         self.supervisor.pass_on(messages.LoadedFile(self.config.sha256))
         self.supervisor.apply(self.config.document)
+        if http.place is not None:
+            import_renderers()
         self.loop.wake("prepared table", self.loop.now() + PREPARE_AFTER, self._prepare_table)
         self._report_ready()
 
@@ -293,9 +299,9 @@ class Parent:
         signal.pthread_sigmask(signal.SIG_UNBLOCK, signums.REQUESTS)  # see cli/run.py
 
     def _hang_up(self) -> None:
-        """Reload, unless the agent is stopping."""
+        """Reload, unless the agent is stopping. A program that drives keepalived would not learn of a refusal."""
         if not self.stopping:
-            self.reload()
+            self.reload(as_start=self.options.as_keepalived)
 
     def _reap(self) -> None:
         self.supervisor.reap()
@@ -339,11 +345,14 @@ class Parent:
 
     # -- reload ----------------------------------------------------------------
 
-    def reload(self) -> list[str]:
-        """Read the file again and return the findings as text. A file with errors changes nothing."""
+    def reload(self, *, as_start: bool = False) -> list[str]:
+        """Read the file again and return the findings as text. A file with errors changes nothing.
+
+        as_start: skip the mistakes that a start skips.
+        """
         systemd_io.notify("RELOADING=1", f"MONOTONIC_USEC={time.clock_gettime_ns(time.CLOCK_MONOTONIC) // 1000}")
         with settings_io.reading(self.settings):
-            config = self._reread().at_reload(self.config)
+            config = self._reread() if as_start else self._reread().at_reload(self.config)
         settings_io.report(self.settings, config.rendered)
         if config.errors:
             self.reloads["refused"] += 1
@@ -440,6 +449,9 @@ class Parent:
         if self.handover.error:
             text = f"{self.handover.error}; lvs-agent restart is refused until there is room"
             problems.append(make_finding("state-not-saved", self.handover.path, text))
+        if not os.path.exists(logging.__file__):
+            text = f"the library of the running Python, {os.path.dirname(logging.__path__[0])}, has been removed"
+            problems.append(make_finding("python-replaced", "", text))
         if self._socket_error:
             text = f"no control socket at {self.options.socket_path}: {self._socket_error}"
             problems.append(make_finding("no-control-socket", self.options.socket_path, text))

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..ipc import handover_file, memory_io
 from ..ipc.messages import Begin
+from ..system.process_start_io import start_time
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -99,7 +100,7 @@ class Handover:
         serving = dict(self._orphans)
         for each in self._children.values():
             if each.pid:
-                serving[each.name] = handover_file.Orphan(each.pid, handover_file.start_time(each.pid), each.states)
+                serving[each.name] = handover_file.Orphan(each.pid, start_time(each.pid), each.states)
         self._write(serving)
 
     def write_kept(self, keep: Collection[str]) -> None:

@@ -36,8 +36,21 @@ class Options:
     """Enable SNMP regardless of the file (-x)."""
     snmp_socket: str | None = None
     """The SNMP master agent's socket, overriding the file (-A)."""
+    as_keepalived: bool = False
+    """The agent was called as `keepalived`: its processes have that name, and SIGHUP tolerates what a start does."""
 
-    def at(self, folder: str, socket_path: str) -> Options:
-        """The same options with another control socket, and status and journal in `folder`."""
-        own = {name: os.path.join(folder, f"{name}.json") for name in ("status", "drains")}
-        return replace(self, socket_path=socket_path, status_file=own["status"], journal=own["drains"])
+    @property
+    def run_directory(self) -> str:
+        """The directory for files that end with a reboot (directories_io.py)."""
+        return os.path.dirname(self.socket_path)
+
+    @property
+    def state_directory(self) -> str:
+        """The directory for files that survive a reboot (directories_io.py). It may not exist yet."""
+        return os.path.dirname(self.journal)
+
+    def at(self, state_directory: str, socket_path: str) -> Options:
+        """The same options with another directory for stored state, and another control socket and run directory."""
+        status_file = os.path.join(os.path.dirname(socket_path), "status.json")
+        journal = os.path.join(state_directory, "drains.json")
+        return replace(self, socket_path=socket_path, status_file=status_file, journal=journal)

@@ -68,7 +68,7 @@ OPTIONS = (
     ),
     Option("", "ignore-sigint", "ignore_sigint", "", "do not stop at SIGINT"),
     Option("T", "genhash", "genhash", "", "the options after it are those of lvs-agent genhash"),
-    Option("", "socket", "socket", "PATH", "control socket (default: /run/lvs-agent/control.sock)"),
+    Option("", "socket", "socket", "PATH", "control socket (default: control.sock in or below /run/lvs-agent)"),
     Option("v", "version", "version", "", "print the version and exit"),
     Option("h", "help", "help", "", "print this and exit"),
     Option("", "flush-log-file", ""),  # every line is written at once
@@ -145,6 +145,7 @@ def parse(arguments: Sequence[str]) -> SimpleNamespace:
     """Parse a command line. For a wrong one print the error and exit with status 1; --signum exits with 0."""
     options = SimpleNamespace(**{option.name: None if option.value else False for option in OPTIONS if option.name})
     options.file, options.log_facility, options.ignored = DEFAULT_FILE, FACILITIES["daemon"], []
+    options.as_keepalived = False
     try:
         for option, value in split(arguments):
             if option is None:

@@ -21,18 +21,21 @@ from ..checker_process import notices as checker_notices
 from ..config import prepared_table, prepared_table_io
 from ..config import trial_plans as planning
 from ..config.load import Config, SupportCache, Unreadable, load
+from ..control import agents, unix
 from ..ipc import handover_file
 from ..monitoring import traffic, traffic_io
 from ..paths import find_weights_journal
 from ..plan import parent as life
 from ..plan import process as plan_process
 from ..plan import runnable, table_diff
-from ..system import namespaces_io
+from ..system import namespaces_io, surroundings_io
 from ..system.signal_numbers import REQUESTS
-from . import children, settings_io
+from . import children, directories_io, settings_io
 from . import engines_io as engines
 from .callbacks import Callbacks
 from .daemon import EXEC_AGAIN, Parent
+from .detach_io import Caller, detach
+from .identity import Identity
 from .options import Options
 
 if TYPE_CHECKING:
@@ -52,8 +55,11 @@ STARTED, FAILED, REFUSED, UNREADABLE = 0, 1, 2, 6
 """Exit statuses as in keepalived: stopped normally, error, configuration refused, configuration unreadable."""
 
 
-def serve(options: SimpleNamespace) -> int:
-    """Run the agent until it is stopped; return the exit status. A file with errors is refused at start."""
+def serve(options: SimpleNamespace, claimed: Sequence[str] = ()) -> int:
+    """Run the agent until it is stopped; return the exit status. A file with errors is refused at start.
+
+    claimed: the handover files in which this process has announced itself.
+    """
     if options.namespace and not _enter_namespace(options.namespace):
         return REFUSED
     home = os.getcwd()
@@ -77,26 +83,22 @@ def serve(options: SimpleNamespace) -> int:
     show(config)
     if config.document.net_namespace and not options.namespace and not _enter_namespace(config.document.net_namespace):
         return REFUSED
-    mask = plan_process.umask(effective.global_defs(config.document))
-    if mask is not None and options.umask is None:
-        os.umask(mask)
-    keep = {
-        name
-        for name, is_kept in (("vrrp", options.dont_release_vrrp), ("checker", options.dont_release_ipvs))
-        if is_kept
-    }
-    daemon_options = settings_io.with_pid_files(life.plan(config.document), _daemon_options(options, frozenset(keep)))
-    if mask is None and options.umask is None:
-        daemon_options = replace(daemon_options, scripts_umask=SCRIPTS_UMASK)
+    _import_mail(config.document)
+    daemon_options = _prepare_process(options, config.document)
+    table_identity = prepared_table_io.identity(sys.argv[1:], home)
+    is_service = surroundings_io.is_service()
+    caller = Caller() if options.dont_fork else detach()
     try:
-        daemon_options = _with_paths(daemon_options, config.document, fixed=options.socket is not None)
+        daemon_options, directories = _take_place(
+            daemon_options, config.document, options.socket, is_service=is_service
+        )
     except engines.EngineRunningError as error:
         log.error("%s", error)
+        caller.refuse(REFUSED)
         return REFUSED
+    _settle_claims(claimed, handover_file.path_of(daemon_options.socket_path))
     _warn(options)
-    if not options.dont_fork:
-        _detach()
-        engines.take_over_lock(daemon_options.socket_path)
+    caller.leave_terminal()
     log.info("lvs-agent %s, Python %s, %s", __version__, sys.version.split()[0], options.file)
 
     def reread() -> Config:
@@ -111,17 +113,35 @@ def serve(options: SimpleNamespace) -> int:
             return Config.unreadable(options.file, text)
 
     callbacks = _callbacks(daemon_options, planner)
-    if not options.namespace:
-        identity = prepared_table_io.identity(sys.argv[1:], home)
-        callbacks = replace(callbacks, prepare_table=_preparing(identity, daemon_options, planner))
+    callbacks = replace(callbacks, on_reachable=caller.release)
+    if not options.namespace and not (directories and directories.is_inherited):
+        callbacks = replace(callbacks, prepare_table=_preparing(table_identity, daemon_options, planner))
     parent = Parent(daemon_options, config, reread, callbacks)
     status = parent.run()
     if status == EXEC_AGAIN:
         return _exec_again(home, parent.title.words)
+    if directories is not None:
+        directories_io.leave_run_directory(directories.run)
     # Python drops its handlers while it exits, and a repeated signal would then replace the exit status.
     for number in (signal.SIGTERM, signal.SIGINT, *REQUESTS):
         signal.signal(number, signal.SIG_IGN)
     return status
+
+
+def _prepare_process(options: SimpleNamespace, document: model.Document) -> Options:
+    """Set the umask, and return the options of the command line and the file together."""
+    mask = plan_process.umask(effective.global_defs(document))
+    if mask is not None and options.umask is None:
+        os.umask(mask)
+    keep = {
+        name
+        for name, is_kept in (("vrrp", options.dont_release_vrrp), ("checker", options.dont_release_ipvs))
+        if is_kept
+    }
+    daemon_options = settings_io.with_pid_files(life.plan(document), _daemon_options(options, frozenset(keep)))
+    if mask is None and options.umask is None:
+        daemon_options = replace(daemon_options, scripts_umask=SCRIPTS_UMASK)
+    return daemon_options
 
 
 def _warn(options: SimpleNamespace) -> None:
@@ -130,6 +150,13 @@ def _warn(options: SimpleNamespace) -> None:
         log.warning("these options of keepalived are ignored: %s", " ".join(options.ignored))
     if os.geteuid():
         log.warning("not running as root: without CAP_NET_ADMIN and CAP_NET_RAW nothing is served; start it with sudo")
+
+
+def _import_mail(document: model.Document) -> None:
+    """Import what a mail needs. By the first alert, an upgrade may have removed this Python's library."""
+    if effective.global_defs(document).smtp_server:
+        import encodings.idna  # noqa: F401, PLC0415 - large, and few files send mail
+        import smtplib  # noqa: F401, PLC0415
 
 
 def _dump(config: Config) -> None:
@@ -195,7 +222,7 @@ def _preparing(identity: str, daemon_options: Options, planner: _Planner) -> Cal
         inputs = {**config.inputs, **{f"{prepared_table.IDLE}{journal}": "" for journal in journals}}
         prepared = prepared_table.prepare(config.document, planned, inputs)
         path, left = (
-            prepared_table_io.path_of(os.path.dirname(daemon_options.journal)),
+            prepared_table_io.path_of(daemon_options.state_directory),
             handover_file.path_of(daemon_options.socket_path),
         )
         if prepared is not None:
@@ -266,32 +293,54 @@ def _daemon_options(options: SimpleNamespace, keep: frozenset[str]) -> Options:
         ignore_sigint=options.ignore_sigint,
         snmp=options.snmp,
         snmp_socket=options.snmp_agent_socket,
+        as_keepalived=options.as_keepalived,
     )
     if options.socket is None:
         return daemon_options
     return daemon_options.at(os.path.dirname(options.socket), options.socket)
 
 
-def _with_paths(options: Options, document: model.Document, *, fixed: bool) -> Options:
-    """The options with the paths of this agent's files. Raises engines.EngineRunningError if another engine serves
-    here.
+def _take_place(
+    options: Options, document: model.Document, socket_path: str | None, *, is_service: bool
+) -> tuple[Options, directories_io.Directories | None]:
+    """Lock this agent's directories, and return them and the options with their paths. Raises
+    engines.EngineRunningError if another engine serves here.
 
-    fixed: the user chose the control socket.
+    socket_path: the control socket that the user chose. Its directory is the user's, and None is returned for it.
     """
-    pid_files = [path for path in (options.pid_file, *options.child_pid_files.values()) if path]
-    identity = engines.Identity(engines.namespace(), document.instance or "", next(iter(pid_files), ""))
+    pid_file = next((path for path in (options.pid_file, *options.child_pid_files.values()) if path), "")
+    identity = Identity(surroundings_io.read_namespace(), document.instance or "", pid_file)
 
-    def take_lock() -> str:
+    def take_lock() -> directories_io.Directories | None:
         if not identity.name:
             engines.refuse_keepalived((options.vrrp, options.checkers))
-        return engines.place(options.socket_path, identity, fixed=fixed)
+        if socket_path is None:
+            return directories_io.take_directories(identity, options.file, is_service=is_service)
+        if socket_path == unix.PATH:
+            directories_io.remove_link()
+        engines.take_lock(socket_path, identity)
+        return None
 
-    timeout = engines.STOP_WAIT_TIME if "NOTIFY_SOCKET" in os.environ else 0.0
-    path = engines.retry_while_running(take_lock, timeout)
-    if path == options.socket_path:  # of several agents, the one at the default path is the host's main one
-        return options if fixed else settings_io.usual_pid_files(options)
-    log.info("another agent serves beside this one, whose control socket is %s", path)
-    return options.at(os.path.dirname(path), path)
+    # Neutron sends SIGTERM, removes the pid file, and may start the next one at once.
+    may_be_stopping = options.as_keepalived and bool(pid_file) and not os.path.exists(pid_file)
+    timeout = engines.STOP_WAIT_TIME if may_be_stopping or "NOTIFY_SOCKET" in os.environ else 0.0
+    directories = engines.retry_while_running(take_lock, timeout)
+    if directories is None:
+        return options, None
+    options = options.at(directories.state, agents.locate_socket(directories.run))
+    if options.socket_path != unix.PATH:
+        log.info("the control socket is %s", options.socket_path)
+    if options.socket_path == unix.PATH or not identity.name:
+        options = settings_io.usual_pid_files(options)
+    return options, directories
+
+
+def _settle_claims(claimed: Sequence[str], own: str) -> None:
+    """Let only the children in the handover file `own` wait for this process, which may be a fork of the claimant."""
+    for path in claimed:
+        if path != own:
+            handover_file.withdraw_claim(path)
+    handover_file.claim(own)
 
 
 def _enter_namespace(name: str) -> bool:
@@ -309,17 +358,3 @@ def _parent_settings(document: model.Document) -> life.ParentSettings:
         runnable.without_unrunnable_scripts(alone, log.warning), checker_notices.default_user(document)
     )
     return replace(settings, advert_int=min((each.advert_int or 1.0 for each in document.vrrp_instances), default=1.0))
-
-
-def _detach() -> None:
-    """Detach from the terminal and the calling process (daemon(7), SysV daemons)."""
-    if os.fork():
-        os._exit(STARTED)
-    os.setsid()
-    if os.fork():
-        os._exit(STARTED)
-    os.chdir("/")
-    null = os.open(os.devnull, os.O_RDWR)
-    for descriptor in (0, 1, 2):
-        os.dup2(null, descriptor)
-    os.close(null)

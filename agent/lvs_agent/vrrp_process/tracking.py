@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Callable
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
 
 from ..bfd_process.sessions import BfdSessions
+from ..control import keepalived_log
 from ..link import state as link
 from ..memory import match_predecessors
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
@@ -183,6 +184,8 @@ class Tracking:
                 self.on_score()
             before = self.verdicts.get(("script", name))
             self._publish(name)
+            if score.verdict is not None and self.verdicts["script", name] != before:
+                keepalived_log.log_script(name, has_succeeded=score.verdict)
             changed = changed or self.verdicts["script", name] != before
         if changed:
             self._changed()

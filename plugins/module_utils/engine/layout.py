@@ -84,6 +84,7 @@ python=${{LVS_AGENT_PYTHON:-{python}}}
 [ -x "$python" ] || python={SYSTEM_PYTHON}
 program={CURRENT}/start.py
 [ -e "$program" ] || program={CURRENT}
+case $0 in keepalived|*/keepalived) set -- keepalived "$@" ;; esac
 exec "$python" -ISB -X utf8 "$program" "$@"
 """
 

@@ -20,6 +20,8 @@ from .records import identify_service, list_addresses, name_service
 if TYPE_CHECKING:
     from .records import Link, Requirements, RunningService
 
+_AGENT_NAMES = ("lvs-vrrp", "lvs-checker", "keepalived", "keepalived_vrrp", "keepalived_lvs")
+"""The names of Python processes that are the agent's. The real keepalived is no Python program."""
 ENGINES = ("lvs-agent", "keepalived", "ldirectord", "heartbeat", "pulse", "ucarp")
 """Programs that manage virtual addresses or the IPVS table."""
 _TIME_ERROR = 5  # adjtimex(2): the clock is not synchronised
@@ -118,7 +120,7 @@ def _identify_process(folder: str) -> str:
     name = host_io.read_text(f"{folder}/comm")
     if not program.startswith(("python", "platform-python")):
         return program if program in ENGINES else name if name != "lvs-agent" else ""
-    is_agent = name in ("lvs-vrrp", "lvs-checker") or "/lvs-agent.service" in host_io.read_text(f"{folder}/cgroup")
+    is_agent = name in _AGENT_NAMES or "/lvs-agent.service" in host_io.read_text(f"{folder}/cgroup")
     return "lvs-agent" if is_agent else ""
 
 

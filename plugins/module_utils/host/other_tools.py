@@ -68,12 +68,23 @@ def files() -> dict[str, str]:
 
 def running() -> list[str]:
     """The names of these tools' daemons that are running."""
-    names = {text_of(path).strip() for path in glob("/proc/[0-9]*/comm")} | {
-        os.path.basename(word)
-        for path in glob("/proc/[0-9]*/cmdline")
-        for word in text_of(path).replace("\0", " ").split()[:3]
-    }
+    names = {name for directory in glob("/proc/[0-9]*") for name in _list_names(directory)}
     return [name for name in DAEMONS if name in names]
+
+
+def _list_names(directory: str) -> set[str]:
+    """The names under which a process runs. directory: its own in /proc."""
+    words = text_of(f"{directory}/cmdline").replace("\0", " ").split()[:3]
+    names = {text_of(f"{directory}/comm").strip(), *(os.path.basename(word) for word in words)}
+    if "keepalived" not in names:
+        return names
+    try:
+        program = os.path.basename(os.readlink(f"{directory}/exe"))
+    except OSError:
+        return names
+    if not program.startswith(("python", "platform-python")):
+        return names
+    return {"lvs-agent"} if words and words[0] == "keepalived" else names - {"keepalived"}
 
 
 def parse_addresses(text: str) -> list[LinkAddress]:

@@ -84,7 +84,7 @@ def is_relevant(entry: Entry) -> bool:
 
 
 def entry(line: str) -> Entry | None:
-    """The entry from one line of `journalctl --output=json`. None if the line is not valid."""
+    """The entry from one line of `journalctl --output=json`. None if the line is not valid, or repeats another."""
     try:
         fields = json.loads(line)
         result: Entry = {
@@ -97,6 +97,8 @@ def entry(line: str) -> Entry | None:
         }
     except (ValueError, KeyError, TypeError):
         return None
+    if result["by"].startswith("Keepalived") and "LVS_LOGGER" in fields:
+        return None  # the agent has repeated one of its events in keepalived's words
     if fields.get("_TRANSPORT") == "kernel" and "_SOURCE_MONOTONIC_TIMESTAMP" in fields:
         _date_by_kernel(result, _text(fields["_SOURCE_MONOTONIC_TIMESTAMP"]))
     if fields.get("MESSAGE_ID") == STOPPED:

@@ -81,6 +81,13 @@ CODES = (
         "make room in the file system that the message names",
     ),
     Code(
+        "python-replaced",
+        WARNING,
+        Source.AGENT | Source.DOCTOR,
+        "An upgrade has replaced the agent's Python. It serves on, but may fail to start a process or a new feature.",
+        "`lvs-agent restart`, which causes no failover",
+    ),
+    Code(
         "no-control-socket",
         WARNING,
         Source.AGENT,

@@ -67,6 +67,9 @@ import sys
 
 # Python starts a file sooner than a folder, but with -I it does not search the file's folder.
 sys.path.insert(0, os.path.realpath(os.path.dirname(__file__)))
+compiled = f"{sys.path[0]}/__pycache__"
+if not os.path.exists(f"{compiled}/__main__.{sys.implementation.cache_tag}.pyc") and os.path.exists(compiled):
+    sys.dont_write_bytecode = False  # an upgrade has replaced Python: compile each file once, not at every start
 from lvs_agent.__main__ import main
 
 sys.exit(main())

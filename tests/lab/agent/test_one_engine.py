@@ -6,6 +6,7 @@ only what its own process made. On a kernel with IPVS, beside Debian's keepalive
 
 from __future__ import annotations
 
+import json
 import os
 import sys
 from pathlib import Path
@@ -94,7 +95,7 @@ def test_a_second_agent_is_refused_and_harms_nobody(d1) -> None:
     assert "nothing is removed" in d1.run(*d1.agent("release", d1.conf))  # the hook of a unit that was refused
     assert d1.serves()
     assert ping()["pid"] == first.pid
-    os.unlink(unix.PATH)  # by a careless hand
+    os.unlink(os.path.realpath(unix.PATH))  # by a careless hand
     assert wait(lambda: os.path.exists(unix.PATH), 20) is not None
     assert ping()["pid"] == first.pid
     d1.stop(first)
@@ -122,8 +123,12 @@ def test_what_is_meant_to_run_beside_does_and_its_stop_leaves_the_others_alone(h
     second = d1.up("-p", "/run/other.pid", conf="/run/other.conf")
     elsewhere = hosts[1].up()  # a network namespace of its own
     assert wait(lambda: d1.serves(other) and hosts[1].serves(), 40) is not None, d1.log()
-    assert unix.ask({"command": "ping"}, "/run/lvs-agent/other/control.sock")["pid"] == second.pid
-    assert ping()["pid"] == first.pid
+    for host, words, program in (
+        (d1, ("--agent", "/run/other.pid"), second),
+        (d1, (), first),
+        (hosts[1], (), elsewhere),
+    ):
+        assert json.loads(host.run(*host.agent("status", "--json", *words)))["pid"] == program.pid
     d1.stop(second)
     hosts[1].stop(elsewhere)
     assert d1.serves()
@@ -151,3 +156,15 @@ def test_what_a_stop_was_told_to_keep_is_not_foreign_to_the_next(d1) -> None:
     assert wait(d1.serves, 40) is not None, d1.log()
     d1.stop(ours)
     assert d1.ipvs() == {}
+
+
+def test_what_one_agent_keeps_is_foreign_to_another(d1) -> None:
+    first = d1.up("-I", "-p", "/run/first.pid")
+    assert wait(d1.serves, 40) is not None, d1.log()
+    d1.stop(first)
+    other = "192.168.140.150"
+    Path("/run/other.conf").write_text(CONF.format(vip=other, vrid=52))
+    second = d1.up("-p", "/run/other.pid", conf="/run/other.conf")
+    assert wait(lambda: d1.serves(other), 40) is not None, d1.log()
+    d1.stop(second)
+    assert list(d1.ipvs()) == [f"TCP {VIP}:80 rr"]

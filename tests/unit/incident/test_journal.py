@@ -93,6 +93,18 @@ def test_telling_lines_of_the_kernel(text, expected):
     assert journal.is_relevant({"text": text}) is expected
 
 
+def test_an_event_that_the_agent_repeats_as_keepalived_counts_once():
+    fields = {
+        "__REALTIME_TIMESTAMP": 1,
+        "__MONOTONIC_TIMESTAMP": 1,
+        "_BOOT_ID": "b",
+        "MESSAGE": "(V) Entering MASTER STATE",
+    }
+    fields["SYSLOG_IDENTIFIER"] = "Keepalived_vrrp"
+    assert journal.entry(json.dumps(fields)) is not None
+    assert journal.entry(json.dumps({**fields, "LVS_LOGGER": "Keepalived_vrrp"})) is None
+
+
 def test_the_journal_is_read(journalctl):
     asked = journalctl([line(1), "-- Reboot --", line(2)])
     entries = journal_io.read(["--since=@1"], ("A=b", "C=d"), journal_io.Bounds(10, 10_000))

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import logging
 import os
@@ -96,6 +97,13 @@ def _replace(path: str, text: str) -> None:
     """Replace a file, readable by root only."""
     try:
         replace_file(path, octets(text), sync=False)
+        _close_after_writing(path)
         log.info("status written to %s", path)
     except OSError as error:
         log.error("cannot write the status to %s: %s", path, error.strerror)
+
+
+def _close_after_writing(path: str) -> None:
+    """Cause IN_CLOSE_WRITE under the file's final name: VyOS waits for that event of inotify(7)."""
+    with contextlib.suppress(OSError):  # a quick reader has removed the file
+        os.close(os.open(path, os.O_WRONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC))

@@ -30,9 +30,14 @@ def _read_asset(name: str) -> tuple[Html, str]:
     return Html(data.decode()), f"'sha256-{base64.b64encode(hashlib.sha256(data).digest()).decode()}'"
 
 
+def read_assets() -> tuple[tuple[Html, str], tuple[Html, str]]:
+    """The style and the script, each with its source expression."""
+    return _read_asset("page.css"), _read_asset("refresh.js")
+
+
 def respond(view: View, query: str, age: float) -> Response:
     """The page. query: the filter's text. age: seconds since the status was read."""
-    (style, style_hash), (script, script_hash) = _read_asset("page.css"), _read_asset("refresh.js")
+    (style, style_hash), (script, script_hash) = read_assets()
     status, config = view.status, view.status["config"]
     title = tag("title", f"{SIGNS[view.verdict.kind]} {status['host']}: {view.verdict.word}")
     name = tag("h1", status["host"], *([" ", note(status["cluster"])] if status["cluster"] else []))
