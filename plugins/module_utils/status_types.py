@@ -137,8 +137,13 @@ class _Check(TypedDict):
 
 
 class Check(_Check, total=False):
-    """One check of a server. The keys of its last result are missing until there is one."""
+    """One check of a server. The keys of its last result are missing until there is one.
 
+    `successes`, `rise`: only while it is down with `rise` above 1; those in a row so far, and those needed.
+    """
+
+    successes: int
+    rise: int
     ok: bool
     text: str
     age: float
@@ -156,6 +161,14 @@ class Load(TypedDict):
     dry_run: bool
 
 
+class Failure(TypedDict):
+    """The result with which a check of a server last went down."""
+
+    check: str
+    text: str
+    age: float
+
+
 class _Server(TypedDict):
     name: str
     alive: bool
@@ -171,6 +184,13 @@ class Server(_Server, total=False):
     `lvs-agent weight` in place of `configured_weight`.
     """
 
+    label: str
+    """Its `snmp_name`."""
+    since_seconds: float
+    """The time for which `alive` has had its value."""
+    transitions: int
+    last_failure: Failure
+    flapping: bool
     load: Load
     runtime_weight: int
     backup: bool
@@ -198,6 +218,11 @@ class Pool(_Pool, total=False):
     and in a Server: the kernel's counters, which the HTTP listener adds.
     """
 
+    label: str
+    """Its `snmp_name`."""
+    method: str
+    """NAT, DR or TUN, or several joined by `+`."""
+    scheduler: str
     backup_pool: BackupPool
     key: str
     """The ServiceKey as text; that of the first member for a group."""

@@ -30,7 +30,7 @@ LEFT_OUT = """
 agent_check agent_damping agent_dry_run agent_floor agent_interval agent_send agent_step agent_threshold
 connect_timeout flag_1 flag_2 flag_3 fwmark group hashed ip_family mh_port ops persistence_engine
 persistence_granularity ports ports_address ports_protocol sh_fallback sh_port smtp_alert snat snat_address
-snmp_name sorry_server_inhibit sorry_server_lvs_method virtualhost warmup weight
+sorry_server_inhibit sorry_server_lvs_method virtualhost warmup weight
 """
 
 
@@ -55,7 +55,7 @@ REGRESSIONS = {
     },
     **{
         f"a dead server and {action}": make_case("quorum sorry_server", ("fail", ONE, action, 9))
-        for action in ("edit check", "restart")
+        for action in ("edit check", "edit labels", "restart", "kill checker")
     },
     **{
         f"a failback and {action}": make_case("peer vrrp_sync_group", start=(action, 2))

@@ -47,6 +47,7 @@ from . import snmp_events
 from . import status as checker_status
 from .adoption import Adoption
 from .drains import Drains, IsRestored
+from .history import Failure, History
 from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
@@ -132,6 +133,7 @@ class Checker:
         """Only with announce_table."""
         self.process = plan_process.Process()
         """The process's own settings: name, priority, memory."""
+        self.history = History()
         self._memory = Memory()
         self._recorder = Recorder(self._has_result)
         self._inherited: set[CheckKey] = set()
@@ -212,6 +214,7 @@ class Checker:
         if records:
             mailed = plan_mail.MAILED_AT_FIRST
             self._inherited |= {key for key, up in adoption.verdicts.items() if up and key.check.name in mailed}
+        self.history.adopt_pools(self.states, self.states, now)
         self._load_checks(adoption, continues=bool(records))
         self._save(self.states)
         self._resume_slow_starts()
@@ -233,6 +236,7 @@ class Checker:
             self._memory.keep(name, self._recorder.record_pool(self.plan.services[name], self.states[name]))
         self._unsaved.clear()
         self._memory.save()
+        self.history.save()
 
     def reload(self, document: model.Document) -> None:
         """Apply a new document. adoption.py has what continues of the pools that it changes."""
@@ -271,6 +275,7 @@ class Checker:
         adoption = Adoption(records, services, self._down_by_files(), self._read_verdict)
         begun = {name: adoption.begin_pool(services[name]) for name in changed}
         self.states = {name: begun[name][0] if name in begun else old[name] for name in services}
+        self.history.adopt_pools(self.states, changed, self.loop.now())
         self._inherited = (self._inherited & self.plan.checks.keys()) | adoption.reported_down
         self._recorder = Recorder(self._has_result)
         self._load_checks(adoption, continues=True)
@@ -511,6 +516,8 @@ class Checker:
             rest,
             now=self.loop.now(),
             weights_time=self.weights_time,
+            histories=self.history.services,
+            count_rise=lambda key: self.plan.checks[key][0].rise,
             find_drained=self.drains.find_drained,
             suspended=self.presence.suspended if self.presence else (),
         )
@@ -529,6 +536,9 @@ class Checker:
             log.info(events.CHECK, key.check.name, key.server, key.service, word, outcome.text)
         elif not outcome.ok:
             log.info(events.CHECK_FAILED_ONCE, key.check.name, key.server, key.service, outcome.text)
+        if not after.up and not outcome.ok:
+            failure = Failure(self.loop.now(), key.check.name, outcome.text)
+            self.history.record_failure(key.service, key.server, failure, was_up=before.up)
         is_news = first and key not in self._inherited
         if not after.up and not before.has_run:
             self._unsaved.add(key.service)
@@ -568,6 +578,10 @@ class Checker:
             self.states[name], effects = pool_state.step(service.pool, before, verdicts, self.loop.now())
             if self.states[name].slow_starts:
                 self._slow_starting.add(name)
+            if verdicts:
+                servers = [str(verdict.server) for verdict in verdicts]
+                drained = self.drains.find_drained(service)
+                self.history.record_states(name, self.states[name], servers, drained, self.loop.now())
             self._report(service, effects)
             self.notices.mail_check_changes(service, changes.get(name, ()), self.states[name], effects)
             if effects and name not in changed:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import gc
 import json
+import logging
 from collections.abc import Mapping
 from typing import (
     TYPE_CHECKING,
@@ -26,7 +27,9 @@ from ..notify.supervision import Supervision
 from ..system import open_files_io
 from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, TIMEOUTS, Checker, has_quorum
 from .group_marks_io import GroupMarks
+from .history import History
 from .host_settings_io import list_lost_settings, list_stuck_clients
+from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
 from .problems import list_problems
@@ -77,6 +80,9 @@ def run(
     # It forks before the plan is made: later it would keep the old copy of each page that this process then changes.
     scripts = Scripts(insecure)
     checker = Checker(loop, document, scripts, planned)
+    checker.history = History(memory_io.open_memory(channel.handover_path, f"checker{memory_io.HISTORY_SUFFIX}"))
+    names = NameFilter(lambda: checker.plan.services)
+    logging.getLogger("checker").addFilter(names)
     marks = GroupMarks(loop)
     left_out = list_left_out(document, checker.document)
 
@@ -86,7 +92,9 @@ def run(
     def reload(document: model.Document) -> None:
         gc.disable()
         checker.send_event = send_event if has_snmp(document) else None
+        names.former = checker.plan.services
         checker.reload(document)
+        names.former = {}
         left_out[:] = list_left_out(document, checker.document)
         marks.configure(document, checker.plan.services.values())
         freeze_heap()

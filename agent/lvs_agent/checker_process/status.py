@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Collection, Hashable, Iterable, Mapping
 from json.encoder import encode_basestring_ascii as _quoted
+from types import MappingProxyType
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
@@ -15,6 +16,7 @@ from ..checks.protocols.bfd import BfdCheck
 from ..checks.protocols.misc import MiscCheck
 from ..checks.protocols.track_file import FileCheck
 from ..control import events
+from ..ipvs.table import Forward
 from ..network import format_ports
 from ..pool import events as pool_events
 from ..pool import state as pool_state
@@ -27,9 +29,11 @@ if TYPE_CHECKING:
     from ..checks.task import LastAttempt
     from ..plan.checkers import CheckKey
     from ..plan.checks import Service
+    from .history import ServerHistory
     from .loads import Loads
 
 _JSON_BOOLEANS = {True: "true", False: "false"}
+_METHODS = {Forward.MASQ: "NAT", Forward.DR: "DR", Forward.TUN: "TUN"}
 
 
 def report(
@@ -40,19 +44,23 @@ def report(
     *,
     now: float,
     weights_time: float,
+    histories: Mapping[str, Mapping[str, ServerHistory]] = MappingProxyType({}),
+    count_rise: Callable[[CheckKey], int] = lambda _key: 1,
     find_drained: Callable[[Service], Mapping[str, bool]] = lambda _service: {},
     suspended: Collection[str] = (),
 ) -> str:
     """The JSON of status_types.Checker.
 
     rest: the keys besides `services`. weights_time: the time for which slow-start weights were last computed.
+    histories: by service and server. count_rise: the successes that a failed check needs.
     find_drained: see Drains.find_drained. suspended: the services whose checks rest because of ha_suspend.
 
     The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
     """
     checks: dict[tuple[str, Hashable], list[str]] = {}
     for key, state, last in results:
-        checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now))
+        rise = 1 if state.up or not state.has_run else count_rise(key)
+        checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now, rise))
     services = ",".join(
         _service(
             service,
@@ -60,6 +68,7 @@ def report(
             checks,
             weights_time,
             loads,
+            histories={key: _history(each, now) for key, each in histories.get(service.name, {}).items()},
             drained=find_drained(service),
             is_suspended=service.name in suspended,
         )
@@ -79,6 +88,7 @@ def _service(
     now: float,
     loads: Loads,
     *,
+    histories: Mapping[str, str],
     drained: Mapping[str, bool],
     is_suspended: bool,
 ) -> str:
@@ -90,6 +100,8 @@ def _service(
         slow = key in state.slow_starts and now < state.slow_starts[key] + pool.slow_start
         override = "" if server.override is None else f'"runtime_weight":{server.override},'
         backup = '"backup":true,' if server.backup else ""
+        name = service.real_servers[str(key)].snmp_name
+        label = f'"label":{_quoted(name)},' if name else ""
         drain = ""
         if key in drained:
             drain = '"drained":true,'
@@ -101,7 +113,7 @@ def _service(
             f'{{"name":{_quoted(str(key))},"alive":{_JSON_BOOLEANS[state.server_states[key].up]},'
             f'"held":{_JSON_BOOLEANS[key in state.held]},"slow_start":{_JSON_BOOLEANS[slow]},'
             f'"configured_weight":{server.weight},"weight":{weights.get(key, "null")},'
-            f"{backup}{drain}{override}{_load(service, str(key), loads)}"
+            f"{label}{backup}{drain}{override}{_load(service, str(key), loads)}{histories.get(str(key), '')}"
             f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
         )
     head: Pool = {
@@ -116,6 +128,11 @@ def _service(
         head["backup_pool"] = {"in": state.backup_in, "threshold": pool.failover_threshold}
     if service.services:
         head["key"] = str(service.services[0].key)
+        head["scheduler"] = service.services[0].scheduler
+    methods = {service.destinations[key].forward for key in service.real_servers}
+    head["method"] = "+".join(sorted(_METHODS[method] for method in methods))
+    if service.label:
+        head["label"] = service.label
     if is_suspended:
         head["suspended"] = True
     block = service.block
@@ -130,11 +147,21 @@ def _load(service: Service, server: str, loads: Loads) -> str:
     return "" if load is None else f'"load":{_json(load)},'
 
 
-def _check(check: Check, state: State, last: LastAttempt | None, now: float) -> str:
+def _history(history: ServerHistory, now: float) -> str:
+    text = f'"since_seconds":{now - history.since:.3f},"transitions":{history.transitions},'
+    if history.failure is not None:
+        at, check, result = history.failure
+        text += f'"last_failure":{{"check":{_quoted(check)},"text":{_quoted(result)},"age":{now - at:.3f}}},'
+    return text + '"flapping":true,' if history.is_flapping(now) else text
+
+
+def _check(check: Check, state: State, last: LastAttempt | None, now: float, rise: int) -> str:
     row = (
         f'{{"check":"{check.name}","target":{_quoted(_target(check))},"up":{_JSON_BOOLEANS[state.up]},'
         f'"has_run":{_JSON_BOOLEANS[state.has_run]},"failures":{state.failures},"next":{state.due - now:.3f}'
     )
+    if rise > 1:
+        row += f',"successes":{state.successes},"rise":{rise}'
     if last is None:
         return row + "}"
     outcome, at, duration = last

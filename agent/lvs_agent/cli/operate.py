@@ -26,9 +26,11 @@ from .parser import add_format, parse_duration, parser
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain, Status
 
+    from .named_servers import Target
+
 DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'
-SERVER_HELP = "ADDRESS, ADDRESS:PORT, [ADDRESS]:PORT, or a name from status such as [192.0.2.11]:tcp:80"
+SERVER_HELP = "NAME, NAME:PORT, SERVICE/NAME, ADDRESS, ADDRESS:PORT, or as in status: [192.0.2.11]:tcp:80"
 _T = TypeVar("_T")
 SWITCH_TIMEOUT = 1800.0
 """Seconds to wait for the end of a switch: three adverts with priority 0 at the longest possible advert_int."""
@@ -72,6 +74,19 @@ def send_request(request: Mapping[str, object], path: str, timeout: float = 10.0
     if answer is not None and not answer.get("ok") and "error" in answer:
         print(f"lvs-agent: {answer['error']}", file=sys.stderr)
     return answer
+
+
+def send_server_request(
+    request: Mapping[str, object], server: str, path: str
+) -> tuple[dict[str, Any] | None, list[Target]]:
+    """As `send_request`, for the server that a name or address stands for. Also return its addresses and ports."""
+    from .server_requests import request_for_server  # noqa: PLC0415 - status does not need it
+
+    try:
+        return request_for_server(request, server, lambda each: send_request(each, path))
+    except ValueError as error:
+        print(f"lvs-agent: {error}", file=sys.stderr)
+        return {"ok": False}, []
 
 
 def _try_request(
@@ -301,18 +316,17 @@ def drain(kind: str, arguments: list[str]) -> int:
             " after the last has closed; cuts nothing (default: 0)",
         )
     options = p.parse_args(arguments)
-    request: dict[str, object] = {"command": "drains"}
-    if options.server is not None:
-        request = {"command": kind, "server": options.server}
-        if kind == "drain":
-            request.update(deadline=options.deadline, floor=options.floor)
-    answer = send_request(request, options.socket)
+    if options.server is None:
+        answer, targets = send_request({"command": "drains"}, options.socket), None
+    else:
+        limits = {"deadline": options.deadline, "floor": options.floor} if kind == "drain" else {}
+        answer, targets = send_server_request({"command": kind, **limits}, options.server, options.socket)
     if answer is None:
         return UNREADABLE
     if not answer["ok"]:
         return REFUSED
     ends = time.monotonic() + getattr(options, "wait", 0.0)
-    while time.monotonic() < ends and _count_remaining(answer, options.server):
+    while time.monotonic() < ends and _count_remaining(answer, targets):
         try:
             time.sleep(min(0.5, max(0.0, ends - time.monotonic())))
         except KeyboardInterrupt:
@@ -323,7 +337,7 @@ def drain(kind: str, arguments: list[str]) -> int:
             return UNREADABLE
     for row in answer["drains"]:
         print(_row(row))
-    return LEFT if getattr(options, "wait", 0.0) and _count_remaining(answer, options.server) else DONE
+    return LEFT if getattr(options, "wait", 0.0) and _count_remaining(answer, targets) else DONE
 
 
 def announcement(kind: str, arguments: list[str]) -> int:
@@ -360,14 +374,10 @@ def announcement(kind: str, arguments: list[str]) -> int:
     return LEFT if getattr(options, "wait", 0.0) and not quiet else DONE
 
 
-def _count_remaining(answer: Mapping[str, Any], server: str | None) -> int:
-    """The number of remaining connections, of one server or of all."""
-    try:
-        endpoint = None if server is None else parse_server(server)
-    except ValueError:
-        return 0
+def _count_remaining(answer: Mapping[str, Any], targets: list[Target] | None) -> int:
+    """The number of remaining connections, of these servers or of all."""
     rows = [row for row in answer["drains"] if "maintenance" not in row]
-    matching = [row for row in rows if endpoint is None or parse_server(row["server"]) == endpoint]
+    matching = [row for row in rows if targets is None or parse_server(row["server"]) in targets]
     return sum(row["connections"] or 0 for row in matching)
 
 

@@ -15,6 +15,8 @@ from ..network import format_host, parse_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
+from ..text import printable
+from . import named_servers
 from .check import find_default_file, print_findings, print_skipped, read_any_format
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
@@ -43,8 +45,6 @@ def main(arguments: list[str]) -> int:
     options = _parser().parse_args(arguments)
     try:
         names = dict(_parse_named_server(text) for text in options.servers)
-        events = [_event(text, names) for text in options.event]
-        only = None if options.only is None else _address(options.only)
     except ValueError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return ERRORS
@@ -56,13 +56,18 @@ def main(arguments: list[str]) -> int:
         print_findings(config, "text")
         return ERRORS
     print_skipped(config.findings)
-    services = [
-        each
-        for each in plan_checks.plan(config.document).services.values()
-        if only is None or _has_endpoint(each, *only)
-    ]
-    if only is not None and not services:
-        print(f"lvs-agent: --virtual-server {options.only}: {options.file} has no such virtual_server", file=sys.stderr)
+    services = list(plan_checks.plan(config.document).services.values())
+    if options.only is not None:
+        services = _select_services(services, options.only)
+    if options.only is not None and not services:
+        reason = f"{options.file} has no such virtual_server; write its name, ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT"
+        print(f"lvs-agent: --virtual-server {options.only}: {reason}", file=sys.stderr)
+        return ERRORS
+    servers = _list_servers(services)
+    try:
+        events = [event for text in options.event for event in _parse_event(text, names, servers)]
+    except ValueError as error:
+        print(f"lvs-agent: {error}", file=sys.stderr)
         return ERRORS
     changes = [
         changed for changed in (simulated.change(service, events) for service in services) if changed is not None
@@ -72,7 +77,8 @@ def main(arguments: list[str]) -> int:
         print(f"lvs-agent: {_explain_no_effect(event, options.file, services)}", file=sys.stderr)
     if missed:
         return ERRORS
-    _print_predictions(options, changes, {address: name for name, address in names.items()})
+    titles = {server.address: printable(server.name) for server in servers if server.name}
+    _print_predictions(options, changes, {**titles, **{address: name for name, address in names.items()}})
     return DONE
 
 
@@ -87,10 +93,13 @@ def _parser() -> argparse.ArgumentParser:
     p.add_argument(
         "--event", action="append", default=[], metavar="EVENT", help=f"{FORMS}; repeat it for several, in their order"
     )
-    names = "names of servers, for --event and the output"
+    names = "names of servers that have none in FILE, for --event and the output"
     p.add_argument("--servers", nargs="+", action="extend", default=[], metavar="NAME=ADDRESS", help=names)
     p.add_argument(
-        "--virtual-server", dest="only", metavar="ADDRESS[:PORT]", help="show only this virtual server (default: all)"
+        "--virtual-server",
+        dest="only",
+        metavar="SERVICE",
+        help="show only this one: a name or ADDRESS[:PORT] (default: all)",
     )
     p.add_argument("--clients", type=_clients, default=10_000, metavar="N", help="number of clients (default: 10000)")
     p.add_argument(
@@ -105,11 +114,21 @@ def _parser() -> argparse.ArgumentParser:
     return p
 
 
-def _address(text: str) -> tuple[str, int | None]:
-    try:
-        return parse_server(text)
-    except ValueError:
-        raise ValueError(f"--virtual-server {text}: write it as ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT") from None
+def _select_services(services: Sequence[plan_checks.Service], text: str) -> list[plan_checks.Service]:
+    """The services with this address, or with this name in any form of the status."""
+    address = named_servers.parse_address(text)
+    if address is not None:
+        return [service for service in services if _has_endpoint(service, *address)]
+    title = text.partition(" (")[0]  # the status adds the ports of a firewall mark
+    return [each for each in services if {text, title} & {each.name, each.label, f"{each.label} {each.name}"} - {""}]
+
+
+def _list_servers(services: Sequence[plan_checks.Service]) -> list[named_servers.NamedServer]:
+    return [
+        named_servers.NamedServer(service.label, block.snmp_name or "", *parse_server(key))
+        for service in services
+        for key, block in service.real_servers.items()
+    ]
 
 
 def _has_endpoint(service: plan_checks.Service, address: str, port: int | None) -> bool:
@@ -140,7 +159,10 @@ def _parse_named_server(text: str) -> tuple[str, str]:
     return name, host
 
 
-def _event(text: str, names: Mapping[str, str]) -> simulated.Event:
+def _parse_event(
+    text: str, names: Mapping[str, str], servers: Sequence[named_servers.NamedServer]
+) -> list[simulated.Event]:
+    """One event for each address of the server. names: those of --servers, which win over those of the file."""
     kind, _sign, rest = text.partition("=")
     server, comma, weight = rest.partition(",")
     if kind not in ("drain", "fail", "add", "weight") or not server or bool(comma) > (kind in ("add", "weight")):
@@ -150,13 +172,15 @@ def _event(text: str, names: Mapping[str, str]) -> simulated.Event:
     name, colon, port = server.partition(":")
     if name in names:
         server = f"{format_host(names[name])}{colon}{port}"
+    address = named_servers.parse_address(server)
     try:
-        address, number = parse_server(server)
+        targets = [address] if address else named_servers.find_targets(server, servers)
     except ValueError as error:
         unknown = name not in names and name[:1] not in "[0123456789" and server.count(":") < 2
+        unknown = unknown and not any(each.name for each in servers)
         message = f"nothing says which server {name} is: add --servers {name}=ADDRESS" if unknown else error
         raise ValueError(f"--event {text}: {message}") from None
-    return simulated.Event(kind, address, number, int(weight) if comma else 1, text)
+    return [simulated.Event(kind, *target, int(weight) if comma else 1, text) for target in targets]
 
 
 def _explain_no_effect(event: simulated.Event, file: str, services: Sequence[plan_checks.Service]) -> str:
@@ -210,7 +234,8 @@ def _lines(prediction: Prediction, clients: int, names: Mapping[str, str]) -> li
     widths = {server: max(len(title), len("100 > 100%")) for server, title in titles.items()}
     heading = "".join(f"  {title:>{widths[server]}}" for server, title in titles.items())
     more = len(servers) - len(titles)
-    lines = [f"{changed.service.keepalived_name}  {own}  {events}"]
+    service = f"{printable(changed.service.label)} {changed.service.keepalived_name}".lstrip()
+    lines = [f"{service}  {own}  {events}"]
     lines.append(f"         moved  avoidable  refused{heading}{f'  and {more} more' if more else ''}")
     for name, result in prediction.outcomes.items():
         figures = [f"{100 * each / clients:.1f}%" for each in (result.moved, result.avoidable, result.refused)]

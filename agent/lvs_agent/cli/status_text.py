@@ -7,6 +7,7 @@ Pure. A state is always shown as a word, not only by colour.
 
 from __future__ import annotations
 
+import itertools
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
@@ -14,7 +15,15 @@ from typing import TYPE_CHECKING
 from ..monitoring import problems, status_tracking
 from ..monitoring.server_states import is_drained
 from ..monitoring.status_parts import read_vip_states
-from ..monitoring.status_words import duration, name_service
+from ..monitoring.status_words import (
+    describe_balancing,
+    describe_last_failure,
+    describe_rise,
+    describe_time_in_state,
+    describe_transitions,
+    duration,
+    name_service,
+)
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
@@ -221,13 +230,14 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
     quorum = "" if service["quorum_up"] else screen.paint("  no quorum", "bad")
     if "backup_pool" in service and service["backup_pool"]["in"]:
         quorum = screen.paint("  the backup servers serve", "doubt")
-    yield f"{screen.paint(name_service(service), 'head')}  {count}{quorum}"
+    yield f"{screen.paint(name_service(service), 'head')}  {count}{quorum}  {describe_balancing(service)}".rstrip()
     rows = [_server(server, drained) for server in servers]
     sorry = service["sorry_server"]
     if sorry is not None:
         word = ("serves", "bad") if sorry["in"] else ("waits", "quiet")
-        rows.append([sorry["name"], word, "", "sorry server"])
-    yield from screen.table(rows)
+        rows.append(["", sorry["name"], word, "", "", "sorry server"])
+    used = [any(column) for column in zip(*rows)]  # names are optional, and an earlier agent has no history
+    yield from screen.table([list(itertools.compress(row, used)) for row in rows])
 
 
 def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
@@ -243,10 +253,15 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
     notes, waiting = ["backup server"] if server.get("backup") else [], []
     for check in server["checks"]:
         if "text" in check:
-            notes.append(f"{check['check']} {check['text']}, {duration(check['age'])} ago")
+            rise = describe_rise(check)
+            notes.append(f"{check['check']} {check['text']}, {duration(check['age'])} ago" + (rise and f" ({rise})"))
         else:
             waiting.append(f"{check['check']} not run yet")
     word = ("up", "good") if server["alive"] else ("down", "bad")
     if is_drained(server, drained):
         word = ("drained", "doubt") if server["alive"] else ("down, drained", "bad")
-    return [server["name"], word, weight, "; ".join(notes + waiting) or "no check"]
+    details = ["; ".join(notes + waiting) or "no check", describe_transitions(server), describe_last_failure(server)]
+    since = describe_time_in_state(server)
+    if since and word[0] not in ("up", "down"):  # the time is not that of the drain
+        since = f"{'up' if server['alive'] else 'down'} {since}"
+    return [server.get("label", ""), server["name"], word, since, weight, "; ".join(filter(None, details))]

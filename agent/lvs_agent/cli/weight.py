@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import sys
 
-from .operate import DONE, REFUSED, SERVER_HELP, UNREADABLE, request_parser, send_request
+from .operate import DONE, REFUSED, SERVER_HELP, UNREADABLE, request_parser, send_request, send_server_request
 
 
 def main(arguments: list[str]) -> int:
@@ -20,12 +20,12 @@ def main(arguments: list[str]) -> int:
     p.add_argument("weight", nargs="?", type=int, metavar="N", help="the weight, 1 or more; for 0 use lvs-agent drain")
     p.add_argument("--reset", action="store_true", help="use the weight of the file again")
     options = p.parse_intermixed_args(arguments)
-    request: dict[str, object] = {"command": "weights"}
     if options.server is not None or options.reset:
         if options.server is None or options.reset == (options.weight is not None):
             p.error("write SERVER N to set a weight, or SERVER --reset")
-        request = {"command": "weight", "server": options.server, "weight": options.weight}
-    answer = send_request(request, options.socket)
+        answer = send_server_request({"command": "weight", "weight": options.weight}, options.server, options.socket)[0]
+    else:
+        answer = send_request({"command": "weights"}, options.socket)
     if answer is None:
         return UNREADABLE
     if not answer["ok"]:

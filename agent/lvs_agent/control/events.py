@@ -10,7 +10,9 @@ LVS_EVENT=vrrp-state LVS_TO=MASTER`. Names, identifiers and fields are stable.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
+
+from ..text import printable
 
 
 @dataclass(frozen=True)
@@ -19,8 +21,10 @@ class Event:
 
     name: str
     identifier: str
-    line: str
+    line: str = field(compare=False)
     fields: tuple[str, ...]
+    names: tuple[tuple[str, str], ...] = field(default=(), compare=False)
+    """Further journal fields, from `add_names`."""
 
     def __str__(self) -> str:
         """The format string, which `logging` gets from str()."""
@@ -29,8 +33,17 @@ class Event:
     def journal_fields(self, arguments: object) -> dict[str, str]:
         """The journal fields for these arguments."""
         values = arguments if isinstance(arguments, tuple) else (arguments,)
-        own = {f"LVS_{field.upper()}": str(value) for field, value in zip(self.fields, values)}
+        own = {f"LVS_{name.upper()}": str(value) for name, value in (*zip(self.fields, values), *self.names)}
         return {"MESSAGE_ID": self.identifier, "LVS_EVENT": self.name, **own}
+
+    def add_names(self, service: str, server: str) -> Event:
+        """Return an equal event that also has the names of its service and server. Either may be empty."""
+        pairs = (("virtual_server_name", service), ("real_server_name", server))
+        names = tuple((key, printable(name)) for key, name in pairs if name)
+        if not names:
+            return self
+        prefix = "/".join(name for _key, name in names).replace("%", "%%")
+        return replace(self, line=f"{prefix}: {self.line}", names=names)
 
 
 def _event(name: str, identifier: str, line: str, fields: str) -> Event:

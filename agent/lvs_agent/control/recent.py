@@ -37,7 +37,7 @@ class Recent(logging.Handler):
         event = record.msg
         if not isinstance(event, events.Event) or event in _LEFT_OUT:
             return
-        if event is not events.CHECK or "succeeded" not in (record.args or ()):
+        if event != events.CHECK or "succeeded" not in (record.args or ()):
             try:
                 self.entries.append(Entry(record.created, event.name, record.getMessage()))
             except (TypeError, ValueError):  # a wrong format must not stop a director

@@ -18,6 +18,8 @@ from ..memory import Memory
 log = logging.getLogger("lvs-agent")
 
 FORMAT = "memory-1"
+HISTORY_SUFFIX = "-history"
+"""After a child's name: its second memory, for records that earlier agents do not know."""
 
 
 def open_memory(handover_path: str, child: str) -> Memory:
@@ -44,11 +46,11 @@ def open_memory(handover_path: str, child: str) -> Memory:
 
 
 def discard(handover_path: str, child: str, *, unless_of: int | None = None) -> None:
-    """Remove the file of a child, unless the process with the pid `unless_of` has written it."""
-    path = f"{handover_path}.{child}"
-    if unless_of is None or _read(path)[0] != unless_of:
-        with contextlib.suppress(OSError):
-            os.unlink(path)
+    """Remove each file of a child, unless the process with the pid `unless_of` has written it."""
+    for path in (f"{handover_path}.{child}", f"{handover_path}.{child}{HISTORY_SUFFIX}"):
+        if unless_of is None or _read(path)[0] != unless_of:
+            with contextlib.suppress(OSError):
+                os.unlink(path)
 
 
 def _read(path: str) -> tuple[int, str]:

@@ -126,6 +126,18 @@ def _checks(read: Callable[[Check], float | None]) -> Callable[[Status], Iterato
     return samples
 
 
+def _sample_service_info(status: Status) -> Iterator[Sample]:
+    for each in read_services(status):
+        yield (each["name"], each.get("label", ""), each.get("method", ""), each.get("scheduler", "")), 1.0
+
+
+def _sample_server_names(status: Status) -> Iterator[Sample]:
+    for service in read_services(status):
+        for server in service["servers"]:
+            if "label" in server:
+                yield (service["name"], server["name"], server["label"]), 1.0
+
+
 def _traffic(of: Callable[[Status], _Labelled], *keys: str) -> Callable[[Status], Iterator[Sample]]:
     """A reader for IPVS counters. Of two keys the first is for direction `in`, the second for `out`."""
     ways = (("in",), ("out",)) if len(keys) > 1 else ((),)
@@ -372,6 +384,20 @@ FAMILIES: tuple[Family, ...] = (
         _one(_vrrp("stalls")),
     ),
     Family(
+        "virtual_server_info",
+        "gauge",
+        "Always 1.",
+        ("virtual_server", "virtual_server_name", "method", "scheduler"),
+        _sample_service_info,
+    ),
+    Family(
+        "real_server_info",
+        "gauge",
+        "1 for each server that has a name.",
+        (*_SERVER, "real_server_name"),
+        _sample_server_names,
+    ),
+    Family(
         "quorum_up",
         "gauge",
         "1 while the virtual server has its quorum.",
@@ -404,6 +430,20 @@ FAMILIES: tuple[Family, ...] = (
         _servers(lambda r: 1.0 if r.get("backup") else None),
     ),
     Family("real_server_up", "gauge", "1 while no check is failed.", _SERVER, _servers(lambda r: float(r["alive"]))),
+    Family(
+        "real_server_state_seconds",
+        "gauge",
+        "How long it has been up or down.",
+        _SERVER,
+        _servers(lambda r: r.get("since_seconds")),
+    ),
+    Family(
+        "real_server_transitions_total",
+        "counter",
+        "How often it went up or down.",
+        _SERVER,
+        _servers(lambda r: r.get("transitions")),
+    ),
     Family(
         "real_server_weight",
         "gauge",

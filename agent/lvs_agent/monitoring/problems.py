@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING
 
 from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, make_finding, parse_status_row
 from . import status_tracking
-from .server_states import Impairment, find_impairment
+from .server_states import Impairment, find_impairment, is_drained
 from .status_parts import read_instances
-from .status_words import name_service
+from .status_words import name_server, name_service
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Announced, Service, Status
@@ -162,7 +162,9 @@ def _of_servers(service: Service, drains: Collection[str]) -> Iterator[Finding]:
     for server in service["servers"]:
         impairment = find_impairment(service, server, drains)
         if impairment:
-            impaired.setdefault(impairment, []).append(server["name"])
+            impaired.setdefault(impairment, []).append(name_server(server))
+        if server.get("flapping") and not is_drained(server, drains):
+            impaired.setdefault(Impairment("server-flapping", "flapping"), []).append(name_server(server))
     for (code, word), names in impaired.items():
         count = "1 server" if len(names) == 1 else f"{len(names):,} servers"
         listed = ", ".join(names[:_NAMED_SERVERS]) + (", ..." if len(names) > _NAMED_SERVERS else "")

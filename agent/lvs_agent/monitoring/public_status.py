@@ -31,6 +31,8 @@ _START_LENGTH = 8
 """Characters by which a secret is recognised, because a server's answer may be cut off amid it."""
 _MIN_LENGTH = 4
 """A shorter secret is masked only as a whole word."""
+_RELOAD_TIME = 5.0
+"""Seconds allowed for a new file to reach the checker, and for the checker's status to reach the listener."""
 _NEVER_QUOTED = (model.HttpUrl, model.GrpcCheck)
 """Their results have no text of the server. Masking a header's value such as `1` would only spoil addresses."""
 
@@ -101,6 +103,10 @@ def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable
     for service in read_services(status):
         for check in (check for server in service["servers"] for check in server["checks"] if "text" in check):
             check["text"] = mask(check["text"])
+        for failure in (server["last_failure"] for server in service["servers"] if "last_failure" in server):
+            # An earlier file had other secrets.
+            is_of_this_file = status["time"] - failure["age"] >= status["config"]["loaded_at"] + _RELOAD_TIME
+            failure["text"] = mask(failure["text"]) if is_of_this_file else ""
     status["problems"] = [problem.as_status_row() for problem in problems.collect(status, reported)]
     status["events"] = [
         {"time": each.time, "event": each.event, "text": mask(each.text) if each.event == "check" else each.text}

@@ -8,12 +8,53 @@ import functools
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Pool
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Check, Pool, Server
 
 
 def name_service(service: Pool) -> str:
     """The name of a service for people. A firewall mark alone does not tell what it stands for."""
-    return f"{service['name']} ({service['ports']})" if "ports" in service else service["name"]
+    name = f"{service['label']} {service['name']}" if "label" in service else service["name"]
+    return f"{name} ({service['ports']})" if "ports" in service else name
+
+
+def name_server(server: Server) -> str:
+    """The name of a real server for people, with its address."""
+    return f"{server['label']} {server['name']}" if "label" in server else server["name"]
+
+
+def describe_balancing(service: Pool) -> str:
+    """The forwarding method and the scheduler, such as `DR wrr`. Empty for an earlier agent."""
+    return f"{service.get('method', '')} {service.get('scheduler', '')}".strip()
+
+
+def describe_time_in_state(server: Server) -> str:
+    """How long a server has been up or down. Empty for an earlier agent."""
+    return f"for {duration(max(1, server['since_seconds']))}" if "since_seconds" in server else ""
+
+
+def describe_transitions(server: Server) -> str:
+    """How often a server went up or down. Empty if it never did."""
+    count = server.get("transitions")
+    if not count:
+        return ""
+    text = "1 transition" if count == 1 else f"{count:,} transitions"
+    return f"flapping, {text}" if server.get("flapping") else text
+
+
+def describe_last_failure(server: Server) -> str:
+    """Why a server last went down. Empty if it never did, or if a check still has that result."""
+    failure = server.get("last_failure")
+    if failure is None:
+        return ""
+    for check in server["checks"]:
+        if not check["up"] and check.get("ok") is False and failure["text"] in (check["text"], ""):
+            return ""
+    return f"last failure {duration(max(1, failure['age']))} ago: {failure['check']} {failure['text']}".rstrip()
+
+
+def describe_rise(check: Check) -> str:
+    """The progress of a check that is down but succeeds. Empty for any other."""
+    return f"{check['successes']} of {check['rise']} successes" if check.get("successes") else ""
 
 
 def list_drain_names(server: str) -> tuple[str, ...]:

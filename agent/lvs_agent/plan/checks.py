@@ -57,6 +57,11 @@ class Service:
     has_group_mark: bool = False
 
     @property
+    def label(self) -> str:
+        """The name that the file gives it; empty without one."""
+        return self.block.snmp_name or ""
+
+    @property
     def keepalived_name(self) -> str:
         """The name in FIFOs and mails as in keepalived, where two services of one mark have the same name."""
         return self.name if self.block.fwmark is None else service_name(self.block)

@@ -99,6 +99,7 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
             key = ServiceKey.for_endpoint(protocol or "UDP", normalised, port or 0)
         yield {
             "name": name_service(key),
+            "label": server.snmp_name or "",
             "address": normalised,
             "protocol": protocol,
             "port": port or 0,
@@ -126,6 +127,7 @@ def _list_weights(server: model.VirtualServer) -> list[int]:
 def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[Server]:
     for position, real in enumerate(server.all_servers):
         derived = _derive_server(real.address, real.port, effective.forwarding(server, real), service_port)
+        derived["label"] = real.snmp_name or ""
         yield {**derived, "backup": position >= len(server.real_servers), "check_port": _find_check_port(server, real)}
     sorry = server.sorry_server
     if sorry is not None:
@@ -135,6 +137,7 @@ def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[
 
 def _derive_server(address: str, port: int | None, forwarding: model.Forwarding, service_port: int) -> Server:
     return {
+        "label": "",
         "address": _normalise(address),
         "port": (port if forwarding.method == "NAT" else 0) or service_port,
         "method": forwarding.method,

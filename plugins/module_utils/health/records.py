@@ -45,8 +45,9 @@ class Router(TypedDict):
 
 class Server(TypedDict):
     """A real server. port 0: that of the client's packet. check_port: where a health check connects by TCP, or 0.
-    tunnel_type, tunnel_port: for TUN."""
+    tunnel_type, tunnel_port: for TUN. label: its snmp_name, or ''."""
 
+    label: str
     address: str
     port: int
     method: str
@@ -79,9 +80,11 @@ class Service(TypedDict):
     """A virtual service, named as in the kernel's table. A firewall mark has no port, and an address and a protocol
     only with ports: the first and last of each range. suspended: with ha_suspend, only the holder runs its checks.
     snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's.
-    weights: those of the servers that one client can reach in turn; empty if its address decides."""
+    weights: those of the servers that one client can reach in turn; empty if its address decides.
+    label: its snmp_name, or ''."""
 
     name: str
+    label: str
     address: str
     protocol: str
     port: int

@@ -245,6 +245,13 @@ CODES = (
         not_in_verdict="it connects to the server itself, and reports `dead-server`",
     ),
     Code(
+        "server-flapping",
+        WARNING,
+        Source.AGENT,
+        "A real server that is not drained went down three times within the last ten minutes.",
+        "repair or drain it, or raise `retry` and `rise`; `lvs-agent status` has its last failure",
+    ),
+    Code(
         "server-drained",
         WARNING,
         Source.AGENT,

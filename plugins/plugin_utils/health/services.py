@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     list_addresses,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import return_path
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
@@ -127,8 +128,15 @@ def _count_servers(pool: Pool, *, has_clients: bool) -> str:
 
 
 def _name_failures(service: Service, pool: Pool, paths: Paths) -> list[tuple[str, str]]:
-    """List each server without clients by its host's name, or else its address, and the reason."""
-    return [(paths.get((service["name"], server), (server,))[0], reason) for server, reason in pool.failures.items()]
+    """List each server without clients by its name, and the reason."""
+    failed = [server for server in service["servers"] if _name_server(server) in pool.failures and not server["sorry"]]
+    return [(_find_title(service, server, paths), pool.failures[_name_server(server)]) for server in failed]
+
+
+def _find_title(service: Service, server: Server, paths: Paths) -> str:
+    """Return a server's name in the file, else that of the host that has reported on it, else its address."""
+    endpoint = _name_server(server)
+    return printable(server.get("label", "")) or paths.get((service["name"], endpoint), (endpoint,))[0]
 
 
 def _describe_unused(service: Service, pool: Pool, paths: Paths) -> Iterator[str]:
@@ -184,7 +192,8 @@ def _list_dead_servers(survey: Survey, director: str, service: Service, down: Ma
         name = _name_server(server)
         if name in down and find_weight(survey.directors[director]["table"], service, server):
             level = ERROR if is_checked_like_clients(service, server) else WARNING
-            cause = f"{service['name']} still sends clients to {name} ({down[name]})"
+            title = f"{printable(server.get('label', ''))} {name}".lstrip()
+            cause = f"{service['name']} still sends clients to {title} ({down[name]})"
             remedy = "start or drain that server; with a shorter delay_loop its check takes it out sooner"
             yield Problem(director, Finding(level, "dead-server", cause, remedy))
 
@@ -260,8 +269,9 @@ def _judge_paths(
         if path and server["method"] != "NAT":
             findings += survey.list_findings(return_path.check_direct(survey, host, path, service))
         problems += [Problem(host, one._replace(cause=f"{service['name']}: {one.cause}")) for one in findings]
+        title = _find_title(service, server, paths)
         is_broken = any(one.level == ERROR for one in findings)
-        (broken if is_broken else good if is_known and not findings else unchecked).append(host)
+        (broken if is_broken else good if is_known and not findings else unchecked).append(title)
     results = [("clients' path BROKEN on", broken), ("clients' path OK on", good), ("path not checked on", unchecked)]
     return problems, results
 

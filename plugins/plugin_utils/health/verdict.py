@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import format_
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import Source
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import drop_covered
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, measured, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
@@ -107,7 +108,7 @@ def _judge_services(
         evidence = measured.weigh_evidence(survey, name, service, masters, paths)
         fails = bool(evidence.describe_failures())
         result = services.judge_service(survey, service, masters, paths, requests_fail=fails)
-        line = f"{name} ({_describe_methods(service)})"
+        line = f"{printable(service.get('label', ''))} {name} ({_describe_methods(service)})".lstrip()
         if masters and service["address"] not in held:
             line += f" at {services.join_names(masters)}"
         line += ": REQUESTS FAIL; " if fails else ": "

@@ -20,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.picture import (
     Scale,
 )
 
+from .server_names import add_name
 from .times import clock
 
 if TYPE_CHECKING:
@@ -107,7 +108,7 @@ def _describe_outages(report: Report, scale: Scale) -> list[str]:
     times: dict[str, list[float]] = {}
     for one in report["outages"]:
         if scale.shows(one["begin"], report["until"] if one["end"] is None else one["end"]):
-            times.setdefault(one["server"], []).append(one["begin"])
+            times.setdefault(add_name(one["server"], report["names"]), []).append(one["begin"])
     return [
         f"{server} was down {'once' if len(times[server]) == 1 else f'{len(times[server])} times'}, first at"
         f" {clock(min(times[server]))}."
@@ -168,7 +169,8 @@ def _outages(report: Report, scale: Scale) -> list[Lane]:
         end = report["until"] if one["end"] is None else one["end"]
         spans.setdefault(one["server"], []).append((one["begin"], end))
     return [
-        _lane(_label("down:", server), spans[server], "bad", scale, last=False) for server in sorted(spans)[:SERVERS]
+        _lane(_label("down:", report["names"].get(server, server)), spans[server], "bad", scale, last=False)
+        for server in sorted(spans)[:SERVERS]
     ]
 
 

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import template
 
 from . import drawing
+from .server_names import add_name
 from .times import clock, format_duration
 
 if TYPE_CHECKING:
@@ -23,7 +24,12 @@ TEMPLATES = pathlib.Path(__file__).parents[3] / "playbooks" / "templates"
 def page(report: Report) -> str:
     """The HTML page. Its times are in the controller's time zone."""
     return template("incident.html.j2", TEMPLATES).render(
-        report=report, pictures=drawing.pictures(report), clock=clock, lasted=format_duration, day=_day
+        report=report,
+        pictures=drawing.pictures(report),
+        clock=clock,
+        lasted=format_duration,
+        day=_day,
+        add_name=add_name,
     )
 
 

@@ -19,6 +19,7 @@ from .addresses import AddressHistory
 from .clocks import Clock
 from .event_index import EventIndex
 from .outages import find_outages, sum_by_server
+from .server_names import collect_names
 from .summary import summary
 
 if TYPE_CHECKING:
@@ -134,6 +135,7 @@ def report(
         "adverts": [_advert_run(spell) for spell in spells[:MAX_SPANS]],
         "outages": outages[:MAX_SPANS],
         "servers": sum_by_server(outages, until)[:MAX_SPANS],
+        "names": collect_names(index.events),
         "events": table,
         "left_out": {
             **less,

@@ -138,6 +138,8 @@ class Report(TypedDict):
     adverts: list[AdvertRow]
     outages: list[Outage]
     servers: list[OutageSum]
+    names: dict[str, str]
+    """Those of servers and services, by their addresses."""
     events: list[EventRow]
     left_out: dict[str, int]
     summary: list[str]

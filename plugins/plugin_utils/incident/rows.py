@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import ex
 from . import causes, holders
 from .addresses import CHANGED, Addresses, parse_addresses
 from .events import REVERTED, WARNING, Event
+from .server_names import name_field
 from .times import clock, format_duration
 
 if TYPE_CHECKING:
@@ -119,9 +120,9 @@ def _row(one: Event, more: list[Event], index: EventIndex) -> EventRow:
     text, cause = _description(one, index)
     times = sum(_is_counted(each) for each in (one, *more))
     if times > 1 and one.kind in _SERVER:
-        text = f"{one.fields.get('real_server')} of {one.fields.get('virtual_server')} went down {times} times"
+        text = f"{name_field(one, 'real_server')} of {name_field(one, 'virtual_server')} went down {times} times"
     elif times > 1 and one.kind in _QUORUM:
-        text = f"{one.fields.get('virtual_server')} lost its quorum {times} times"
+        text = f"{name_field(one, 'virtual_server')} lost its quorum {times} times"
     elif times > 1:
         text = f"{text} {times} times"
     row: EventRow = {
@@ -151,7 +152,9 @@ def _description(one: Event, index: EventIndex) -> tuple[str, str]:
     fields = one.fields
     if one.kind in _SERVER:
         word = "is up" if one.kind == "server-up" else "is down"
-        return f"{fields.get('real_server')} of {fields.get('virtual_server')} {word}", causes.of_server(one, index)
+        return f"{name_field(one, 'real_server')} of {name_field(one, 'virtual_server')} {word}", causes.of_server(
+            one, index
+        )
     if one.kind in ("server-removed", "service-removed", CHANGED):
         return _describe_reload(one)
     if one.kind == "killed":
@@ -196,8 +199,8 @@ def _describe_reload(one: Event) -> tuple[str, str]:
         new = Addresses(tuple(each for each in after if each not in before))
         changes = [f"{verb} {each}" for verb, each in (("lost", lost), ("got", new)) if each.addresses]
         return f"{fields.get('vrrp_instance')} {' and '.join(changes)}", "its file was changed"
-    service = fields.get("virtual_server") or "a virtual server"
-    server = fields.get("real_server")
+    service = name_field(one, "virtual_server") or "a virtual server"
+    server = name_field(one, "real_server")
     return (
         f"{server} was removed from {service}" if server else f"{service} was removed",
         "the new file does not have it",

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from .addresses import CHANGED
+from .server_names import add_name
 from .times import clock, format_duration
 
 if TYPE_CHECKING:
@@ -53,7 +54,7 @@ def summary(document: Report) -> list[str]:
     if len(document["odd"]) > 10:
         lines.append(f"that happened {len(document['odd']) + document['left_out']['odd'] - 10} more times")
     lines += _describe_events(document["events"])
-    servers = sorted({one["server"] for one in document["outages"]})
+    servers = sorted({add_name(one["server"], document["names"]) for one in document["outages"]})
     if servers:
         server_list = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")
         lines.append(f"real servers that were down: {server_list}")

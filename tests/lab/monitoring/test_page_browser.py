@@ -11,6 +11,7 @@ For the pictures, of which docs/_static/status-page.png is `failing-1200.png`:
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import re
 import signal
@@ -45,7 +46,8 @@ with socket.create_server(("", 21)) as listener:
 
 def write_file(director: PageDirector, other: str, priority: int, more: str = "", tracked: str = "") -> None:
     servers = "".join(
-        f"real_server {each} 80 {{\nweight {weight}\nHTTP_GET {{\nurl {{\npath /health\n}}\nconnect_timeout 10\n}}\n}}\n"
+        f"real_server {each} 80 {{\nsnmp_name r{each[-1]}\nweight {weight}\n"
+        "HTTP_GET {\nurl {\npath /health\n}\nconnect_timeout 10\n}\n}\n"
         for each, weight in zip(SERVERS, (2, 1, 1))
     )
     director.conf.write_text(f"""global_defs {{
@@ -68,7 +70,7 @@ track_interface {{\nuplink\n}}
 {tracked}
 }}
 virtual_server {VIP} 80 {{
-protocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2\nretry 1\ndelay_before_retry 1
+snmp_name www\nprotocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2\nretry 1\ndelay_before_retry 1
 {servers}}}
 """)
 
@@ -138,10 +140,14 @@ def test_a_server_fails_under_traffic(lab) -> None:
     assert wait(lambda: sum(map(int, browser.read("td[data-label=Active]").split())) >= 8, 20, 1) is not None
     assert wait(lambda: "0" not in browser.read("td[data-label='Conn/s']").split(), 20, 1) is not None
     photograph(browser, "healthy")
+    lab.real.stop(lab.webs[SERVERS[1]], signal.SIGKILL)
+    shows(browser, "#verdict", f"1 server down (r2 [{SERVERS[1]}]:tcp:80)")
+    lab.webs[SERVERS[1]] = lab.real.web(SERVERS[1])
+    shows(browser, "#services", "DR wrr", "3 of 3 up", "2 transitions", "last failure")
     lab.real.stop(lab.webs[SERVERS[2]], signal.SIGKILL)
     shows(browser, "#verdict", "Needs attention", "1 server down", "2 of 3 servers up")
-    shows(browser, ".servers tr:first-child", "down", SERVERS[2], "refused")
-    shows(browser, "#events", f"[{SERVERS[2]}]:tcp:80 of [{VIP}]:tcp:80 is down")
+    shows(browser, ".servers tr:first-child", "down for", "r3", SERVERS[2], "refused")
+    shows(browser, "#events", f"www/r3: [{SERVERS[2]}]:tcp:80 of [{VIP}]:tcp:80 is down")
     photograph(browser, "failing")
     for each in clients:
         each.stop()
@@ -154,11 +160,11 @@ def test_the_keyboard_filters_and_keeps_its_place(lab) -> None:
         browser.press("Tab", 9)
         assert browser.evaluate("document.activeElement.id") == focused
     browser.call("Input.insertText", text="refused")
-    becomes(lambda: browser.read(".servers td.name"), f"[{SERVERS[2]}]:tcp:80", 20)
+    becomes(lambda: browser.read(".servers td.name"), f"r3 [{SERVERS[2]}]:tcp:80", 20)
     browser.press("Tab", 9)
     before = browser.read("#updated")
     becomes(lambda: browser.read("#updated") == before, False, 20)
-    assert browser.evaluate("document.activeElement.textContent") == f"[{VIP}]:tcp:80"
+    assert browser.evaluate("document.activeElement.textContent") == f"www [{VIP}]:tcp:80"
     browser.evaluate("document.getElementById('pause').focus()")
     browser.press("Enter", 13, "\r")
     shows(browser, "#stale", "Paused")
@@ -194,16 +200,49 @@ real_server {SERVERS[2]} 80 {{\n{check}\n}}
 """
     write_file(lab.d1, D2, 200, more)
     lab.d1.run(*lab.d1.agent("reload"))
-    lab.d1.run(*lab.d1.agent("weight", SERVERS[0], "7"))
-    shows(browser, "#services", f"up, waits [{SERVERS[1]}]:tcp:80 backup server", "at run time; the file has 2 7 ")
+    lab.d1.run(*lab.d1.agent("weight", "r1", "7"))
+    shows(browser, "#services", f"up, waits [{SERVERS[1]}]:tcp:80 backup server", "at run time; the file has 2 up for")
+    shows(browser, "td[data-label=Weight]", "7")
     lab.real.stop(lab.webs[SERVERS[2]], signal.SIGKILL)
     shows(browser, "#verdict", "Needs attention", "the backup servers serve; 0 of 1 primary servers are up")
-    shows(browser, "#services", f"up [{SERVERS[1]}]:tcp:80 backup server 1 ")
+    shows(browser, "#services", f"up [{SERVERS[1]}]:tcp:80 backup server up for")
     shows(browser, "#events", "take over")
     photograph(browser, "backup")
     lab.webs[SERVERS[2]] = lab.real.web(SERVERS[2])
     lab.d1.run(*lab.d1.agent("weight", SERVERS[0], "--reset"))
     assert browser.complaints == []
+
+
+def test_history_and_drains_survive_a_rename_a_restart_and_a_dead_checker(lab) -> None:
+    director = lab.d1
+
+    def read_status():
+        return json.loads(director.run(*director.agent("status", "--json")))
+
+    def read_server():
+        checker = read_status().get("checker")
+        server = checker["services"][0]["servers"][1] if checker else {}
+        return [server.get(key) for key in ("label", "transitions", "drained", "weight")]
+
+    write_file(director, D2, 200)
+    director.run(*director.agent("reload"))
+    shows(lab.browser, "#services", "3 of 3 up")
+    director.run(*director.agent("drain", "r2"))
+    before = read_status()["checker"]
+    director.conf.write_text(director.conf.read_text().replace("snmp_name r", "snmp_name web"))
+    director.run(*director.agent("reload"))
+    becomes(read_server, ["web2", 2, True, 0], 20)
+    assert read_status()["checker"]["counters"]["changes"] == before["counters"]["changes"]
+    os.kill(read_status()["processes"]["checker"]["pid"], signal.SIGKILL)
+    becomes(lambda: read_status()["processes"]["checker"]["deaths"], 1, 20)
+    becomes(read_server, ["web2", 2, True, 0], 20)
+    director.run(*director.agent("restart"))
+    becomes(read_server, ["web2", 2, True, 0], 20)
+    since = [each["services"][0]["servers"][1]["since_seconds"] for each in (before, read_status()["checker"])]
+    assert since[0] < since[1]
+    director.run(*director.agent("undrain", "www/web2"))
+    assert read_server() == ["web2", 2, None, 1]
+    assert f"web2: {SERVERS[1]}: serves again" in director.log()
 
 
 def test_who_may_ask(lab) -> None:
@@ -220,6 +259,7 @@ def test_secrets_stay_out_and_text_stays_text(lab) -> None:
     more = f"""vrrp_script "{NAME}" {{\nscript "/bin/cat /{SECRETS[4]}"\ninterval 3\ntimeout 10\nweight -5\n}}
 virtual_server {VIP} 21 {{\nprotocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2
 real_server {SERVERS[0]} 21 {{
+snmp_name "{NAME}"
 @lvs_agent FTP_CHECK {{\n@lvs_agent login me\n@lvs_agent passwd {SECRETS[2]}\n@lvs_agent }}
 }}
 real_server {SERVERS[1]} 80 {{

@@ -200,3 +200,27 @@ def test_each_alert_fires_when_it_should_and_only_then(tmp_path, alert) -> None:
         # promtool has no "fires somehow": without firing the query gives 0, and with it the test fails
         assert (done.returncode != 0) == firing, f"{name} {series} {done.stdout}{done.stderr}"
         assert done.returncode == 0 or "got:" in done.stderr + done.stdout
+
+
+def test_the_dashboard_shows_names_and_keeps_servers_without_one(tmp_path) -> None:
+    panels = json.loads(RULES.with_name("lvs-agent.dashboard.json").read_text())["panels"]
+    queries = {panel["title"]: panel["targets"][0]["expr"] for panel in panels}
+    series = {
+        f"lvs_agent_real_server_up{{{VS},{RS},{D1}}}": "0x9",
+        f'lvs_agent_real_server_up{{{VS},real_server="S",{D1}}}': "1x9",
+        f'lvs_agent_real_server_info{{{VS},{RS},{D1},real_server_name="r1"}}': "1x9",
+        f'lvs_agent_virtual_server_info{{{VS},{D1},virtual_server_name="shop",method="DR",scheduler="rr"}}': "1x9",
+    }
+    expected = {
+        "Servers": {f'{{{VS},{RS},real_server_name="r1"}}': 0, f'{{{VS},real_server="S"}}': 1},
+        "Servers down": {f'{{{VS},virtual_server_name="shop"}}': 1},
+    }
+    cases = []
+    for title, query in queries.items():
+        samples = [{"labels": labels, "value": value} for labels, value in expected.get(title, {}).items()]
+        cases.append({"expr": query, "eval_time": "5m", "exp_samples": samples})
+    rows = [{"series": key, "values": values} for key, values in series.items()]
+    path = tmp_path / "dashboard.yml"
+    path.write_text(json.dumps({"tests": [{"interval": "1m", "input_series": rows, "promql_expr_test": cases}]}))
+    done = promtool("test", "rules", path)
+    assert done.returncode == 0, done.stdout + done.stderr

@@ -80,7 +80,7 @@ def draw(seed):
     features, rng = draw_features(seed // SEEDS_PER_FILE), random.Random(seed)
     servers = list_servers(features)
     events = [(event, server) for event in ("fail", "fail", "blip") for server in servers]
-    disturbances = ["restart", "restart", "kill checker", "edit other", "edit check", "edit timing"]
+    disturbances = ["restart", "restart", "kill checker", "edit other", "edit check", "edit timing", "edit labels"]
     for feature in ("drain", "drain", "weight", "misc_dynamic"):
         if feature in features:
             events += [(feature, server) for server in servers]
@@ -155,6 +155,7 @@ def _write_service(features, edits):
     lines = ["protocol TCP", f"lvs_sched {'mh' if 'mh-fallback' in features else 'wrr'}"]
     lines += [f"lvs_method {'DR' if 'data_path' in features else 'NAT'}", f"delay_loop {INTERVAL}", "retry 1"]
     lines += [f"delay_before_retry {2 if 'timing' in edits else 1}"]
+    lines += [f"snmp_name {'shop' if 'labels' in edits else 'web'}"]
     lines += ['quorum_up "/bin/true quorum up"', 'quorum_down "/bin/true quorum down"']
     lines += [line for feature, line in SERVICE_LINES.items() if feature in features]
     for address in PRIMARIES:
@@ -174,6 +175,8 @@ def _write_server(address, features, edits):
         f'notify_up "/bin/true {address} up"',
         f'notify_down "/bin/true {address} down"',
     ]
+    if "labels" in edits or address != PRIMARIES[0]:  # one server gets a name, and the others exchange theirs
+        lines.append(f"snmp_name r{(int(address[-1]) + ('labels' in edits)) % 2}")
     options = [f"connect_timeout {timeout}"]
     if "data_path" in features:
         options += _prefix(["data_path"])

@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import json
 import logging
 from types import SimpleNamespace
 from unittest import mock
 
 from lvs_agent.checker_process import checker as checker_module
 from lvs_agent.checker_process import drain_file, ha_suspend
+from lvs_agent.checker_process.history import History
 from lvs_agent.checks import runner_io
 from lvs_agent.ipc import messages
 from lvs_agent.memory import Memory
@@ -98,6 +100,11 @@ class Director:
 
     # what is seen
 
+    def read_servers(self):
+        """Return the servers in the status, by address."""
+        (service,) = json.loads(self.checker.status())["services"]
+        return {server["name"][1:].partition("]")[0]: server for server in service["servers"]}
+
     def record(self, subject, what):
         self.seen.append((self.clock.now, subject, what))
 
@@ -154,6 +161,7 @@ class Director:
         )
         checker.table.ipvs, checker.drains.clock = self.ipvs, loop.now
         checker.drains.drains, checker.weights.overrides = self.drains, self.overrides
+        checker.history = History(self._open_memory("history"))
         checker.start(report, self._open_memory("checker"))
 
     def _start_tracker(self, loop):

@@ -64,6 +64,7 @@ class Loop:
     """The event loop of one process. It has no periodic repairs, so that they cannot hide a missing update."""
 
     watch = forget = staticmethod(ignore)
+    lateness = 0.0
 
     def __init__(self, director):
         self.director, self._clock, self._timers = director, director.clock, {}

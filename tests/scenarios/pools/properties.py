@@ -3,6 +3,8 @@
 """Runs a case on two directors, of which one is disturbed by restarts and reloads, and judges what is seen.
 
 unseen    A restart, a replaced process or a reload with an unrelated edit changes nothing for clients and scripts.
+history   Nor does it change a server's history, which counts each transition once. A rename changes
+          neither the kernel's table nor the state of a check.
 drain     A drain cuts no connection and fails no check.
 alike     A director that starts now schedules like the one that went through the events.
 service   Clients leave a failed server or director in time, and service returns when all faults end. Otherwise `check`
@@ -71,7 +73,10 @@ def _run_undisturbed(features, events):
     for position, event, subject in _expand_events(events, director):
         step, began, weights = cases.Step(event, subject), director.clock.now, director.weights
         unnoticed = unnoticed + 1 if _is_suspended(director) else 0
+        servers = director.read_servers() if director.checker else None
         _run_step(director, step)
+        if servers and unnoticed < 1:
+            _judge_history(director, step, servers)
         _judge_drain(director, step, weights)
         _judge_service(director, step, began)
         seen = _group_by_subject(director) if unnoticed < 2 else None
@@ -149,6 +154,8 @@ def _adds_delayed_member(director, edit):
 
 def _disturb(director, disturbance):
     before, count = director.weights, len(director.seen)
+    history, checks = _read_history(director), list(director.checker.runner.results())
+    changes = director.checker.table.counters["changes"]
     verb, _space, name = disturbance.partition(" ")
     if verb == "restart":
         director.start()
@@ -157,9 +164,34 @@ def _disturb(director, disturbance):
     else:
         director.edit("other" if _adds_delayed_member(director, name) else name)
     require(len(director.seen) == count, f"unseen, at {disturbance}", director.seen[count:])
+    require(_read_history(director) == history, f"history, at {disturbance}", history, _read_history(director))
+    if name == "labels":
+        require(list(director.checker.runner.results()) == checks, "history, checks at a rename")
+        is_unchanged = director.checker.table.counters["changes"] == changes or "slow_start" in director.features
+        require(is_unchanged, "history, table at a rename")
     for address, weight in director.weights.items():
         step = 2 * WEIGHT / SLOW_START if "slow_start" in director.features else 0
         require(0 <= weight - before[address] <= step, f"unseen, weight at {disturbance}", before, director.weights)
+
+
+def _read_history(director):
+    keys = ("since_seconds", "transitions", "last_failure", "flapping")
+    return {address: [server.get(key) for key in keys] for address, server in director.read_servers().items()}
+
+
+def _judge_history(director, step, before):
+    """before: the servers in the status before the step."""
+    for address, server in director.read_servers().items():
+        if server["name"] != before[address]["name"]:  # with DR, it has the new port of its service
+            continue
+        transitions = server["transitions"] - before[address]["transitions"]
+        has_changed = server["alive"] is not before[address]["alive"]
+        is_first_success = "alpha" in director.features and not before[address]["checks"][0]["has_run"]
+        require(transitions == has_changed or is_first_success, "history, transitions", before[address], server)
+        is_older = server["since_seconds"] > before[address]["since_seconds"]
+        begins_anew = "alpha" in director.features and step.subject == "port"
+        require(has_changed or is_older or begins_anew, "history, time in state", before[address], server)
+        require(not server["transitions"] or "last_failure" in server, "history, last failure", server)
 
 
 def _group_by_subject(director):

@@ -12,6 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
 from lvs_agent.checker_process.checker import Checker
 from lvs_agent.checker_process.drains import Drains
+from lvs_agent.checker_process.history import History
 from lvs_agent.checks import scheduler
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.task import LastAttempt
@@ -50,6 +51,7 @@ def checker(last, failed=False):
             counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), access_error=""
         ),
         presence=None,
+        history=History(),
         drains=SimpleNamespace(status=list, find_drained=lambda _service: {}),
         weights=SimpleNamespace(overrides={}),
         notices=silent,
@@ -83,6 +85,8 @@ def test_the_checkers_part_is_json(last, shown) -> None:
         {
             "name": "[192.0.2.1]:tcp:80",
             "key": "TCP 192.0.2.1:80",
+            "method": "NAT",
+            "scheduler": "wlc",
             "quorum": 1,
             "hysteresis": 0,
             "quorum_up": True,

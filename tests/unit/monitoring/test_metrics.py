@@ -75,6 +75,9 @@ STATUS = {
                 "servers": [
                     {
                         "name": "one",
+                        "label": "r1",
+                        "since_seconds": 4.5,
+                        "transitions": 2,
                         "alive": True,
                         "configured_weight": 5,
                         "runtime_weight": 3,

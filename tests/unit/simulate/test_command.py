@@ -188,7 +188,7 @@ def test_clients_of_one_address_have_one_server(simulate):
         ),
         (["--event", "add=10.0.0.1"], "every virtual_server of {file} has it, or is of the other address family"),
         (["--virtual-server", "192.0.2.1:81"], "--virtual-server 192.0.2.1:81: {file} has no such virtual_server"),
-        (["--virtual-server", "web"], "--virtual-server web: write it as ADDRESS, ADDRESS:PORT or"),
+        (["--virtual-server", "web"], "--virtual-server web: {file} has no such virtual_server; write its name"),
         (["--servers", "r1"], "--servers r1: a name and an address are needed, as in r1=10.0.0.1"),
         (["--servers", "r1=10.0.0.1:80"], "a name and an address are needed"),
     ],
@@ -204,3 +204,12 @@ def test_files_that_cannot_be_used(simulate, capsys):
     assert cli.main(["simulate", "/nonexistent/file"]) == 3
     assert "/nonexistent/file: No such file" in capsys.readouterr().err
     assert simulate("").out.endswith("no virtual_server\n")
+
+
+@pytest.mark.parametrize("service", ["shop", "shop [192.0.2.1]:tcp:80", "[192.0.2.1]:tcp:80"])
+@pytest.mark.parametrize("server", ["r3", "r3:80", "shop/r3", "r3 [10.0.0.3]:tcp:80"])
+def test_the_names_of_the_file(simulate, service, server) -> None:
+    text = WEB.replace(" protocol", " snmp_name shop\n protocol").replace("3 80 {\n", "3 80 {\n snmp_name r3\n")
+    lines = simulate(text + SIX, "--virtual-server", service, "--event", f"drain={server}").out.splitlines()
+    assert lines[0] == f"shop [192.0.2.1]:tcp:80  mh  drain={server}"
+    assert "r3" in lines[1].split()

@@ -10,7 +10,17 @@ from urllib.parse import quote
 
 from ...text import octets
 from ..server_states import find_impairment
-from ..status_words import duration, list_drain_names, name_service
+from ..status_words import (
+    describe_balancing,
+    describe_last_failure,
+    describe_rise,
+    describe_time_in_state,
+    describe_transitions,
+    duration,
+    list_drain_names,
+    name_server,
+    name_service,
+)
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, badge, count, join, note, table, tag
 
 if TYPE_CHECKING:
@@ -20,6 +30,7 @@ MAX_SERVICES, MAX_SERVERS = 50, 300
 """The most on one page; the filter finds the others."""
 _COLUMNS = (
     ("Server", "name"),
+    ("History", "history"),
     ("Weight", "number"),
     ("Active", "number"),
     ("Inactive", "number"),
@@ -66,7 +77,7 @@ def _read_server(service: status_types.Service, server: status_types.Server, dra
     results = (check.get("text", "") for check in server["checks"])
     role = "backup" if server.get("backup") else ""
     title = (name_service(service), *list_drain_names(service["name"]))
-    words = (*title, server["name"], *names, state.word, role, *results)
+    words = (*title, name_server(server), *names, state.word, role, *results)
     return Server(server, state, " ".join(words).lower())
 
 
@@ -78,6 +89,8 @@ def _judge_server(service: status_types.Service, server: status_types.Server, dr
     impairment = find_impairment(service, server, drained)
     if impairment:
         return State(impairment.word, BAD if impairment.code == "server-down" else DOUBT)
+    if server.get("flapping"):
+        return State("up, flapping", DOUBT)
     if not server["weight"]:
         does_other_pool_serve = server.get("backup", False) != _do_backups_serve(service)
         return State("up, waits" if does_other_pool_serve else "up, idle", QUIET)
@@ -148,7 +161,8 @@ def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[
         state = State("serves", BAD) if sorry["in"] else State("waits", QUIET)
         rows.append((state, [sorry["name"], *[""] * (len(_COLUMNS) - 2), note("sorry server")]))
     link = tag("a", name_service(status), href=f"?q={quote(octets(status['name']))}")
-    head = tag("header", tag("h3", link), badge(service.state), note(_describe_traffic(service)))
+    balancing = tag("span", describe_balancing(status), class_="balancing")
+    head = tag("header", tag("h3", link), badge(service.state), balancing, note(_describe_traffic(service)))
     more = [tag("p", f"{_tally([each.state for each in hidden], 'more server')}.", class_="more")] if hidden else []
     return tag("article", head, table(_COLUMNS, rows, "servers"), *more)
 
@@ -170,8 +184,20 @@ def _list_cells(server: status_types.Server) -> list[object]:
     marks = ["backup server"] if server.get("backup") else []
     if "runtime_weight" in server:
         marks.append(f"weight set at run time; the file has {server['configured_weight']}")
-    name = join([server["name"], *(tag("div", note(mark)) for mark in marks)])
-    return [name, _describe_weight(server), *numbers, *rates, checks]
+    if "label" in server:
+        marks.insert(0, server["name"])
+    name = join([server.get("label", server["name"]), *(tag("div", note(mark)) for mark in marks)])
+    if failure := describe_last_failure(server):
+        checks = join([checks, tag("div", note(failure))])
+    return [name, _describe_history(server), _describe_weight(server), *numbers, *rates, checks]
+
+
+def _describe_history(server: status_types.Server) -> Html:
+    since, transitions = describe_time_in_state(server), describe_transitions(server)
+    parts: list[object] = [f"{'up' if server['alive'] else 'down'} {since}"] if since else []
+    if transitions:
+        parts.append(tag("div", note(transitions)))
+    return join(parts)
 
 
 def _describe_weight(server: status_types.Server) -> Html:
@@ -185,7 +211,8 @@ def _describe_check(check: status_types.Check) -> Html:
     if "text" not in check:
         return tag("div", note(f"{check['check']} has not run yet"))
     result = check["text"] if check["ok"] else tag("strong", check["text"])
-    return tag("div", result, " ", note(f"{check['check']}, {duration(check['took'])}, {int(check['age'])} s ago"))
+    details = (check["check"], duration(check["took"]), f"{int(check['age'])} s ago", describe_rise(check))
+    return tag("div", result, " ", note(", ".join(filter(None, details))))
 
 
 def _format_rate(bytes_per_second: int) -> str:

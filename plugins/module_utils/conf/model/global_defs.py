@@ -131,7 +131,7 @@ class GlobalDefs(Declared):
     )
     maintenance_dir: str | None = key(
         Word(),
-        "directory in which a file with the address or name of a real server (also with :PORT) drains that server",
+        "directory in which a file with the address or host name of a real server (also with :PORT) drains that server",
         agent=True,
     )
     smtp_starttls: bool | None = key(
