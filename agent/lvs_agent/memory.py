@@ -61,6 +61,13 @@ class Memory:
         self._inherited = ""
         return records
 
+    def take(self, subject: str, parse: Callable[[Any], Record]) -> Record | None:
+        """As `recall`, for one subject whose record has a form of its own. Call it before `recall`."""
+        start = f"[{json.dumps(subject)},"
+        lines = self._inherited.splitlines()
+        self._inherited = "\n".join(line for line in lines if not line.startswith(start))
+        return Memory("\n".join(line for line in lines if line.startswith(start))).recall(parse).get(subject)
+
     def keep(self, subject: str, record: object) -> None:
         """Replace the record of a subject."""
         line = json.dumps((subject, record), separators=(",", ":"))

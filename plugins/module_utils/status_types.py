@@ -106,6 +106,21 @@ class Request(TypedDict):
     seconds_left: float
 
 
+class _Acquisition(TypedDict):
+    state: str
+    verified: bool
+    failures: int
+    demoted: bool
+    runs: int
+    last: str
+
+
+class Acquisition(_Acquisition, total=False):
+    """An instance's `acquire` and `verify`. `runs` counts those of `acquire`; `last` and `output` tell of failures."""
+
+    output: str
+
+
 class VrrpRouters(TypedDict):
     """What the virtual routers report."""
 
@@ -113,6 +128,7 @@ class VrrpRouters(TypedDict):
     groups: dict[str, Group]
     mastership: dict[str, Request]
     returning: Mapping[str, Mapping[str, float]]
+    acquisitions: Mapping[str, Acquisition]
     tracking: Mapping[str, Tracker]
     notify_fifo: object
     lateness_seconds: float

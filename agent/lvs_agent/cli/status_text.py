@@ -85,6 +85,8 @@ def render(status: Status, *, colour: bool) -> str:
         lines += ["", screen.paint("VRRP", "head"), *screen.table(rows)]
         tracked = status_tracking.list_rows(vrrp["instances"])
         lines += ["", screen.paint("Tracked", "head"), *screen.table(tracked)] if tracked else []
+        acquired = status_tracking.list_acquisition_rows(vrrp.get("acquisitions") or {})
+        lines += ["", screen.paint("Acquire", "head"), *screen.table(acquired)] if acquired else []
     peers = status.get("peers")
     shares = peers.get("shares") if peers else None
     if shares:

@@ -18,7 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields impo
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
 
 from . import problems
-from .status_parts import read_instances, read_services, read_trackers
+from .status_parts import read_acquisitions, read_instances, read_services, read_trackers
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LastRun, PublicStatus, Status
@@ -100,6 +100,8 @@ def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable
         each.pop("output", None)
         if "last" in each:
             each["last"] = mask(each["last"])
+    for acquisition in read_acquisitions(status).values():
+        acquisition.pop("output", None)
     for service in read_services(status):
         for check in (check for server in service["servers"] for check in server["checks"] if "text" in check):
             check["text"] = mask(check["text"])

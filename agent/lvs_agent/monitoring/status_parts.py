@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
+        Acquisition,
         Announced,
         Instance,
         Service,
@@ -27,6 +28,12 @@ def read_trackers(status: Status) -> Mapping[str, Tracker]:
     """The tracked objects by kind and name, such as `script web`."""
     vrrp = status.get("vrrp")
     return (vrrp.get("tracking") if vrrp else None) or {}
+
+
+def read_acquisitions(status: Status) -> Mapping[str, Acquisition]:
+    """The results of `acquire` and `verify` by instance."""
+    vrrp = status.get("vrrp")
+    return (vrrp.get("acquisitions") if vrrp else None) or {}
 
 
 def read_services(status: Status) -> list[Service]:

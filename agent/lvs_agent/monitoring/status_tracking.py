@@ -13,7 +13,7 @@ from ..problem import Finding, make_finding
 from ..text import printable
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Tracked
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Acquisition, Instance, Tracked
 
 _DOUBTFUL = ("not known yet", LEFT_OUT)
 
@@ -32,6 +32,16 @@ def list_rows(instances: Mapping[str, Instance]) -> list[list[object]]:
         for name, instance in instances.items()
         for each in instance.get("tracked", ())
     ]
+
+
+def list_acquisition_rows(acquisitions: Mapping[str, Acquisition]) -> list[list[object]]:
+    """A table row for each instance with an `acquire` command."""
+    rows: list[list[object]] = []
+    for name, acquisition in acquisitions.items():
+        colour = "bad" if acquisition["failures"] or acquisition["demoted"] else "good"
+        last = printable(": ".join(filter(None, (acquisition["last"], acquisition.get("output")))))
+        rows.append([name, (acquisition["state"], colour), f"runs {acquisition['runs']}", (last, "quiet")])
+    return rows
 
 
 def describe_faults(instance: Instance) -> str:

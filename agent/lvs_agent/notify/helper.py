@@ -139,6 +139,9 @@ class Helper:
         if job.mail is not None:
             self._outbox.put(job.mail)
             return
+        if job.cancels:
+            self._cancel(job.cancels)
+            return
         if not job.queue:
             self._start(job)
             return
@@ -148,6 +151,11 @@ class Helper:
             log.error("%d scripts wait for others to end: the oldest are dropped", MAX_WAITING)
         self._limit(job.queue)
         self._start_ready()
+
+    def _cancel(self, ident: str) -> None:
+        for pid, running in self._running.items():
+            if running.job.ident == ident and not running.is_signalled:
+                self._set_deadline(pid, time.monotonic())
 
     def _start_ready(self) -> None:
         """Start the scripts whose turn has come; those that cannot be started are skipped."""

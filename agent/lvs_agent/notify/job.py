@@ -47,6 +47,8 @@ class Job:
     """A reload has removed the subject of the queue."""
     after_retired: bool = False
     """A reload has added the subject of the queue: wait also for the scripts of removed subjects."""
+    cancels: str = ""
+    """Terminate the script with this `ident` instead of running one. Its status is TIMED_OUT."""
 
 
 class Report(NamedTuple):

@@ -28,7 +28,9 @@ _READERS = ("notify_fifo_script", "vrrp_notify_fifo_script", "lvs_notify_fifo_sc
 _PROCESS = ("startup_script", "shutdown_script", *_READERS)
 _SERVICE = ("quorum_up", "quorum_down", "failover_up", "failover_down")
 _STATES = ("notify", "notify_master", "notify_backup", "notify_fault", "notify_stop")
-_INSTANCE = (*_STATES, "notify_deleted", "notify_master_rx_lower_pri")
+_INSTANCE = (*_STATES, "notify_deleted", "notify_master_rx_lower_pri", "acquire", "verify")
+_KEPT_EMPTY = ("notify_deleted", "acquire", "verify")
+"""The first is valid without a script. The others then fail, because nobody could reach a master that skips them."""
 
 
 def filter_runnable(document: Document, machine: Machine) -> tuple[Document, tuple[str, ...]]:
@@ -128,7 +130,7 @@ class _Scripts:
             run = self._runs(script, scripts.owner(self._glob, block))
             if isinstance(run, Refusal):
                 self.refused.append(f"{_name(block)}{word} {script.argv[0]}: {run.reason}")
-                by_name[word] = model.Script(()) if word == "notify_deleted" else None  # valid without a script
+                by_name[word] = model.Script(()) if word in _KEPT_EMPTY else None
             elif run is not script:
                 by_name[word] = run
         return replace(block, **by_name) if by_name else block  # type: ignore[type-var]

@@ -27,6 +27,7 @@ from . import mail as plan_mail
 from . import process as plan_process
 from . import routes as plan_routes
 from . import tracking as plan_tracking
+from .acquisition import Commands, plan_commands
 from .hmac_keys import hmac_keys
 from .vrrp_limits import unsupported
 from .vrrp_scripts import Scripts, plan_scripts
@@ -58,6 +59,7 @@ class Instance:
     accept it. `track_source`, `needs_peer`: the instance is in FAULT without the configured source address, or without
     a peer. `untracked` objects that are missing are set again only by a reload. `receive_buffer` in bytes, 0 for the
     default. Without `accepts` packets to its addresses are dropped. `refreshes`: see vrrp_process/refresh.py.
+    `commands`: acquire and verify.
     """
 
     name: str
@@ -88,6 +90,7 @@ class Instance:
     notify_deleted: bool = False
     accepts: bool = True
     refreshes: bool = False
+    commands: Commands | None = None
 
     @property
     def identity(self) -> tuple[object, ...]:
@@ -289,6 +292,7 @@ def _instance(
         notify_deleted=block.notify_deleted is not None,
         refreshes=plan_garp.refreshes(document, block),
         accepts=effective.accept(document, block),
+        commands=plan_commands(document, block),
     )
 
 

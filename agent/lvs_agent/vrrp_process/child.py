@@ -118,6 +118,7 @@ def run(
         problems=lambda: [
             *problems.find(routers),
             *routers.last_resort.list_problems(),
+            *routers.acquisitions.list_problems(),
             *routers.notices.notifier.list_problems(),
             *left_out,
         ],

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ..vrrp import track
 from ..vrrp.events import Notice
@@ -110,6 +110,8 @@ class Continuity:
         self._last_states: Mapping[str, str] = {}
         self._has_begun = False
         self._is_save_due = False
+        self.before_save: Callable[[], None] = lambda: None
+        """Called so that others put their records into the memory."""
 
     def recall(self, instances: Mapping[str, Instance], states: Mapping[str, str]) -> None:
         """Continue from the previous process, before anything is tracked.
@@ -176,4 +178,5 @@ class Continuity:
             if router.router.state is State.BACKUP and router.router.preempt_at is not None:
                 failbacks[name] = router.router.preempt_at
         self._memory.keep(_SUBJECT, Record(verdicts, scores, self._notified, failbacks))
+        self.before_save()
         self._memory.save()

@@ -42,7 +42,7 @@ from ..vrrp.pacing import Pacer
 from ..vrrp.planned import STANDBY
 from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
-from . import carry_over
+from . import acquisitions, carry_over
 from .address_log import log_addresses
 from .continuity import Continuity, list_replacements
 from .instance import VirtualRouter
@@ -127,6 +127,20 @@ class Routers:
             lambda name: name in self.mastership.mastership_requests,
             self._ability_changed,
         )
+        self.acquisitions = acquisitions.Acquisitions(
+            loop,
+            memory,
+            acquisitions.Ports(
+                self.routers,
+                lambda name: self.members.get(name, (name,)),
+                self._deliver,
+                lambda name: name in self.mastership.mastership_requests,
+                self._run,
+                self._on_demotion,
+            ),
+        )
+        self.acquisitions.on_change = self.continuity.save_soon
+        self.continuity.before_save = self.acquisitions.keep_record
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
@@ -286,6 +300,7 @@ class Routers:
         for name in new:
             self._settle(self.routers[name])
         self._arrange_sockets()
+        self.acquisitions.configure()
 
     def _start(self, new: tuple[str, ...], resume: Mapping[str, str]) -> None:
         """Start these routers, as MASTER where all members of the group were MASTER and still have their addresses."""
@@ -418,7 +433,14 @@ class Routers:
 
     def _effective(self, router: VirtualRouter) -> tuple[int, tuple[str, ...]]:
         priority, faults = track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
+        priority = self.acquisitions.limit(router, priority)
         return self.last_resort.limit(router, priority), faults
+
+    def _on_demotion(self, name: str) -> None:
+        router = self.routers[name]
+        self._apply_tracking(router)
+        if router not in self.acquisitions.demoted and router.router.state is State.BACKUP:
+            self.returning.hold(name)
 
     def _ability_changed(self) -> None:
         for name, router in list(self.routers.items()):
@@ -485,6 +507,8 @@ class Routers:
             self.continuity.save_soon()
         if advert.priority < router.router.priority:
             self.returning.heard_lower(name)
+        if router.router.state is State.MASTER:
+            self.acquisitions.on_rival(name)
 
     def _check_sending(self, router: VirtualRouter, heard: packet.ValidAdvert) -> None:
         """Another master is heard after our last advert failed: try again, and be in FAULT while that fails."""
@@ -537,6 +561,7 @@ class Routers:
             self._wake(each)
         for each in moved:
             self.routers[each].moved(before[each].state)
+            self.acquisitions.on_moved(self.routers[each], before[each].state, resumed=isinstance(event, Resume))
             self.overheard.pop(each, None)
             if before[each].state in (State.INIT, State.FAULT):
                 self._announce_source(each, 2, self.loop.now())
@@ -628,7 +653,8 @@ class Routers:
             self.scripts.flush()
             self._watch_scripts()
         try:
-            self.tracking.ended(self.filter.ended(self.scripts.results()), self.scripts.outputs)
+            results = self.acquisitions.take_results(self.scripts.results(), self.scripts.outputs)
+            self.tracking.ended(self.filter.ended(results), self.scripts.outputs)
         except EOFError:
             log.error("the helper that runs scripts died; starting another")
             self.loop.forget(self.scripts.fileno())

@@ -39,6 +39,7 @@ def report(routers: Routers) -> VrrpRouters:
         },
         "mastership": routers.mastership.status(),
         "returning": routers.returning.status(),
+        "acquisitions": routers.acquisitions.status(),
         "tracking": tracking.status(),
         "notify_fifo": routers.notices.status(),
         "lateness_seconds": round(routers.loop.lateness, 6),

@@ -128,6 +128,28 @@ CODES = (
         no_revert=OUTSIDE_REVISION,
     ),
     Code(
+        "acquire-failed",
+        ERROR,
+        Source.AGENT,
+        "The `acquire` or `verify` command of a master fails, so clients may not reach its VIPs.",
+        "`lvs-agent status` shows the end of the output; check the command's credentials and its API",
+        patience=4.0,  # the second attempt may succeed
+    ),
+    Code(
+        "acquire-unverified",
+        WARNING,
+        Source.AGENT,
+        "The `verify` command of a master succeeded before, and now cannot tell where the VIPs lead.",
+        "`lvs-agent status` shows the end of the output; a failover would probably fail too",
+    ),
+    Code(
+        "acquire-yielded",
+        WARNING,
+        Source.AGENT,
+        "This director yielded because its `acquire` command kept failing, and has priority 1 for a time.",
+        "repair the command, and try it with `lvs-agent takeover`",
+    ),
+    Code(
         "address-in-use",
         ERROR,
         Source.PLAY | Source.PREFLIGHT,

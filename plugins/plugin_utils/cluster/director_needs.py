@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     endpoints,
     firewall_needs,
     keepalived_only,
+    takeover_actions,
     track_scripts,
 )
 
@@ -82,6 +83,7 @@ def check(
         replaced = keepalived_only.find_replacements(text, file, config_id)
         by_level["error"] += track_scripts.list_refusals(reading.document, replaced.instances, file)
         by_level["error"] += _refuse_backup_pools(reading.document, file)
+        by_level["error"] += takeover_actions.list_refusals(reading.document, replaced.notifying, file)
         by_level["error"] += agent_checks.list_refusals(reading.document, replaced.servers, file)
         by_level["warning"] += agent_checks.list_warnings(reading.document, file)
     # The servers of a description share their check, so one mistake has the same place for each of them.

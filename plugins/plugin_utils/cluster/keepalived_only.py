@@ -20,10 +20,13 @@ _OTHER_NAME = "lvs_agent_absent"
 
 
 class Replacements(NamedTuple):
-    """instances: those that such a script moves, by name. servers: those with such a check, by `identify_server`."""
+    """instances: those that such a script moves, by name. servers: those with such a check, by `identify_server`.
+    notifying: the instances with such a notify_master.
+    """
 
     instances: frozenset[str] = frozenset()
     servers: frozenset[str] = frozenset()
+    notifying: frozenset[str] = frozenset()
 
 
 def find_replacements(text: str, file: str, config_id: str) -> Replacements:
@@ -36,6 +39,7 @@ def find_replacements(text: str, file: str, config_id: str) -> Replacements:
     return Replacements(
         frozenset(name for name, _script in _list_scripts(whole) - _list_scripts(common)),
         frozenset(_count_checks(whole) - _count_checks(common)),
+        frozenset(_list_notifying(whole) - _list_notifying(common)),
     )
 
 
@@ -52,6 +56,10 @@ def _list_scripts(document: model.Document) -> set[tuple[str, str]]:
         names = {line.name for line in group.track_script} | {script for name, script in scripts if name in members}
         scripts |= {(member, script) for member in members for script in names}
     return scripts
+
+
+def _list_notifying(document: model.Document) -> set[str]:
+    return {block.name for block in document.vrrp_instances if block.notify_master is not None}
 
 
 def _count_checks(document: model.Document) -> Counter[str]:

@@ -42,6 +42,27 @@ an argument, so the later commands do not run and the result is not theirs.
 +     script "/bin/sh -c 'curl -s http://localhost/ | grep -q ok'"
 + }
 
+@ verify-without-acquire
+A master runs verify to see whether its acquire command has had its effect, and runs acquire again if not. Alone,
+verify could only fail.
+- vrrp_instance VI_1 {
+-     interface eth0
+-     virtual_router_id 51
+-     @lvs_agent verify "/etc/keepalived/check.sh verify"
+-     virtual_ipaddress {
+-         10.0.0.1
+-     }
+- }
++ vrrp_instance VI_1 {
++     interface eth0
++     virtual_router_id 51
++     @lvs_agent acquire "/etc/keepalived/check.sh acquire"
++     @lvs_agent verify "/etc/keepalived/check.sh verify"
++     virtual_ipaddress {
++         10.0.0.1
++     }
++ }
+
 @ no-packet-filter
 vrrp_strict, strict_mode and no_accept drop packets to the virtual addresses on a director that does not own them.
 The agent needs nft for that, from the package nftables, which is not installed on this machine. Its instances stay

@@ -31,6 +31,7 @@ from ..kinds.vrrp_lines import HmacKeyLine, IpvlanLine, VmacLine
 _U32 = 0xFFFFFFFF
 _GARP_SECONDS = Int(0, 4294)
 _COUNT = Int(0, _U32)
+ACQUIRE_TIMEOUT, ACQUIRE_ATTEMPTS, VERIFY_INTERVAL = 30.0, 3, 60.0
 
 
 @declared
@@ -181,6 +182,19 @@ class VrrpInstance(Declared):
     notify: Script | None = key(ScriptLine(), "script run at every change, with INSTANCE NAME STATE PRIORITY")
     notify_master_rx_lower_pri: Script | None = key(
         ScriptLine(), "script run when a MASTER gets an advert of lower priority"
+    )
+    acquire: Script | None = key(ScriptLine(), "command with which a new master directs the VIPs to itself", agent=True)
+    verify: Script | None = key(
+        ScriptLine(), "command that exits with 0 if the VIPs lead here, and with 1 if they do not", agent=True
+    )
+    acquire_timeout: float | None = key(
+        Seconds(0.1, 3600), "seconds for one run of acquire or verify", default=ACQUIRE_TIMEOUT, agent=True
+    )
+    acquire_attempts: int | None = key(
+        Int(1, 1000), "failed attempts after which the master yields", default=ACQUIRE_ATTEMPTS, agent=True
+    )
+    verify_interval: float | None = key(
+        Seconds(0.1, 86400), "seconds between two runs of verify", default=VERIFY_INTERVAL, agent=True
     )
     smtp_alert: bool | None = key(OnOff(), "mail at every change")
     notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")

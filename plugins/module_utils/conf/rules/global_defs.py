@@ -76,7 +76,7 @@ def scripts(document: model.Document) -> Iterator[tuple[Declared, str, model.Scr
         for word in ("notify_fifo_script", "vrrp_notify_fifo_script", "lvs_notify_fifo_script"):
             yield glob, word, getattr(glob, word)
     for instance in document.vrrp_instances:
-        for word in _SCRIPT_WORDS:
+        for word in (*_SCRIPT_WORDS, "acquire", "verify"):
             yield instance, word, getattr(instance, word)
     for group in document.vrrp_sync_groups:
         for word in _SCRIPT_WORDS[:5]:
@@ -103,7 +103,8 @@ def scripts_exist(context: RuleContext) -> None:
         return
     for block, word, script in scripts(context.document):
         if script is not None and script.argv and script.argv[0].startswith("/") and not context.exists(script.argv[0]):
-            message = f"{script.argv[0]} does not exist: the engine goes on without it"
+            effect = "each run fails" if word in ("acquire", "verify") else "the engine goes on without it"
+            message = f"{script.argv[0]} does not exist: {effect}"
             context.warning("missing-script", message, block, word, help_text="install the script, or correct its path")
 
 

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from .context import RuleContext
 
 _SHELL_OPERATOR = re.compile(r"\|\|?|&&|[12&]?>>?(?:&[12]|/\S*)?")
+_NEEDED_COMMANDS = {"acquire_timeout": "acquire", "acquire_attempts": "acquire", "verify_interval": "verify"}
 
 
 def scripts_run_here(context: RuleContext) -> None:
@@ -52,6 +53,19 @@ def scripts_need_no_shell(context: RuleContext) -> None:
             context.warning("script-without-shell", message, block, word, help_text=help_text)
 
 
+def commands_are_complete(context: RuleContext) -> None:
+    """`verify` and the times belong to an `acquire`."""
+    for block in context.document.vrrp_instances:
+        if block.verify is not None and context.lacks(block, "acquire"):
+            message = f"{block.name} has verify, and no acquire that could repair what it finds"
+            help_text = "add acquire; to watch something on every director, use track_script"
+            context.error("verify-without-acquire", message, block, "verify", help_text=help_text, word=0)
+        for word, needed in _NEEDED_COMMANDS.items():
+            if getattr(block, word) is not None and context.lacks(block, needed):
+                message = f"{word} means nothing without {needed}"
+                context.warning("useless-option", message, block, word, help_text=f"add {needed}, or remove it", word=0)
+
+
 def packets_can_be_dropped(context: RuleContext) -> None:
     """Without nft, instances that must drop packets to their addresses stay in FAULT."""
     dropping = [each for each in context.document.vrrp_instances if not effective.accept(context.document, each)]
@@ -70,4 +84,4 @@ def owner(glob: model.GlobalDefs, block: object) -> model.UserGroup | None:
     return glob.script_user
 
 
-RULES = (scripts_run_here, scripts_need_no_shell, packets_can_be_dropped)
+RULES = (scripts_run_here, scripts_need_no_shell, commands_are_complete, packets_can_be_dropped)

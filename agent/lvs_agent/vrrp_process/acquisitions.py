@@ -1,0 +1,356 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the `acquire` and `verify` commands of the virtual routers, and lets a master that keeps failing yield.
+
+vrrp/acquisition.py decides. A demotion applies to the whole sync group. What a command prints is shown only on the
+control socket, never in a problem or the log: it may contain credentials.
+"""
+
+from __future__ import annotations
+
+import functools
+import itertools
+import logging
+import zlib
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
+
+from ..notify.job import NOT_STARTED, TIMED_OUT, Job, describe_failure
+from ..problem import Finding, make_finding
+from ..vrrp import acquisition as machine
+from ..vrrp.acquisition import Acquisition, Effect, Event
+from ..vrrp.events import PlannedEnd, PlannedStandBy
+from ..vrrp.machine import FAREWELL_TIME
+from ..vrrp.planned import STANDBY
+from ..vrrp.router import OWNER, State
+from .last_resort import CHECK_INTERVAL, FIRST_OFFER
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
+
+    from ..loop import Loop
+    from ..memory import Memory
+    from ..plan.acquisition import Commands
+    from ..vrrp import events
+    from .instance import VirtualRouter
+
+log = logging.getLogger("lvs-agent")
+
+_SUBJECT = "acquisitions"
+_IDENT = "\0acquire "
+_RESULTS = {0: Event.SUCCEEDED, 1: Event.DENIED}
+_REMEMBERED = (
+    "is_verified",
+    "failures",
+    "failed_terms",
+    "is_demoted",
+    "demoted_until",
+    "stays_until",
+    "contested_until",
+)
+_ATTEMPTING = (machine.State.ACQUIRING, machine.State.VERIFYING)
+_UNWANTED = (machine.State.CANCELLING, machine.State.RESTARTING)
+
+
+@dataclass(frozen=True)
+class Ports:
+    """Access to the rest of the VRRP process."""
+
+    routers: Mapping[str, VirtualRouter]
+    members: Callable[[str], tuple[str, ...]]
+    """Gives the members of an instance's sync group, at least itself."""
+    deliver: Callable[[str, events.Event], None]
+    is_requested: Callable[[str], bool]
+    """Whether an operator's request holds for an instance."""
+    start: Callable[[Job], None]
+    on_demotion: Callable[[str], None]
+    """Called with an instance whose demotion has begun or ended."""
+
+
+@dataclass(eq=False)
+class _Subject:
+    """A virtual router with commands. It outlasts a reload that renames the instance."""
+
+    name: str
+    router: VirtualRouter
+    commands: Commands
+    vips: frozenset[bytes]
+    ident: str
+    acquisition: Acquisition = field(default_factory=Acquisition)
+    running: str = ""
+    """The keyword of the command that runs."""
+    errors: dict[str, str] = field(default_factory=dict)
+    """By keyword, how its last run failed. Empty after a success."""
+    outputs: dict[str, str] = field(default_factory=dict)
+    runs: int = 0
+    """How often `acquire` was started."""
+    is_offer_due: bool = False
+
+    @property
+    def fingerprint(self) -> int:
+        """Changes with what `acquire` has to do. It reveals no argument."""
+        return zlib.crc32(ascii((self.commands.acquire, self.commands.verify, sorted(self.vips))).encode())
+
+
+class Record(NamedTuple):
+    """What the next process continues from, for one instance."""
+
+    acquisition: Acquisition
+    errors: dict[str, str]
+    fingerprint: int
+
+
+def parse_record(value: Any) -> dict[str, Record]:
+    """Read the records by instance. Raises ValueError, TypeError, LookupError or AttributeError for another form."""
+    records, blank = {}, Acquisition()
+    for name, (fields, errors, fingerprint) in value.items():
+        values = {key: type(getattr(blank, key))(fields[key]) for key in _REMEMBERED}
+        texts = {str(keyword): str(text) for keyword, text in errors.items()}
+        records[name] = Record(replace(blank, **values), texts, int(fingerprint))
+    return records
+
+
+class Acquisitions:
+    """The verified actions of one VRRP process."""
+
+    def __init__(self, loop: Loop, memory: Memory, ports: Ports) -> None:
+        self._loop, self._memory, self._ports = loop, memory, ports
+        self._inherited = memory.take(_SUBJECT, parse_record) or {}
+        self._subjects: dict[VirtualRouter, _Subject] = {}
+        self._numbers = itertools.count()
+        self._offering: set[VirtualRouter] = set()
+        self.demoted: set[VirtualRouter] = set()
+        """The routers that have the lowest priority."""
+        self.on_change: Callable[[], None] = lambda: None
+        """Called when the memory has to be saved."""
+
+    def configure(self) -> None:
+        """Follow the routers' plans, at the start and after a reload."""
+        names = {router: name for name, router in self._ports.routers.items()}
+        for router, subject in list(self._subjects.items()):
+            if router not in names or router.plan.commands is None:
+                self._step(subject, Event.LEFT_MASTER)
+                self._loop.cancel(("acquire", subject))
+                self._loop.cancel(("offer", subject))
+                del self._subjects[router]
+        for router, name in names.items():
+            if router.plan.commands is None:
+                continue
+            if router in self._subjects:
+                self._update(self._subjects[router], name, router.plan.commands)
+            else:
+                self._add(name, router, router.plan.commands)
+        self._inherited = {}
+        self._publish()
+
+    def _add(self, name: str, router: VirtualRouter, commands: Commands) -> None:
+        subject = _Subject(name, router, commands, router.virtual, self._make_ident())
+        self._subjects[router] = subject
+        record = self._inherited.get(name)
+        if record is not None:
+            subject.acquisition, subject.errors = record.acquisition, record.errors
+            if record.fingerprint != subject.fingerprint:
+                subject.acquisition = replace(record.acquisition, is_verified=False)
+        if router.router.state is State.MASTER:
+            self._step(subject, Event.BECAME_MASTER)
+
+    def _update(self, subject: _Subject, name: str, commands: Commands) -> None:
+        old, fingerprint = subject.commands, subject.fingerprint
+        subject.name, subject.commands, subject.vips = name, commands, subject.router.virtual
+        if fingerprint != subject.fingerprint:
+            self._step(subject, Event.CHANGED)
+        elif old != commands and subject.router.router.state is State.MASTER:
+            self._step(subject, Event.RESUMED)
+
+    def limit(self, router: VirtualRouter, priority: int) -> int:
+        """Return the priority that a router may have."""
+        return STANDBY if router in self.demoted else priority
+
+    # events
+
+    def on_moved(self, router: VirtualRouter, before: State, *, resumed: bool) -> None:
+        """Follow a change of state. resumed: the previous process was master already."""
+        subject = self._subjects.get(router)
+        if subject is None:
+            return
+        if router.router.state is State.MASTER:
+            self._step(subject, Event.RESUMED if resumed else Event.BECAME_MASTER)
+        elif before in (State.MASTER, State.INIT):  # the previous process may have been master
+            self._step(subject, Event.LEFT_MASTER)
+
+    def on_rival(self, name: str) -> None:
+        """A master has heard another one. The other members of its sync group had a rival too."""
+        router = self._ports.routers[name].router
+        is_farewell = self._loop.now() < router.since + FAREWELL_TIME
+        if not self._subjects or router.farewells is not None or is_farewell:
+            return
+        for member in self._list_members(name):
+            if member in self._subjects:
+                self._step(self._subjects[member], Event.RIVAL_HEARD)
+
+    def take_results(self, results: list[tuple[str, int]], outputs: Mapping[str, str]) -> list[tuple[str, int]]:
+        """Evaluate the results of our commands, and return the others. outputs: what they printed, by ident."""
+        others = []
+        for ident, status in results:
+            if not ident.startswith(_IDENT):
+                others.append((ident, status))
+                continue
+            for subject in list(self._subjects.values()):
+                if subject.ident == ident and subject.running:
+                    self._record_result(subject, _describe_status(status, subject.commands), outputs.get(ident, ""))
+                    self._step(subject, _RESULTS.get(status, Event.BROKE))
+        return others
+
+    def _record_result(self, subject: _Subject, error: str, output: str) -> None:
+        keyword, subject.running = subject.running, ""
+        if subject.acquisition.state in _UNWANTED:
+            return
+        if error and subject.errors.get(keyword) != error:
+            log.warning("(%s) %s %s", subject.name, keyword, error)
+        subject.errors.pop(keyword, None)
+        if error:
+            subject.errors[keyword] = error
+        subject.outputs[keyword] = output
+
+    def _step(self, subject: _Subject, event: Event) -> None:
+        before = subject.acquisition
+        after, effects = machine.step(before, event, subject.commands.settings, self._loop.now())
+        subject.acquisition = after
+        self._loop.wake(("acquire", subject), after.wake_at, lambda _now: self._step(subject, Event.TIMER))
+        if after.state is machine.State.ACQUIRED and before.state in _ATTEMPTING:
+            log.info("(%s) has acquired its addresses", subject.name)
+        for effect in effects:
+            self._execute(subject, effect)
+        if before.is_demoted != after.is_demoted:
+            self._publish()
+        elif any(getattr(before, key) != getattr(after, key) for key in _REMEMBERED):
+            self.on_change()
+
+    # effects
+
+    def _execute(self, subject: _Subject, effect: Effect) -> None:
+        if effect is Effect.ACQUIRE:
+            subject.runs += 1
+            self._start(subject, "acquire")
+        elif effect is Effect.VERIFY:
+            self._start(subject, "verify")
+        elif effect is Effect.CANCEL:
+            self._ports.start(Job((), cancels=subject.ident))
+        elif effect is Effect.ABANDON:
+            self._record_result(subject, "gave no result", "")
+            subject.ident = self._make_ident()
+        else:
+            self._schedule_offer(subject)
+
+    def _start(self, subject: _Subject, keyword: str) -> None:
+        commands = subject.commands
+        script = commands.verify if keyword == "verify" and commands.verify else commands.acquire
+        subject.running = keyword
+        job = Job(script.argv, script.user, script.group, commands.settings.timeout, subject.ident, capture=True)
+        if not script.argv:
+            job = replace(job, argv=(f"of {subject.name}",), error="it could not be run when the file was loaded")
+        self._ports.start(replace(job, keyword=keyword))
+
+    def _make_ident(self) -> str:
+        return f"{_IDENT}{next(self._numbers)}"
+
+    def _schedule_offer(self, subject: _Subject) -> None:
+        """The backups first hear the lowest priority, so that an impaired one declines (last_resort.py)."""
+        if not subject.is_offer_due:
+            subject.is_offer_due = True
+            longest = max(member.router.settings.advert_int for member in self._list_members(subject.name))
+            due = self._loop.now() + FIRST_OFFER * longest
+            self._loop.wake(("offer", subject), due, functools.partial(self._offer, subject))
+
+    def _offer(self, subject: _Subject, now: float) -> None:
+        subject.is_offer_due = False
+        group = self._list_members(subject.name)
+        is_free = all(one.router.state is State.MASTER and one.router.planned is None for one in group)
+        if is_free and subject.router in self.demoted:
+            self._offering.update(group)
+            self._ports.deliver(subject.name, PlannedStandBy())
+            self._finish_offers(now)
+
+    def _finish_offers(self, now: float) -> None:
+        """End the standby of the routers that have yielded: from then on only the demotion limits their priority."""
+        self._offering &= set(self._ports.routers.values())
+        for name, one in list(self._ports.routers.items()):
+            if one in self._offering and all(member.router.farewells is None for member in self._list_members(name)):
+                self._offering.discard(one)
+                if one.router.planned == STANDBY and not self._ports.is_requested(name):
+                    self._ports.deliver(name, PlannedEnd(waiting=True))
+        self._loop.wake("offers", now + CHECK_INTERVAL if self._offering else None, self._finish_offers)
+
+    def _list_members(self, name: str) -> list[VirtualRouter]:
+        routers = self._ports.routers
+        return [routers[member] for member in self._ports.members(name) if member in routers]
+
+    def _publish(self) -> None:
+        """Apply the demotions to the priorities. The addresses of an owner are the host's own, and cannot move."""
+        before, self.demoted = self.demoted, set()
+        for subject in self._subjects.values():
+            group = self._list_members(subject.name)
+            if subject.acquisition.is_demoted and all(one.plan.settings.priority != OWNER for one in group):
+                self.demoted.update(group)
+        for name, router in list(self._ports.routers.items()):
+            if (router in before) != (router in self.demoted):
+                self._ports.on_demotion(name)
+        self.on_change()
+
+    def keep_record(self) -> None:
+        """Put the record for the next process into the memory."""
+        record = {}
+        for subject in self._subjects.values():
+            fields = {key: getattr(subject.acquisition, key) for key in _REMEMBERED}
+            record[subject.name] = fields, subject.errors, subject.fingerprint
+        if record:
+            self._memory.keep(_SUBJECT, record)
+        else:
+            self._memory.forget(_SUBJECT)
+
+    # reports
+
+    def status(self) -> dict[str, status_types.Acquisition]:
+        """JSON-able, by instance."""
+        return {
+            subject.name: {
+                "state": subject.acquisition.state.value,
+                "verified": subject.acquisition.is_verified,
+                "failures": subject.acquisition.failures,
+                "demoted": subject.router in self.demoted,
+                "runs": subject.runs,
+                "last": _join_errors(subject),
+                "output": "; ".join(filter(None, (subject.outputs.get(word) for word in sorted(subject.errors)))),
+            }
+            for subject in self._subjects.values()
+        }
+
+    def list_problems(self) -> Iterable[Finding]:
+        """One problem for each instance that fails as master, or is demoted."""
+        for subject in self._subjects.values():
+            name, acquisition, errors = subject.name, subject.acquisition, _join_errors(subject)
+            is_demoted = subject.router in self.demoted
+            if subject.router.router.state is not State.MASTER:
+                if is_demoted:
+                    left = max(0.0, acquisition.demoted_until - self._loop.now())
+                    text = f"({name}) failed to acquire its VIPs as master ({errors}): priority 1 for {left:.0f} s more"
+                    yield make_finding("acquire-yielded", name, text)
+            elif acquisition.failures and acquisition.is_verified:
+                text = f"({name}) cannot tell whether its VIPs still lead here ({errors}); it stays MASTER"
+                yield make_finding("acquire-unverified", name, text)
+            elif acquisition.failures or is_demoted:
+                text = f"({name}) is MASTER and has not acquired its VIPs ({errors}); it tries again"
+                yield make_finding("acquire-failed", name, text + (", and has priority 1" if is_demoted else ""))
+
+
+def _join_errors(subject: _Subject) -> str:
+    return ", ".join(f"{keyword} {error}" for keyword, error in sorted(subject.errors.items()))
+
+
+def _describe_status(status: int, commands: Commands) -> str:
+    if status == NOT_STARTED:
+        return "could not be started"
+    if status == TIMED_OUT:
+        return f"was terminated after {commands.settings.timeout:g} s"
+    return describe_failure(status)

@@ -1,0 +1,21 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reports what only the agent does when a VIP moves, for the engine keepalived, which would skip it; pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+
+def list_refusals(document: model.Document, replaced: frozenset[str], file: str) -> list[str]:
+    """An error for each `acquire`. replaced: the instances that have a notify_master for keepalived in its place."""
+    return [
+        f"{file}: error[agent-only]: keepalived does not run acquire, so clients would not reach a new master of"
+        f" {block.name}\n  help: use director_engine: agent, or notify_master, which is neither verified nor repeated"
+        for block in document.vrrp_instances
+        if block.acquire is not None and block.name not in replaced
+    ]

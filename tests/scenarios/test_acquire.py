@@ -1,0 +1,316 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`acquire` and `verify` in virtual time: what the provider does with the VIP, who has it, and what `status` says."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import random
+from unittest import mock
+
+import pytest
+
+from lvs_agent.vrrp import acquisition
+from lvs_agent.vrrp_process import routers
+
+from .cloud import COMMANDS, FAULTS, LINK, Cloud, Router, write_instance
+from .pools.director import simulated_host
+
+NOPREEMPT = f"{COMMANDS}\nnopreempt"
+ONLY_ACQUIRE = "@lvs_agent acquire /acquire"
+GROUP = "vrrp_sync_group G {\ngroup {\nV\nW\n}\n}\n"
+
+
+@pytest.fixture(autouse=True)
+def _simulate():
+    with simulated_host(), mock.patch.object(routers, "VirtualRouter", Router):
+        yield
+
+
+def start(lines=COMMANDS, faults=("", ""), before=""):
+    cloud = Cloud(*(before + write_instance(200 - 50 * index, lines) for index in range(len(faults))))
+    for director, fault in zip(cloud.directors, faults):
+        director.fault = fault
+    return (cloud, *cloud.directors)
+
+
+def test_the_table_is_complete():
+    assert set(acquisition.TABLE) == set(itertools.product(acquisition.State, acquisition.Event))
+
+
+def test_only_the_master_acquires_and_then_verifies_at_the_interval():
+    cloud, d1, d2 = start()
+    assert cloud.serves(50) == "d1"
+    assert d1.list_runs()[:3] == ["acquire", "verify", "verify"]
+    cloud.run(600)
+    assert d1.list_runs(since=50) == ["verify"] * 10
+    assert (d2.jobs, d1.list_codes(), d2.list_codes()) == ([], [], [])
+    d1.cut_power()
+    assert cloud.serves(4) == "d2"
+
+
+def test_what_another_has_taken_is_acquired_again():
+    cloud, _d1, _d2 = start()
+    cloud.run(100)
+    cloud.target = "elsewhere"
+    assert cloud.serves(61) == "d1"
+
+
+@pytest.mark.parametrize("lines", [COMMANDS, ONLY_ACQUIRE])
+def test_after_a_split_brain_the_master_acquires_at_once(lines):
+    cloud, _d1, d2 = start(lines)
+    cloud.run(45)
+    d2.is_cut_off = True
+    assert (cloud.run(6), cloud.target) == (["d1", "d2"], "d2")
+    d2.is_cut_off = False
+    assert cloud.serves(2) == "d1"
+
+
+def test_a_call_of_the_loser_that_takes_effect_late_is_undone():
+    cloud, _d1, d2 = start(faults=("", "slow"))
+    cloud.run(45)
+    d2.is_cut_off = True
+    cloud.run(3.5)
+    d2.is_cut_off = False
+    assert (cloud.run(4), cloud.target) == (["d1"], "d2")
+    assert cloud.serves(6) == "d1"
+
+
+def test_a_rival_that_never_yields_causes_few_runs():
+    cloud, d1, d2 = start()
+    cloud.run(45)
+    for _advert in range(600):
+        cloud.send(d2, 80, 100)
+        cloud.run(0.1)
+    assert 10 <= len(d1.list_runs(since=45)) <= 13
+
+
+def test_a_failure_is_critical_and_tried_again_with_backoff_by_a_lone_master():
+    cloud, d1 = start(faults=("lie",))
+    cloud.run(4)
+    (problem,) = d1.vrrp.acquisitions.list_problems()
+    assert (problem.code, problem.level) == ("acquire-failed", "error")
+    assert "verify exited with status 1" in problem.cause
+    assert "s3cret" not in problem.cause + d1.memory
+    assert cloud.run(130) == ["d1"]
+    times = [time for time, job in d1.jobs if job.keyword == "acquire"]
+    assert [round(later - earlier) for earlier, later in zip(times, times[1:])] == [2, 4, 8, 16, 30, 30, 30]
+    assert len(cloud.takeovers) == 1
+    d1.fault = ""
+    assert (cloud.serves(36), d1.list_codes(), d1.list_priorities()) == ("d1", [], [200])
+
+
+@pytest.mark.parametrize("before", ["", LINK], ids=["alone", "linked"])
+@pytest.mark.parametrize("lines", [COMMANDS, NOPREEMPT, ONLY_ACQUIRE])
+@pytest.mark.parametrize(("fault", "seconds"), [("denied", 15), ("hang", 195), ("lost", 225)])
+def test_a_master_that_keeps_failing_yields_and_stays_away(lines, before, fault, seconds):
+    cloud, d1, d2 = start(lines, ("", ""), before)
+    d2.cut_power()
+    d1.fault = fault
+    cloud.run(4)
+    d2.start()
+    assert cloud.serves(seconds) == "d2"
+    assert (d1.list_codes(), d2.list_codes()) == (["acquire-yielded"], [])
+    since = cloud.clock.now
+    assert (cloud.serves(150), d1.list_runs(since), d1.list_priorities()) == ("d2", [], [1])
+
+
+@pytest.mark.parametrize(("lines", "master"), [(COMMANDS, "d1"), (NOPREEMPT, "d2")])
+def test_a_demotion_ends(lines, master):
+    cloud, d1, _d2 = start(lines, ("denied", ""))
+    cloud.run(20)
+    d1.fault = ""
+    assert cloud.serves(280) == "d2"
+    assert (cloud.serves(25), d1.list_codes(), d1.list_priorities()) == (master, [], [200])
+
+
+def test_a_broken_director_preempts_ever_more_rarely():
+    cloud, _d1, _d2 = start(faults=("denied", ""))
+    assert cloud.serves(2300) == "d2"
+    times = [time for time, name in cloud.takeovers if name == "d1"]
+    assert [round(later - earlier, -2) for earlier, later in zip(times, times[1:])] == [300, 600, 1200]
+
+
+def test_the_operator_ends_a_demotion_by_a_takeover_that_succeeds():
+    cloud, d1, _d2 = start(faults=("denied", ""))
+    cloud.run(20)
+    d1.fault = ""
+    d1.ask("takeover", 5)
+    assert (cloud.serves(10), d1.list_codes(), d1.list_priorities()) == ("d1", [], [200])
+
+
+def test_a_demoted_director_takes_over_from_a_dead_one():
+    cloud, d1, d2 = start(faults=("denied", ""))
+    cloud.run(20)
+    d1.fault = ""
+    d2.cut_power()
+    assert (cloud.serves(5), d1.list_codes()) == ("d1", [])
+
+
+@pytest.mark.parametrize("lines", [COMMANDS, NOPREEMPT])
+@pytest.mark.parametrize("count", [2, 3])
+def test_if_all_fail_one_has_the_vip_and_it_moves_rarely(lines, count):
+    cloud, *directors = start(lines, ("denied",) * count)
+    cloud.run(4)
+    for _second in range(1200):
+        assert cloud.run(1)
+    moves = {round(time) for time, _name in cloud.takeovers if time > 40}
+    assert len(moves) <= 12, cloud.takeovers
+    assert any("acquire-failed" in director.list_codes() for director in directors)
+    directors[0].fault = ""
+    assert cloud.serves(1300) == "d1"
+
+
+@pytest.mark.parametrize("fault", ["denied", "hang"])
+def test_an_outage_of_the_api_does_not_move_a_vip_that_works(fault):
+    cloud, d1, d2 = start()
+    cloud.run(50)
+    d1.fault = d2.fault = fault
+    assert (cloud.serves(600), d1.list_codes(), len(cloud.takeovers)) == ("d1", ["acquire-unverified"], 1)
+    d1.fault = ""
+    assert (cloud.serves(100), d1.list_codes()) == ("d1", [])
+
+
+def test_an_impaired_backup_declines_the_offer():
+    cloud, _d1, d2 = start(faults=("denied", ""))
+    d2.vrrp.last_resort.report("checker", "no ip_vs")
+    assert (cloud.run(100), len(cloud.takeovers)) == (["d1"], 1)
+
+
+def test_an_owner_keeps_trying():
+    cloud = Cloud(write_instance(255), write_instance(100))
+    cloud.directors[0].fault = "denied"
+    assert (cloud.run(100), cloud.directors[0].list_priorities()) == (["d1"], [255])
+
+
+def test_a_command_is_terminated_when_the_mastership_is_lost_and_never_runs_twice():
+    cloud, d1, _d2 = start(faults=("hang", ""))
+    cloud.run(5)
+    d1.ask("standby")
+    assert (cloud.serves(2), d1.vrrp.scripts.running, d1.list_codes()) == ("d2", {}, [])
+    d1.ask("takeover")
+    cloud.run(1)
+    d1.fault = ""
+    d1.vrrp._deliver("V", routers.FaultRaised("blip"))
+    d1.vrrp._deliver("V", routers.FaultCleared("blip"))
+    d1.ask("takeover")
+    assert (cloud.serves(1), d1.list_codes()) == ("d1", [])
+
+
+def test_a_sync_group_yields_as_one():
+    cloud = Cloud(*(GROUP + write_instance(each) + write_instance(each, "", "W", 81) for each in (200, 100)))
+    d1, d2 = cloud.directors
+    d1.fault = "denied"
+    assert cloud.serves(60) == "d2"
+    assert (d1.addresses, len(d2.addresses), d1.list_priorities()) == (set(), 2, [1, 1])
+
+
+def test_an_instance_outside_the_group_stays():
+    cloud = Cloud(*(write_instance(each) + write_instance(each, "", "W", 81) for each in (200, 100)))
+    cloud.directors[0].fault = "denied"
+    assert (cloud.serves(60), cloud.directors[0].addresses) == ("d2", {"192.0.2.81"})
+
+
+@pytest.mark.parametrize(
+    ("text", "runs"),
+    [
+        (write_instance(200), []),
+        (write_instance(200, name="renamed"), []),
+        (write_instance(200, f"{COMMANDS}\n@lvs_agent verify_interval 30"), ["verify"]),
+        (write_instance(200, COMMANDS.replace("/acquire", "/other")), ["acquire", "verify"]),
+        (write_instance(200, f"{COMMANDS}\nvirtual_ipaddress_excluded {{\n192.0.2.81\n}}"), ["acquire", "verify"]),
+        (write_instance(200, ""), []),
+    ],
+    ids=["same", "renamed", "interval", "command", "VIP", "removed"],
+)
+def test_a_reload_runs_only_what_it_has_to(text, runs):
+    cloud, d1, _d2 = start()
+    cloud.run(50)
+    d1.reload(text)
+    assert (cloud.serves(10), d1.list_runs(since=50), len(cloud.takeovers)) == ("d1", runs, 1)
+
+
+def test_a_reload_adds_the_commands_to_a_master_and_removes_them_from_a_demoted_one():
+    cloud, d1, _d2 = start("", ("denied", ""))
+    cloud.run(10)
+    d1.reload(write_instance(200))
+    assert cloud.run(15) == ["d2"]
+    d1.reload(write_instance(200, ""))
+    assert (cloud.run(5), d1.list_codes()) == (["d1"], [])
+
+
+def test_a_reload_terminates_the_command_of_a_removed_instance():
+    cloud, d1, _d2 = start(faults=("hang", ""))
+    cloud.run(5)
+    d1.reload(write_instance(200, "", "W", 81))
+    assert (cloud.serves(2), d1.vrrp.scripts.running) == ("d2", {})
+
+
+@pytest.mark.parametrize("act", [lambda d1: d1.start(), lambda d1: d1.reload(write_instance(200, name="renamed"))])
+def test_a_demotion_outlasts_the_process_and_the_name(act):
+    cloud, d1, _d2 = start(faults=("denied", ""))
+    cloud.run(20)
+    act(d1)
+    assert (cloud.serves(200), d1.list_codes(), len(cloud.takeovers)) == ("d2", ["acquire-yielded"], 2)
+    cloud.run(100)
+    assert cloud.takeovers[2][1] == "d1"
+
+
+@pytest.mark.parametrize(("lines", "runs"), [(COMMANDS, ["verify"]), (ONLY_ACQUIRE, [])])
+def test_a_new_process_does_not_acquire_again(lines, runs):
+    cloud, d1, _d2 = start(lines)
+    cloud.run(50)
+    d1.start()
+    assert (cloud.serves(10), d1.list_runs(since=50)) == ("d1", runs)
+
+
+@pytest.mark.parametrize("record", [None, {"V": 1}, {"V": [{}, {}, 0]}])
+def test_a_new_process_without_a_usable_record_acquires(record):
+    cloud, d1, _d2 = start(ONLY_ACQUIRE)
+    cloud.run(50)
+    d1.memory = "" if record is None else json.dumps(["acquisitions", record], separators=(",", ":"))
+    d1.start()
+    assert (cloud.serves(10), d1.list_runs(since=50)) == ("d1", ["acquire"])
+
+
+def test_failures_add_up_across_processes():
+    cloud, d1, _d2 = start(NOPREEMPT, ("denied", ""))
+    cloud.run(4)
+    for _replacement in range(3):
+        d1.start()
+        cloud.run(2)
+    assert cloud.serves(4) == "d2"
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_after_random_faults_the_provider_sends_to_the_only_master(seed):
+    rng = random.Random(seed)
+    lines = rng.choice((COMMANDS, NOPREEMPT)) + "\n@lvs_agent acquire_timeout 5\n@lvs_agent verify_interval 20"
+    cloud, *directors = start(lines, ("",) * rng.choice((2, 3)), rng.choice(("", LINK)))
+    for _fault in range(12):
+        director = rng.choice(directors)
+        kind = rng.choice(("api", "api", "partition", "power", "process", "reload", "standby", "takeover", "theft"))
+        if kind == "api":
+            director.fault = rng.choice(("", *FAULTS))
+        elif kind == "partition":
+            director.is_cut_off = not director.is_cut_off
+        elif kind == "theft":
+            cloud.target = "elsewhere"
+        elif kind == "reload":
+            director.reload(director.text.replace("/acquire", "/acquire2"))
+        elif kind in ("standby", "takeover"):
+            director.ask(kind, 10)
+        else:
+            if kind == "power":
+                director.cut_power()
+            director.start()
+        cloud.run(rng.choice((0.05, 0.3, 2, 5, 15)))
+    for director in directors:
+        director.fault, director.is_cut_off = "", False
+    cloud.run(60)
+    if not cloud.serves(0):  # a demotion has just ended
+        cloud.run(2)
+    (master,) = (director for director in directors if director.name == cloud.serves(0))
+    assert master.list_codes() == []
+    assert all(one.router.planned is None for director in directors for one in director.vrrp.routers.values())
