@@ -31,6 +31,7 @@ from ..paths import SEARCH_PATH
 from ..system.run_as import Credentials, run_as
 from ..system.signal_numbers import REPORTS
 from ..text import printable
+from .forked import ForkedCall
 from .job import NOT_STARTED, TIMED_OUT, Job, Report, describe_failure
 from .mail import Outbox
 from .output import KEPT_BYTES, Capture, Outputs
@@ -66,7 +67,7 @@ Forbidden = Callable[[str], Optional[str]]
 @dataclass
 class _Running:
     job: Job
-    process: subprocess.Popen[bytes]
+    process: subprocess.Popen[bytes] | ForkedCall
     deadline: float
     capture: Capture | None = None
     limit: float = float("inf")
@@ -198,14 +199,14 @@ class Helper:
             heapq.heappush(self._deadlines, (moment, pid))
 
     def _begin_shutdown(self, seconds: float) -> None:
-        """Prepare the end after the owner has gone: end scripts with `keep` or `ident`, and limit the others."""
+        """Prepare the end after the owner has gone: end scripts with `keep` or `ident`, and limit the rest."""
         self._open = False
         self._outbox.close()
         now = time.monotonic()
         self._end = now + seconds
         for pid, running in self._running.items():
-            alone = not self._queues.has_waiting(running.job.queue)
-            ends = running.job.keep or running.job.ident
+            alone = not (self._queues.has_waiting(running.job.queue) or running.job.call)
+            ends = (running.job.keep or running.job.ident) and not running.job.call
             self._set_deadline(pid, now if ends else self._end if alone else now + _SOON)
 
     def _start(self, job: Job) -> bool:
@@ -213,20 +214,7 @@ class Helper:
         try:
             if job.error:
                 raise OSError(job.error)
-            identity = _identity(job.user, job.group, secure=job.secure)
-            reason = self._forbidden(job.argv[0]) if job.secure and os.geteuid() == 0 and not identity else None
-            if reason is not None:
-                raise PermissionError(f"enable_script_security: {reason}")
-            process = subprocess.Popen(
-                job.argv,
-                stdin=subprocess.DEVNULL,
-                stdout=output,
-                stderr=output,
-                cwd="/",
-                env=environment(os.environ),
-                start_new_session=True,
-                **identity,
-            )
+            process = ForkedCall(job.call, output) if job.call else self._spawn(job, output)
         except (OSError, KeyError, subprocess.SubprocessError) as error:
             self._report_failure(job, f"was not started: {printable(str(error))[:KEPT_BYTES]}")
             self._report_status(job, NOT_STARTED, printable(str(error))[:KEPT_BYTES] if job.capture else "")
@@ -244,6 +232,22 @@ class Helper:
             self._slow_at[process.pid] = time.monotonic() + SLOW_AFTER
         self._set_deadline(process.pid, min(limit, self._end))
         return True
+
+    def _spawn(self, job: Job, output: int) -> subprocess.Popen[bytes]:
+        identity = _identity(job.user, job.group, secure=job.secure)
+        reason = self._forbidden(job.argv[0]) if job.secure and os.geteuid() == 0 and not identity else None
+        if reason is not None:
+            raise PermissionError(f"enable_script_security: {reason}")
+        return subprocess.Popen(
+            job.argv,
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            cwd="/",
+            env=environment(os.environ),
+            start_new_session=True,
+            **identity,
+        )
 
     def _reap(self) -> None:
         """Collect the status of all ended children, without polling the running ones: there may be thousands."""

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 if TYPE_CHECKING:
     from .mail import Mail
@@ -49,6 +49,8 @@ class Job:
     """A reload has added the subject of the queue: wait also for the scripts of removed subjects."""
     cancels: str = ""
     """Terminate the script with this `ident` instead of running one. Its status is TIMED_OUT."""
+    call: Callable[[], str] | None = None
+    """Call this in a fork of the helper (forked.py) instead of running `argv`, which then only names it."""
 
 
 class Report(NamedTuple):

@@ -91,6 +91,7 @@ class Instance:
     accepts: bool = True
     refreshes: bool = False
     commands: Commands | None = None
+    resets_connections: bool = False
 
     @property
     def identity(self) -> tuple[object, ...]:
@@ -293,6 +294,7 @@ def _instance(
         refreshes=plan_garp.refreshes(document, block),
         accepts=effective.accept(document, block),
         commands=plan_commands(document, block),
+        resets_connections=bool(block.reset_connections),
     )
 
 

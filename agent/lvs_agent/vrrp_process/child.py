@@ -119,6 +119,7 @@ def run(
             *problems.find(routers),
             *routers.last_resort.list_problems(),
             *routers.acquisitions.list_problems(),
+            *routers.resets.list_problems(),
             *routers.notices.notifier.list_problems(),
             *left_out,
         ],

@@ -53,6 +53,7 @@ from .notices import Notices
 from .packet_filter import TRACKED_AS, Filter
 from .refresh import Refresh
 from .repairs import Repairs
+from .resets import Resets
 from .returning import Returning
 from .sockets import AdvertSockets
 from .static_objects import StaticObjects
@@ -139,6 +140,7 @@ class Routers:
                 self._on_demotion,
             ),
         )
+        self.resets = Resets(self.routers, self._start_job)
         self.acquisitions.on_change = self.continuity.save_soon
         self.continuity.before_save = self.acquisitions.keep_record
         self._gathering = False  # whether changed verdicts are being collected
@@ -562,6 +564,8 @@ class Routers:
         for each in moved:
             self.routers[each].moved(before[each].state)
             self.acquisitions.on_moved(self.routers[each], before[each].state, resumed=isinstance(event, Resume))
+            if before[each].state is State.MASTER:
+                self.resets.on_left_master(each)
             self.overheard.pop(each, None)
             if before[each].state in (State.INIT, State.FAULT):
                 self._announce_source(each, 2, self.loop.now())
@@ -654,6 +658,7 @@ class Routers:
             self._watch_scripts()
         try:
             results = self.acquisitions.take_results(self.scripts.results(), self.scripts.outputs)
+            results = self.resets.take_results(results, self.scripts.outputs)
             self.tracking.ended(self.filter.ended(results), self.scripts.outputs)
         except EOFError:
             log.error("the helper that runs scripts died; starting another")

@@ -150,6 +150,13 @@ CODES = (
         "repair the command, and try it with `lvs-agent takeover`",
     ),
     Code(
+        "reset-failed",
+        WARNING,
+        Source.AGENT,
+        "`reset_connections` failed when the VIPs last left this director, so clients may have waited.",
+        "repair the cause that the message names; the next move tries again",
+    ),
+    Code(
         "address-in-use",
         ERROR,
         Source.PLAY | Source.PREFLIGHT,

@@ -86,6 +86,7 @@ def check(
         by_level["error"] += takeover_actions.list_refusals(reading.document, replaced.notifying, file)
         by_level["error"] += agent_checks.list_refusals(reading.document, replaced.servers, file)
         by_level["warning"] += agent_checks.list_warnings(reading.document, file)
+        by_level["warning"] += takeover_actions.list_warnings(reading.document, file)
     # The servers of a description share their check, so one mistake has the same place for each of them.
     errors, warnings = (list(dict.fromkeys(by_level[level])) for level in ("error", "warning"))
     return CheckResult(errors, warnings, None if errors else reading.document)

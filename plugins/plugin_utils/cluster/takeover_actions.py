@@ -19,3 +19,13 @@ def list_refusals(document: model.Document, replaced: frozenset[str], file: str)
         for block in document.vrrp_instances
         if block.acquire is not None and block.name not in replaced
     ]
+
+
+def list_warnings(document: model.Document, file: str) -> list[str]:
+    """A warning for each `reset_connections`."""
+    return [
+        f"{file}: warning[agent-only]: keepalived ignores reset_connections, so idle clients of {block.name} do not"
+        " notice a move\n  help: use director_engine: agent, or take reset_connections away"
+        for block in document.vrrp_instances
+        if block.reset_connections
+    ]

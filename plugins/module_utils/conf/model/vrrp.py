@@ -196,6 +196,9 @@ class VrrpInstance(Declared):
     verify_interval: float | None = key(
         Seconds(0.1, 86400), "seconds between two runs of verify", default=VERIFY_INTERVAL, agent=True
     )
+    reset_connections: bool | None = key(
+        Flag(), "reset the TCP connections to this host's own programs when the VIPs leave it", agent=True
+    )
     smtp_alert: bool | None = key(OnOff(), "mail at every change")
     notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
     lvs_sync_daemon_interface: str | None = key(

@@ -42,6 +42,7 @@ def _obstacle(instance: model.VrrpInstance) -> str:
         ("a MAC address or interface of its own", instance.use_vmac or instance.use_ipvlan or instance.use_vmac_addr),
         ("priority 255, the owner of the addresses", effective.priority(instance) == 255),
         ("acquire, which directs all clients to the master", instance.acquire is not None),
+        ("reset_connections, because no VIP moves", instance.reset_connections),
         ("an instance without an interface", instance.interface is None),
         ("an instance without addresses", not every),
     )

@@ -1,0 +1,72 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The messages that end the TCP connections of an address which has left this host. Pure.
+
+Without the address the kernel sends no reset, and the sequence numbers that a reset needs are not public. So the client
+gets a SYN-ACK, which it answers with an ACK whatever the numbers are (RFC 5961 4.2). That ACK reaches the new master,
+whose kernel resets the connection (RFC 9293 3.5.2). Pacemaker's portblock does this with a "tickle ACK"; unlike that,
+a SYN-ACK also passes Linux's connection tracking. sock_diag(7) lists and destroys the local sockets.
+"""
+
+from __future__ import annotations
+
+import struct
+from socket import AF_INET, AF_INET6, IPPROTO_TCP
+from typing import NamedTuple
+
+from ..network import checksum
+
+SOCK_DIAG_BY_FAMILY, SOCK_DESTROY = 20, 21
+_STATES = sum(1 << state for state in (1, 2, 3, 4, 5, 8, 9, 11))
+"""All of tcp_states.h but TIME_WAIT, CLOSE and LISTEN."""
+_REQUEST = struct.Struct("=BBxxI48s")  # inet_diag_req_v2: family, protocol, states, inet_diag_sockid
+_IDENTITY = struct.Struct("!HH16s16s4s8x")  # inet_diag_sockid: ports, addresses, interface, cookie
+_MAPPED = bytes(10) + b"\xff\xff"
+_TCP = struct.Struct("!HHIIBBHHH")
+_SYN_ACK = 0x12
+
+
+class Connection(NamedTuple):
+    """A local TCP socket. The addresses are packed, and have four bytes also if an IPv6 socket carries IPv4."""
+
+    address: bytes
+    port: int
+    peer: bytes
+    peer_port: int
+    interface: int
+    """The index of the interface or VRF to which it is bound, or 0."""
+    request: bytes
+    """The body of a request that concerns only this socket."""
+
+
+def encode_dump(family: int) -> bytes:
+    """Return the body of the request that lists the TCP connections of an address family."""
+    return _REQUEST.pack(family, IPPROTO_TCP, _STATES, b"")
+
+
+def parse_connection(body: memoryview) -> Connection:
+    """Read an inet_diag_msg."""
+    family, identity = body[0], bytes(body[4 : 4 + _IDENTITY.size])
+    port, peer_port, address, peer, interface = _IDENTITY.unpack(identity)
+    if family == AF_INET:
+        address, peer = address[:4], peer[:4]
+    elif address.startswith(_MAPPED):
+        address, peer = address[12:], peer[12:]
+    request = _REQUEST.pack(family, IPPROTO_TCP, _STATES, identity)
+    return Connection(address, port, peer, peer_port, struct.unpack("=I", interface)[0], request)
+
+
+def find_family(address: bytes) -> int:
+    """Return the address family of a packed address."""
+    return AF_INET if len(address) == 4 else AF_INET6
+
+
+def encode_tickle(connection: Connection) -> bytes:
+    """Return the TCP segment that makes the peer send an ACK."""
+
+    def pack(total: int) -> bytes:
+        return _TCP.pack(connection.port, connection.peer_port, 0, 0, _TCP.size << 2, _SYN_ACK, 1024, total, 0)
+
+    # the pseudo headers of IPv4 and IPv6 have the same sum
+    pseudo_header = connection.address + connection.peer + struct.pack("!HH", IPPROTO_TCP, _TCP.size)
+    return pack(checksum(pseudo_header + pack(0)))

@@ -1,0 +1,146 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Resets the TCP connections of addresses that have left this host. It takes seconds, so it needs a process of its own.
+
+connections.py has the method. It needs no SOCK_DESTROY; with that, the local programs learn of the end too.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import logging
+import os
+import socket
+import time
+from collections.abc import Iterator, Sequence
+
+from ..system import netlink
+from . import connections as wire
+from .connections import Connection
+
+log = logging.getLogger("lvs-agent")
+
+ROUNDS = (0.0, 0.55, 1.1, 1.65, 2.2, 2.75, 3.3, 4.5, 6.0, 10.0, 20.0, 30.0)
+"""Seconds at which the clients are tickled: there may be no new master yet. Linux answers one in 0.5 s at most."""
+BURST, BURST_PAUSE = 50, 0.001
+"""Packets that are sent together, and the seconds after them."""
+_NETLINK_SOCK_DIAG, _RTM_GETADDR, _IFA_ADDRESS, _IFA_LOCAL = 4, 22, 1, 2
+_IFADDRMSG_SIZE = 8
+_IPV6_TRANSPARENT, _SO_SNDBUFFORCE, _SO_BINDTOIFINDEX = 75, 32, 62
+_SEND_BUFFER = 16 << 20
+"""Packets for a client that does not answer ARP stay in it for seconds."""
+
+
+def reset_connections(name: str, addresses: frozenset[bytes]) -> str:
+    """Reset the connections of those packed addresses that this host no longer has; return what failed, or "".
+
+    name: the instance, for the log.
+    """
+    try:
+        listed = [connection for connection in _list_connections() if connection.address in addresses]
+    except OSError as error:
+        return f"the kernel does not list the connections (module tcp_diag): {error.strerror}"
+    # Only now, so that no connection is listed that was opened after its address had come back.
+    present = _list_addresses()
+    stranded = [connection for connection in listed if connection.address not in present]
+    if not stranded:
+        return ""
+    log.info("(%s) resets %d connections", name, len(stranded))
+    start = time.monotonic()
+    failure = _tickle(stranded)
+    refusal = _destroy(stranded)
+    if refusal:
+        log.warning("(%s) only the clients are told, and the local sockets stay until they time out: %s", name, refusal)
+    for offset in ROUNDS[1:]:
+        time.sleep(max(0.0, start + offset - time.monotonic()))
+        present = _list_addresses()
+        error_text = _tickle(stranded)
+        if not error_text:
+            failure = ""
+        # The last round was for a VIP that is back: this host has reset the connections whose sockets are destroyed.
+        stranded = [connection for connection in stranded if connection.address not in present]
+        if not stranded:
+            break
+    return failure
+
+
+def _ask(channel: socket.socket, kind: int, flags: int, body: bytes) -> Iterator[memoryview]:
+    """Yield the bodies of the kernel's response. Raises OSError."""
+    channel.send(netlink.frame(kind, netlink.REQUEST | flags, 1, body))
+    status = None
+    while status is None:
+        bodies, status = netlink.answers(channel.recv(1 << 16), 1)
+        yield from bodies
+    if status:
+        raise OSError(status, os.strerror(status))
+
+
+def _list_connections() -> Iterator[Connection]:
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, _NETLINK_SOCK_DIAG) as channel:
+        for family in (socket.AF_INET, socket.AF_INET6):
+            for body in _ask(channel, wire.SOCK_DIAG_BY_FAMILY, netlink.DUMP, wire.encode_dump(family)):
+                yield wire.parse_connection(body)
+
+
+def _list_addresses() -> set[bytes]:
+    addresses = set()
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as channel:
+        for body in _ask(channel, _RTM_GETADDR, netlink.DUMP, bytes(_IFADDRMSG_SIZE)):
+            attributes = netlink.attributes(body[_IFADDRMSG_SIZE:])
+            addresses.add(bytes(attributes.get(_IFA_LOCAL) or attributes.get(_IFA_ADDRESS, b"")))
+    return addresses
+
+
+def _destroy(connections: Sequence[Connection]) -> str:
+    """Abort the local sockets; return why that is not possible, or ""."""
+    refusal = ""
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, _NETLINK_SOCK_DIAG) as channel:
+        for connection in connections:
+            try:
+                list(_ask(channel, wire.SOCK_DESTROY, netlink.ACK, connection.request))
+            except OSError as error:
+                if error.errno == errno.EOPNOTSUPP:
+                    return "this kernel has no SOCK_DESTROY (CONFIG_INET_DIAG_DESTROY)"
+                if error.errno not in (errno.ENOENT, errno.ESTALE):  # it has ended meanwhile
+                    refusal = f"SOCK_DESTROY: {error.strerror}"
+    return refusal
+
+
+def _tickle(connections: Sequence[Connection]) -> str:
+    """Send a segment to each client; return the error if none could be sent, or ""."""
+    senders: dict[tuple[bytes, int], socket.socket] = {}
+    failure, sent = "", 0
+    with contextlib.ExitStack() as stack:
+        for number, connection in enumerate(connections, 1):
+            source = connection.address, connection.interface
+            try:
+                if source not in senders:
+                    senders[source] = stack.enter_context(_open_sender(*source))
+                peer = socket.inet_ntop(wire.find_family(connection.peer), connection.peer)
+                senders[source].sendto(wire.encode_tickle(connection), (peer, 0))
+                sent += 1
+            except OSError as error:
+                failure = f"no packet can be sent to the clients: {error.strerror}"
+            if number % BURST == 0:
+                time.sleep(BURST_PAUSE)
+    return "" if sent else failure
+
+
+def _open_sender(address: bytes, interface: int) -> socket.socket:
+    """Open a raw socket that sends from an address which this host does not have."""
+    family = wire.find_family(address)
+    with contextlib.ExitStack() as stack:
+        sender = stack.enter_context(socket.socket(family, socket.SOCK_RAW, socket.IPPROTO_TCP))
+        if family == socket.AF_INET:
+            sender.setsockopt(socket.IPPROTO_IP, socket.IP_TRANSPARENT, 1)
+        else:
+            sender.setsockopt(socket.IPPROTO_IPV6, _IPV6_TRANSPARENT, 1)
+        if interface:
+            sender.setsockopt(socket.SOL_SOCKET, _SO_BINDTOIFINDEX, interface)
+        with contextlib.suppress(PermissionError):  # in a user namespace
+            sender.setsockopt(socket.SOL_SOCKET, _SO_SNDBUFFORCE, _SEND_BUFFER)
+        sender.bind((socket.inet_ntop(family, address), 0))
+        sender.setblocking(False)
+        stack.pop_all()
+    return sender
