@@ -145,6 +145,7 @@ tiers:
   tests/unit/test_laws.py: {test_no_*_in_a_circle: ci}
 
   tests/scenarios: quick
+  tests/scenarios/test_acquire.py: {test_if_all_fail_*: ci, test_a_broken_director_*: ci, test_after_random_faults_*: ci}
   tests/scenarios/test_cluster.py:
     "*": ci
     test_a_schedule_that_revealed_a_fault: quick
@@ -232,6 +233,10 @@ tiers:
     test_an_edit_by_hand_is_shown_and_can_be_restored: all
     test_a_rerun_after_an_interruption_ends_on_one_revision: all
 
+  tests/lab/vrrp/test_acquire.py: {"*": all, test_a_hanging_command_*: ci}
+  tests/lab/vrrp/test_reset_connections.py:
+    "*": all
+    test_waiting_clients_*[standby]: ci
   tests/lab/vrrp/test_vrrp_devices.py: all
   tests/lab/vrrp/test_vrrp_link.py: quick
   tests/lab/vrrp/test_vrrp_tracking.py: quick

@@ -14,10 +14,13 @@ import os
 import socket
 import time
 from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
 
 from ..system import netlink
 from . import connections as wire
-from .connections import Connection
+
+if TYPE_CHECKING:
+    from .connections import Connection
 
 log = logging.getLogger("lvs-agent")
 

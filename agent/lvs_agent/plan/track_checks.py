@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
 
+from ..checks.outcome import NO_ROW
+from ..checks.protocols.http import describe_status
 from ..checks.protocols.mysql import MysqlCheck
 from ..checks.protocols.pgsql import PgsqlCheck
 from .checkers import Real, checks_of, unsupported_settings
@@ -63,7 +65,8 @@ class TrackCheck:
     rise: int
     fall: int
     init_fail: bool
-    no_row_is_standby: bool = False
+    standby_texts: frozenset[str] = frozenset()
+    """The failures by which a condition says that this host is a working standby."""
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
@@ -75,10 +78,19 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             block.rise or 1,
             block.fall or 1,
             bool(block.init_fail),
-            bool(block.no_row_is_standby),
+            _list_standby_texts(block),
         )
         for block in track_check.list_tracked_checks(document)
     }
+
+
+def _list_standby_texts(block: model.VrrpTrackCheck) -> frozenset[str]:
+    texts = {NO_ROW.text} if block.no_row_is_standby else set()
+    if block.standby_status:
+        for check in block.checks:
+            for url in getattr(check, "urls", ()):
+                texts.add(describe_status(url.path or "/", block.standby_status))
+    return frozenset(texts)
 
 
 def list_tracked_services(document: model.Document) -> frozenset[str]:

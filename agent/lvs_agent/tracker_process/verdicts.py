@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..checks.outcome import NO_ROW
 from ..memory import match_predecessors
 from ..vrrp import track
 
@@ -95,12 +94,13 @@ class Verdicts:
         )
 
     def list_standbys(self) -> frozenset[str]:
-        """The checks with no_row_is_standby that are down only because a query gives no row."""
-        return frozenset(name for name, plan in self._plans.items() if plan.no_row_is_standby and self._lacks_row(name))
+        """The checks that are down only by the answer of a standby: no_row_is_standby, standby_status."""
+        return frozenset(name for name in self._plans if self._is_standby(name))
 
-    def _lacks_row(self, name: str) -> bool:
+    def _is_standby(self, name: str) -> bool:
         results = (self._results[name, each] for each in self._plans[name].conditions)
-        return {each.text for each in results if not each.score.verdict} == {NO_ROW.text}
+        failures = {each.text for each in results if not each.score.verdict}
+        return bool(failures) and failures <= self._plans[name].standby_texts
 
     def describe(self, name: str) -> str:
         """The last result of each condition."""

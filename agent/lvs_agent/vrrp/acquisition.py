@@ -23,6 +23,8 @@ TENURE = (30.0, 600.0)
 """Seconds for which a master that was demoted before it took over keeps the VIPs although it fails."""
 DEMOTION = (300.0, 86400.0)
 """Seconds for which a director keeps the lowest priority after it has failed as master."""
+REST = 600.0
+"""Seconds after which a demoted director outranks those that failed later, so that each of three gets its turn."""
 RECHECK_INTERVAL = 5.0
 """Seconds between two runs of `verify` while a command of another master may still take effect."""
 RESULT_GRACE = 5.0
@@ -57,7 +59,7 @@ class Event(enum.Enum):
 
 
 class Effect(enum.Enum):
-    """What the VRRP process has to do. The priority follows `Acquisition.is_demoted`."""
+    """What the VRRP process has to do. The priority follows `Acquisition.priority_limit`."""
 
     ACQUIRE = "start acquire"
     VERIFY = "start verify"
@@ -68,7 +70,7 @@ class Effect(enum.Enum):
 
 @dataclass(frozen=True)
 class Settings:
-    """timeout: seconds for one command. interval: seconds between two checks. attempts: failed ones before it yields."""
+    """timeout: seconds for one command. interval: seconds between checks. attempts: failed ones before it yields."""
 
     has_verify: bool
     timeout: float
@@ -91,12 +93,22 @@ class Acquisition:
     is_demoted: bool = False
     demoted_until: float = 0.0
     """The end of the demotion of a director that is not master. That of a master ends only by a success."""
+    rests_until: float = 0.0
+    is_rested: bool = False
+    """It is demoted, and has not failed for REST seconds."""
     stays_until: float = 0.0
     """No offer is made before."""
     contested_until: float = 0.0
     """Until then a command of another master may take effect."""
     started_at: float = 0.0
     """When the latest command started."""
+
+    @property
+    def priority_limit(self) -> int | None:
+        """The highest priority that it may have, None without a limit."""
+        if not self.is_demoted:
+            return None
+        return 2 if self.is_rested else 1
 
 
 Step = tuple[Acquisition, tuple[Effect, ...]]
@@ -156,23 +168,25 @@ def _close_term(before: Acquisition, now: float) -> Acquisition:
     if not (before.is_demoted and before.failures):  # a term without a result, as after a tie, proves nothing
         return after
     terms = before.failed_terms + 1
-    return replace(after, failed_terms=terms, demoted_until=now + back_off(DEMOTION, terms))
+    return replace(after, failed_terms=terms, demoted_until=now + back_off(DEMOTION, terms), rests_until=now + REST)
 
 
-def _rest(before: Acquisition, _settings: Settings, _now: float) -> Step:
-    return replace(before, state=State.IDLE, wake_at=before.demoted_until if before.is_demoted else None), ()
+def _idle(before: Acquisition, _settings: Settings, _now: float) -> Step:
+    wake_at = before.demoted_until if before.is_rested else min(before.demoted_until, before.rests_until)
+    return replace(before, state=State.IDLE, wake_at=wake_at if before.is_demoted else None), ()
 
 
 def _leave(before: Acquisition, settings: Settings, now: float) -> Step:
-    return _rest(_close_term(before, now), settings, now)
+    return _idle(_close_term(before, now), settings, now)
 
 
 def _cancel(before: Acquisition, _settings: Settings, now: float) -> Step:
     return replace(_close_term(before, now), state=State.CANCELLING), (Effect.CANCEL,)
 
 
-def _end_demotion(before: Acquisition, _settings: Settings, _now: float) -> Step:
-    return replace(before, is_demoted=False, wake_at=None), ()
+def _relax_demotion(before: Acquisition, settings: Settings, now: float) -> Step:
+    is_demoted = before.is_demoted and now < before.demoted_until
+    return _idle(replace(before, is_demoted=is_demoted, is_rested=is_demoted), settings, now)
 
 
 def _restart(before: Acquisition, _settings: Settings, _now: float) -> Step:
@@ -196,7 +210,8 @@ def _succeed(before: Acquisition, settings: Settings, now: float) -> Step:
 def _fail(before: Acquisition, settings: Settings, now: float) -> Step:
     """An attempt ended without a success."""
     failures = before.failures + 1
-    after = replace(before, state=State.FAILED, failures=failures, wake_at=now + back_off(RETRY_DELAY, failures))
+    wake_at = now + back_off(RETRY_DELAY, failures)
+    after = replace(before, state=State.FAILED, failures=failures, is_rested=False, wake_at=wake_at)
     if before.is_verified or failures < settings.attempts or now < before.stays_until:
         return after, ()
     return replace(after, is_demoted=True), (Effect.OFFER,)
@@ -256,7 +271,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.IDLE, Event.SUCCEEDED): _ignore,
     (State.IDLE, Event.DENIED): _ignore,
     (State.IDLE, Event.BROKE): _ignore,
-    (State.IDLE, Event.TIMER): _end_demotion,
+    (State.IDLE, Event.TIMER): _relax_demotion,
     (State.ACQUIRING, Event.BECAME_MASTER): _ignore,
     (State.ACQUIRING, Event.RESUMED): _ignore,
     (State.ACQUIRING, Event.LEFT_MASTER): _cancel,
@@ -307,10 +322,10 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.CANCELLING, Event.LEFT_MASTER): _ignore,
     (State.CANCELLING, Event.RIVAL_HEARD): _ignore,
     (State.CANCELLING, Event.CHANGED): _ignore,
-    (State.CANCELLING, Event.SUCCEEDED): _rest,
-    (State.CANCELLING, Event.DENIED): _rest,
-    (State.CANCELLING, Event.BROKE): _rest,
-    (State.CANCELLING, Event.TIMER): _abandon(_rest),
+    (State.CANCELLING, Event.SUCCEEDED): _idle,
+    (State.CANCELLING, Event.DENIED): _idle,
+    (State.CANCELLING, Event.BROKE): _idle,
+    (State.CANCELLING, Event.TIMER): _abandon(_idle),
     (State.RESTARTING, Event.BECAME_MASTER): _ignore,
     (State.RESTARTING, Event.RESUMED): _ignore,
     (State.RESTARTING, Event.LEFT_MASTER): _cancel,

@@ -46,6 +46,8 @@ _REMEMBERED = (
     "failed_terms",
     "is_demoted",
     "demoted_until",
+    "rests_until",
+    "is_rested",
     "stays_until",
     "contested_until",
 )
@@ -65,7 +67,7 @@ class Ports:
     """Whether an operator's request holds for an instance."""
     start: Callable[[Job], None]
     on_demotion: Callable[[str], None]
-    """Called with an instance whose demotion has begun or ended."""
+    """Called with an instance whose demotion has begun, changed or ended."""
 
 
 @dataclass(eq=False)
@@ -120,8 +122,8 @@ class Acquisitions:
         self._subjects: dict[VirtualRouter, _Subject] = {}
         self._numbers = itertools.count()
         self._offering: set[VirtualRouter] = set()
-        self.demoted: set[VirtualRouter] = set()
-        """The routers that have the lowest priority."""
+        self.demoted: dict[VirtualRouter, int] = {}
+        """The demoted routers, each with the highest priority that it may have."""
         self.on_change: Callable[[], None] = lambda: None
         """Called when the memory has to be saved."""
 
@@ -165,7 +167,7 @@ class Acquisitions:
 
     def limit(self, router: VirtualRouter, priority: int) -> int:
         """Return the priority that a router may have."""
-        return STANDBY if router in self.demoted else priority
+        return min(priority, self.demoted.get(router, priority))
 
     # events
 
@@ -222,7 +224,7 @@ class Acquisitions:
             log.info("(%s) has acquired its addresses", subject.name)
         for effect in effects:
             self._execute(subject, effect)
-        if before.is_demoted != after.is_demoted:
+        if before.priority_limit != after.priority_limit:
             self._publish()
         elif any(getattr(before, key) != getattr(after, key) for key in _REMEMBERED):
             self.on_change()
@@ -288,13 +290,13 @@ class Acquisitions:
 
     def _publish(self) -> None:
         """Apply the demotions to the priorities. The addresses of an owner are the host's own, and cannot move."""
-        before, self.demoted = self.demoted, set()
+        before, self.demoted = self.demoted, {}
         for subject in self._subjects.values():
-            group = self._list_members(subject.name)
-            if subject.acquisition.is_demoted and all(one.plan.settings.priority != OWNER for one in group):
-                self.demoted.update(group)
+            group, limit = self._list_members(subject.name), subject.acquisition.priority_limit
+            if limit is not None and all(one.plan.settings.priority != OWNER for one in group):
+                self.demoted.update({one: min(limit, self.demoted.get(one, limit)) for one in group})
         for name, router in list(self._ports.routers.items()):
-            if (router in before) != (router in self.demoted):
+            if before.get(router) != self.demoted.get(router):
                 self._ports.on_demotion(name)
         self.on_change()
 
@@ -334,14 +336,14 @@ class Acquisitions:
             if subject.router.router.state is not State.MASTER:
                 if is_demoted:
                     left = max(0.0, acquisition.demoted_until - self._loop.now())
-                    text = f"({name}) failed to acquire its VIPs as master ({errors}): priority 1 for {left:.0f} s more"
+                    text = f"({name}) failed to acquire its VIPs as master ({errors}): demoted for {left:.0f} s more"
                     yield make_finding("acquire-yielded", name, text)
             elif acquisition.failures and acquisition.is_verified:
                 text = f"({name}) cannot tell whether its VIPs still lead here ({errors}); it stays MASTER"
                 yield make_finding("acquire-unverified", name, text)
             elif acquisition.failures or is_demoted:
                 text = f"({name}) is MASTER and has not acquired its VIPs ({errors}); it tries again"
-                yield make_finding("acquire-failed", name, text + (", and has priority 1" if is_demoted else ""))
+                yield make_finding("acquire-failed", name, text + (", and yields to any other" if is_demoted else ""))
 
 
 def _join_errors(subject: _Subject) -> str:

@@ -183,7 +183,7 @@ CODES = (
         "notify-script-left-out",
         WARNING,
         Source.AGENT,
-        "A notify, quorum, FIFO, acquire or verify script was missing, not executable or insecure when the file was loaded.",
+        "A notify, quorum, FIFO, acquire or verify script was missing, not executable or insecure at loading.",
         "install the script or correct its permissions, and reload",
     ),
     Code(

@@ -146,7 +146,7 @@ CODES = (
         "acquire-yielded",
         WARNING,
         Source.AGENT,
-        "This director yielded because its `acquire` command kept failing, and has priority 1 for a time.",
+        "This director yielded because its `acquire` command kept failing, and has a low priority for a time.",
         "repair the command, and try it with `lvs-agent takeover`",
     ),
     Code(

@@ -10,6 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs
 
 from lvs_agent.checks.outcome import NO_ROW
+from lvs_agent.checks.protocols import http
 from lvs_agent.plan import track_checks
 from lvs_agent.tracker_process.units_io import object_path
 from lvs_agent.tracker_process.verdicts import SILENCE_LIMIT, Verdicts
@@ -177,3 +178,29 @@ def test_the_object_path_is_the_one_of_systemd():
 def test_failing_is_the_verdict_that_costs_priority(kind, weight, reverse, failing):
     each = track.Tracked(kind, "x", weight, reverse)
     assert [verdict for verdict in (None, 0, 1) if track.is_failing(each, verdict)] == failing
+
+
+@pytest.mark.parametrize(
+    ("option", "status", "port_is_open", "standby"),
+    [
+        ("standby_status 503", 503, True, True),
+        ("standby_status 503", 503, False, False),
+        ("standby_status 503", 500, True, False),
+        ("standby_status 503", 200, True, False),
+        ("interval 1", 503, True, False),
+    ],
+)
+def test_a_standby_fails_only_by_its_http_status(option, status, port_is_open, standby):
+    reading = conf.read(text(f"{option}\nHTTP_GET {{\nconnect_port 1\nurl {{\npath /primary\n}}\n}}\n{TCP}"), "f")
+    assert not reading.findings
+    plans, verdicts = track_checks.plan(reading.document), Verdicts({})
+    verdicts.configure(plans, 0.0)
+    request, port = sorted(plans["web"].conditions, key=lambda condition: condition.label)
+    outcome = http.evaluate_response(http.Url("/primary"), status, "", b"")
+    verdicts.record("web", request, outcome.text, 0.0, success=outcome.ok)
+    verdicts.record("web", port, "some result", 0.0, success=port_is_open)
+    assert ("web" in verdicts.list_standbys()) is standby
+
+
+def test_a_standby_status_needs_a_request():
+    assert [each.code for each in conf.read(text(f"standby_status 503\n{TCP}"), "f").findings] == ["useless-option"]

@@ -180,6 +180,7 @@ def test_no_secret_is_public() -> None:
     routers = vrrp(state="FAULT", faults=["script x"])
     routers["instances"]["WEB"]["tracked"][0].update(last="exit status 1", output="hunter4")
     routers["tracking"] = {"check c": {"last": "/?key=hunter5: HTTP status code 500"}}
+    routers["acquisitions"] = {"WEB": {"last": "acquire exited with status 1", "output": "hunter9"}}
     answers = ("530 xhunter2-hunter3x", "530 cut off: hunter2-hun", "/a?hunter6: HTTP status code 200")
     refusal = [each.render() for each in conf.read("@lvs_agent hunter7\n", "a.conf").findings]
     kept = make_finding("new", "", "something new")

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import pickle
 import pwd
@@ -286,3 +287,26 @@ def test_thousands_of_scripts_take_thousands_of_steps(monkeypatch) -> None:
         instance._running[pid] = helper._Running(Job(("x",)), process, float("inf"))
     instance._reap()
     assert (len(looked), len(instance._running)) == (1000, 2000)
+
+
+def test_a_cancelled_script_is_ended_and_no_other(scripts: Scripts) -> None:
+    scripts.start(Job(("/bin/sleep", "60"), ident="unwanted"))
+    scripts.start(Job(("/bin/sleep", "0.1"), ident="wanted"))
+    scripts.start(Job((), cancels="unwanted"))
+    scripts.start(Job((), cancels="unknown"))
+    assert results(scripts, 2) == [("unwanted", TIMED_OUT), ("wanted", 0)]
+
+
+@pytest.mark.parametrize(
+    ("call", "status", "output"),
+    [
+        (str, 0, ""),
+        (functools.partial(str, "no route"), 1, "no route"),
+        (functools.partial(os.close, -1), 1, "OSError(9, 'Bad file descriptor')"),
+        (signal.pause, TIMED_OUT, ""),
+    ],
+)
+def test_a_call_is_run_like_a_script(scripts: Scripts, call, status, output) -> None:
+    timeout = 0.05 if status == TIMED_OUT else 0.0
+    scripts.start(Job(("call",), timeout=timeout, ident="x", capture=True, call=call))
+    assert (results(scripts, 1), scripts.outputs) == ([("x", status)], {"x": output})

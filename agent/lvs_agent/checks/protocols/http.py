@@ -268,7 +268,7 @@ def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcom
         if low <= status <= high:
             break
     else:
-        return Outcome(False, f"{url.path}: HTTP status code {status}" if status else f"{url.path}: answer is not HTTP")
+        return Outcome(False, describe_status(url.path, status) if status else f"{url.path}: answer is not HTTP")
     if url.digest and digest != url.digest.lower():
         return Outcome(False, f"{url.path}: MD5 digest is {digest}")
     fault = url.match.find_mismatch(body) if url.match is not None else ""
@@ -279,4 +279,9 @@ def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcom
 
 @lru_cache(maxsize=256)
 def _success(path: str, status: int) -> Outcome:
-    return Outcome(True, f"{path}: HTTP status code {status}")
+    return Outcome(True, describe_status(path, status))
+
+
+def describe_status(path: str, status: int) -> str:
+    """Return the text of an outcome that only the status code has decided."""
+    return f"{path}: HTTP status code {status}"

@@ -55,6 +55,7 @@ class VrrpTrackCheck(Declared):
     no_row_is_standby: bool | None = key(
         Flag(), "a database whose query gives no row is a standby: its FAULT is no problem while there is a master"
     )
+    standby_status: int | None = key(Int(100, 599), "the same for a server that responds with this HTTP status")
     checks: tuple[Declared, ...] = key(Checks(), "health checks, by default of 127.0.0.1", many=True)
 
 

@@ -59,6 +59,9 @@ def conditions_are_usable(context: RuleContext) -> None:
             message = "no_row_is_standby needs a query"
             help_text = "add a PGSQL_CHECK or MYSQL_CHECK with a request"
             context.warning("useless-option", message, block, "no_row_is_standby", help_text=help_text, word=0)
+        if block.standby_status and not any(isinstance(check, model.HttpGet) for check in block.checks):
+            message, help_text = "standby_status needs a request", "add an HTTP_GET or SSL_GET"
+            context.warning("useless-option", message, block, "standby_status", help_text=help_text, word=0)
         for check in block.checks:
             _check_fits(context, check)
         for rule in _CHECK_RULES:
