@@ -36,7 +36,7 @@ them on to the children that subscribe to them:
     vrrp -> peers          Returning, TakingOver, Released
     peers -> vrrp          Returned, ExtendReturn, GiveWay, Advertise, Announce, MayYield, HandedOver
     vrrp <-> peers         the reports of shares/fallback.py, on a line of their own (ipc/direct_io.py)
-    peers <-> checker      AskSettled; Settled
+    peers <-> checker      AskSettled, PeerLedger; Settled, the fact OwnLedger
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform
 """
 

@@ -453,3 +453,4 @@ class Response(TypedDict, total=False):
     status: Status
     drains: list[Drain]
     weights: list[Weight]
+    ledger: Mapping[str, object]

@@ -29,6 +29,7 @@ from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, TIMEOUTS, Checker, has_quorum
 from .group_marks_io import GroupMarks
 from .history import History
 from .host_settings_io import list_lost_settings, list_stuck_clients
+from .ledger_keeper import LedgerKeeper
 from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
@@ -84,6 +85,7 @@ def run(
     names = NameFilter(lambda: checker.plan.services)
     logging.getLogger("checker").addFilter(names)
     marks = GroupMarks(loop)
+    keeper = LedgerKeeper(checker, channel.send)
     left_out = list_left_out(document, checker.document)
 
     def send_event(event: StateEvent) -> None:
@@ -102,9 +104,13 @@ def run(
 
     def answer(request: messages.Request) -> None:
         if request.kind == "weight":
-            response = checker.weights.handle_request(request.words, checker.plan.services.values())
+            response = keeper.handle_weight(request.words)
+        elif request.kind == "drain":
+            response = keeper.handle_drain(request.words)
+        elif request.kind == "ledger":
+            response = keeper.handle_ledger(*request.words)
         else:
-            response = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
+            response = checker.announce(*request.words)
         channel.send(messages.Answer(request.number, response))
 
     def answer_settled(question: messages.AskSettled) -> None:
@@ -129,11 +135,13 @@ def run(
             *list_stuck_clients(checker.document, checker.plan.services, checker.states),
             *checker.notices.notifier.list_problems(),
             *marks.list_problems(),
+            *keeper.list_problems(),
             *left_out,
         ],
         handlers={
             messages.Journal: lambda message: checker.open_journals(message.path),
             messages.Request: answer,
+            messages.PeerLedger: keeper.on_peer_ledger,
             messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
             messages.AskSettled: answer_settled,
             messages.AskQuorums: lambda message: channel.send(
@@ -146,12 +154,14 @@ def run(
     )
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
     checker.start(resume, memory_io.open_memory(channel.handover_path, "checker"))
+    keeper.open()
     Supervision(loop, scripts, checker.notices.notifier)
     marks.configure(document, checker.plan.services.values())
     channel.send(messages.States(checker.handover()))
     freeze_heap()
     channel.send(messages.Ready())
     loop.run()
+    keeper.close()
     checker.stop()
     marks.remove()
     scripts.close()

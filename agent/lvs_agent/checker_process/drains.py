@@ -106,6 +106,10 @@ class Drains:
     def _on_deadline(self, _now: float) -> None:
         self._replace_drains(self.drains, self.files)
 
+    def adopt(self, drains: tuple[drain.Drain, ...]) -> None:
+        """Replace the drains by those of the ledger, which has written the journal."""
+        self._replace_drains(drains, self.files)
+
     def _replace_drains(self, drains: tuple[drain.Drain, ...], files: frozenset[str]) -> None:
         """Replace the drains and maintenance files, and report the change."""
         before = (self.drains, self.files)

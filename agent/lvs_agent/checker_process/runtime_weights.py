@@ -73,6 +73,11 @@ class RuntimeWeights:
         notes = list(_list_notes(affected)) if changed else []
         return {"ok": True, "changed": changed, "weights": _list_rows(wanted), "notes": notes}
 
+    def adopt(self, weights: overrides.Overrides) -> None:
+        """Replace the weights by those of the ledger, which has written the journal."""
+        self.overrides = weights
+        self._changed()
+
     def status(self) -> list[Weight]:
         """All weights that are set."""
         return _list_rows(self.overrides)

@@ -288,7 +288,7 @@ def drain(kind: str, arguments: list[str]) -> int:
         "drain": "Send a real server no new connections; existing ones continue. Without SERVER, list drained ones.",
         "undrain": "Send a drained server new connections again.",
     }[kind]
-    p = request_parser(kind, f"{text} For this director only: the playbook lvs.cluster.drain asks all of them.")
+    p = request_parser(kind, f"{text} Directors with a peer link share it; without one, use lvs.cluster.drain.")
     p.add_argument("server", nargs="?" if kind == "drain" else None, help=SERVER_HELP)
     if kind == "drain":
         p.epilog = "exit status: 0 done, 1 connections remain after --wait, 2 refused, 3 the agent does not answer"

@@ -14,7 +14,7 @@ def main(arguments: list[str]) -> int:
     p = request_parser(
         "weight",
         "Give a real server another weight than the file does, until --reset. This persists across restarts."
-        " Without SERVER, list such weights. For this director only: the playbook lvs.cluster.weight asks all of them.",
+        " Without SERVER, list such weights. Directors with a peer link share it; without one, use lvs.cluster.weight.",
     )
     p.add_argument("server", nargs="?", metavar="SERVER", help=SERVER_HELP)
     p.add_argument("weight", nargs="?", type=int, metavar="N", help="the weight, 1 or more; for 0 use lvs-agent drain")

@@ -13,6 +13,7 @@ from collections.abc import Callable, Mapping
 from typing import Any, Optional
 
 import voluptuous as vol
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 
 from ..network import parse_server
 from .client import DEFAULT_SECONDS, MAX_SECONDS
@@ -72,6 +73,7 @@ _WEIGHT = vol.Schema(
         vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run is true or false"),
     }
 )
+_LEDGER = vol.Schema({"merged": vol.All(ledger.load, msg="merged is a ledger, as this command returns it")})
 _NO_KEYS = vol.Schema({})
 
 
@@ -108,6 +110,10 @@ def _weight(request: Mapping[str, object]) -> Message:
     return "weight", ("weight", fields["server"], fields["weight"], fields["dry_run"])
 
 
+def _ledger(request: Mapping[str, object]) -> Message:
+    return "ledger", (_validate(_LEDGER, request).get("merged"),)
+
+
 def _announce(kind: str, request: Mapping[str, object]) -> Message:
     _validate(_NO_KEYS, request)
     return "announce", (kind,)
@@ -122,6 +128,7 @@ CHILDREN: dict[str, tuple[str, Callable[[Mapping[str, object]], Message]]] = {
     "drains": ("checker", functools.partial(_drain, "drains")),
     "weight": ("checker", _weight),
     "weights": ("checker", lambda _request: ("weight", ("weights", None, None, False))),
+    "ledger": ("checker", _ledger),
     "announce": ("checker", functools.partial(_announce, "announce")),
     "withdraw": ("checker", functools.partial(_announce, "withdraw")),
     "announced": ("checker", lambda _request: ("announce", ("announced",))),

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Callable
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Ledger
 
     from ..control.recent import Entry
     from ..problem import Finding
@@ -266,6 +267,21 @@ class Settled(Message):
     """Whether every check has a result."""
 
     settled: bool
+
+
+@dataclass(frozen=True)
+class OwnLedger(Fact):
+    """The drains and weights that the checker has applied; None after it has stopped."""
+
+    ledger: Ledger | None
+
+
+@dataclass(frozen=True)
+class PeerLedger(Message):
+    """The drains and weights of another director. The checker sends OwnLedger if they change its own."""
+
+    peer: str
+    ledger: Ledger
 
 
 @dataclass(frozen=True)

@@ -62,7 +62,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         line()
         _import_vrrp()
 
-    to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums)
+    to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums, m.PeerLedger)
     to_peers = (
         m.MastershipRequests,
         m.VrrpStates,
@@ -71,6 +71,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.TakingOver,
         m.Released,
         m.LoadedFile,
+        m.OwnLedger,
         m.Impaired,
     )
     to_vrrp = (

@@ -20,6 +20,7 @@ from . import samples, wire
 from .background_filter import BackgroundFilter
 from .exchange import Exchange
 from .handover import Cluster, Handover
+from .ledgers import Ledgers
 from .nodes_io import Nodes
 from .sharing import Link, Sharing
 from .sharing_io import Kernel
@@ -27,6 +28,8 @@ from .streams import Streams
 from .worker_io import Worker
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Ledger
+
     from ..ipc.direct_io import DirectLine
     from ..loop import Loop
     from ..peers.stream_io import Stream
@@ -80,6 +83,7 @@ class Directors:
         )
         self.sharing = Sharing(loop, host.kernel, line, link)
         self.missing = samples.SyncSampler(loop, host.exchange.connections)
+        self.ledgers = Ledgers(loop, send)
         self.reach = reach.Reach()
         self.both_master: dict[str, Mapping[str, float]] = {}
         """By director: since when each virtual router is MASTER there and here."""
@@ -94,6 +98,7 @@ class Directors:
         self._latest: dict[str, wire.Report] = {}
         self._started_at, self._sampled_at = loop.now(), -math.inf
         self.handover.find_held_back = self.sharing.find_better_served
+        self.handover.list_other_blockers = self.ledgers.list_blockers
         host.exchange.on_answered = self._on_answered
         host.streams.on_connected, host.streams.on_message = self._on_connected, self._on_message
         host.streams.on_closed = host.exchange.forget
@@ -161,6 +166,12 @@ class Directors:
     def on_revision(self, revision: str) -> None:
         """Take the id of the cluster's revision that this director's file belongs to."""
         self.cluster.here = replace(self.cluster.here, revision=revision)
+
+    def on_ledger(self, own: Ledger | None) -> None:
+        """Take the drains and weights that the checker has applied."""
+        self.ledgers.on_own(own)
+        self._send_reports()
+        self._check_return()
 
     def on_returning(self) -> None:
         """The VRRP process reports that it delays its takeover."""
@@ -272,6 +283,8 @@ class Directors:
         report = wire.Report(
             here, context.name, self.sharing.reports, context.process, self._sequence, self.sharing.vrids
         )
+        for stream in streams:
+            self.ledgers.send_own(stream)
         for body in (wire.encode(report), wire.encode(wire.Masters(frozenset(masters)))):
             for stream in streams:
                 stream.send(body)
@@ -290,6 +303,8 @@ class Directors:
                 self._send_report(stream)
         elif isinstance(message, wire.Masters):
             self._compare_masters(name, message.identities)
+        elif isinstance(message, wire.LedgerPart):
+            self.ledgers.on_part(name, stream, message, accepted=accepted)
         elif accepted:
             self._on_request(name, stream, message)
         elif isinstance(message, wire.Fetched):

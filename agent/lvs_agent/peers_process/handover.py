@@ -65,6 +65,7 @@ class Handover:
     ) -> None:
         self._loop, self._cluster, self._streams, self._exchange, self._send = loop, cluster, streams, exchange, send
         self.find_held_back: Callable[[], tuple[str, ...]] = tuple
+        self.list_other_blockers: Callable[[], tuple[str, ...]] = tuple
         self.gate = gate.Gate()
         self.waits: tuple[str, ...] = ()
         self.outdated: set[str] = set()
@@ -124,6 +125,7 @@ class Handover:
             pings=pings,
             awaits_silent=awaits_silent,
         )
+        waits += self.list_other_blockers()
         if waits and waits != self.waits:
             log.info("before it takes over, this director waits for %s", ", ".join(waits))
         serving = cluster.find_serving(now)

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Callable, Union
 
 import voluptuous as vol
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 
 from ..peers.returning import PeerState
 from ..shares.agreement import MOST_WEIGHT, ShareState
@@ -101,8 +102,16 @@ class Fetched:
     number: int
 
 
+@dataclass(frozen=True)
+class LedgerPart:
+    """Some records of the sender's drains and weights. The parts of one ledger follow each other on one connection."""
+
+    ledger: ledger.Ledger
+    is_last: bool = True
+
+
 Message = Union[
-    Report, Masters, AskConnections, Datagram, EndOfConnections, Refused, AskSample, Sample, AskFetch, Fetched
+    Report, Masters, AskConnections, Datagram, EndOfConnections, Refused, AskSample, Sample, AskFetch, Fetched, LedgerPart
 ]
 GREETING = b"{}"
 """The first message of a connection, which has to be short. It has no meaning."""
@@ -154,6 +163,8 @@ _SCHEMA = vol.Schema(
         "refused": str,
         "fetch": _COUNT,
         "fetched": _COUNT,
+        "ledger": ledger.load,
+        "more": bool,
         "sample": [
             vol.All(
                 list,
@@ -195,6 +206,8 @@ def decode(body: bytes) -> Message | None:
         message = AskFetch(fields["fetch"])
     elif "fetched" in fields:
         message = Fetched(fields["fetched"])
+    elif "ledger" in fields:
+        message = LedgerPart(fields["ledger"], is_last=not fields.get("more"))
     elif "sample" in fields:
         message = Sample(tuple(tuple(row) for row in fields["sample"]))
     return message
@@ -226,6 +239,8 @@ def encode(message: Message) -> bytes:
         fields = {"refused": message.reason}
     elif isinstance(message, (AskFetch, Fetched)):
         fields = {"fetch" if isinstance(message, AskFetch) else "fetched": message.number}
+    elif isinstance(message, LedgerPart):
+        fields = {"ledger": ledger.dump(message.ledger), "more": not message.is_last}
     else:
         fields = {"sample": message.keys}
     return json.dumps(fields, separators=(",", ":")).encode()

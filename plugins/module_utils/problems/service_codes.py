@@ -260,6 +260,13 @@ CODES = (
         not_in_verdict=IN_LINES,
     ),
     Code(
+        "ledger-not-stored",
+        WARNING,
+        Source.AGENT,
+        "The cluster's drains and run-time weights are in force, but this director cannot store them.",
+        "free space in /var/lib/lvs-agent, or make it writable",
+    ),
+    Code(
         "server-unchecked",
         WARNING,
         Source.AGENT,

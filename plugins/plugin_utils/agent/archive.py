@@ -33,6 +33,8 @@ SHARED_FILES = (
     "service_key.py",
     "programs_io.py",
     "text.py",
+    "drain/ledger.py",
+    "drain/ledger_io.py",
     "drain/records_io.py",
 )
 SHARED_FOLDERS = (

@@ -77,6 +77,8 @@ class Line:
 class Stream:
     """One end of a connection: it delivers in order, retransmits, and gives up as TCP_USER_TIMEOUT does."""
 
+    full = False
+
     def __init__(self, loop):
         self.loop, self.other, self.open = loop, None, True
         self.on_message = self.on_gone = lambda _stream, _what: None

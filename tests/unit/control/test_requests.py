@@ -138,5 +138,5 @@ def test_whatever_is_asked_is_understood_or_refused_with_words(command: str, mor
         kind, words = requests.CHILDREN[command][1]({"command": command, **more})
     except ValueError:
         return
-    assert kind in ("mastership", "drain", "weight", "announce")
+    assert kind in ("mastership", "drain", "weight", "ledger", "announce")
     assert words[0] == command

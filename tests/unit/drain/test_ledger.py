@@ -1,0 +1,156 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The merge of drains and weights, and the ledger's file beside the journals."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger, ledger_io
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, WEIGHT, Key, Ledger, Period, Record
+from hypothesis import given
+from hypothesis import strategies as st
+
+from lvs_agent.checker_process import drain_file
+from lvs_agent.peers.session import LONGEST
+from lvs_agent.peers_process import wire
+from lvs_agent.pool import drain, overrides
+
+STATE = Path(__file__).parents[2] / "vectors" / "state"
+ONE, HEAVY = Key(DRAIN, "10.0.0.1"), Key(WEIGHT, "2001:db8::1", 80)
+UNCUT = Period(5.0)
+PERIODS = st.builds(Period, st.sampled_from([1.0, 2.0]), st.sampled_from([None, 8.0, 9.0]))
+LEDGERS = st.builds(
+    Ledger,
+    st.fixed_dictionaries(
+        {},
+        optional={
+            key: st.builds(Record, st.integers(0, 2), st.none() | settings, st.integers(0, 1))
+            for key, settings in ((ONE, PERIODS), (HEAVY, st.integers(1, 3)))
+        },
+    ),
+    st.booleans(),
+    st.integers(0, 1),
+)
+
+
+def after(*commands, start=Ledger({}, is_new=False), key=ONE):
+    for setting in commands:
+        settings = {**start.settings, key: setting}
+        start = ledger.record_commands(start, {each: value for each, value in settings.items() if value}, [key])
+    return start
+
+
+@given(LEDGERS, LEDGERS, LEDGERS)
+def test_the_order_of_merges_does_not_matter(a, b, c):
+    assert ledger.merge(ledger.merge(a, b), b) == ledger.merge(a, b)
+    assert ledger.merge_all([a, b, c]) == ledger.merge_all([c, a, b])
+    assert ledger.join([a, ledger.join([b, c])]) == ledger.join([ledger.join([c, a]), b, b])
+    assert ledger.join([a, b, c, ledger.merge_all([a, b, c])]) == ledger.merge_all([a, b, c])
+    assert ledger.load(json.loads(json.dumps(ledger.dump(a)))) == a
+
+
+@pytest.mark.parametrize(
+    ("key", "here", "there", "winner"),
+    [
+        (ONE, [Period(9e9)], [Period(1.0), None], None),
+        (ONE, [UNCUT, None], [UNCUT, None, Period(1.0)], Period(1.0)),
+        (ONE, [None], [UNCUT], UNCUT),
+        (ONE, [Period(1.0, 30.0)], [UNCUT], UNCUT),
+        (ONE, [Period(1.0, 30.0)], [Period(2.0, 20.0)], Period(1.0, 30.0)),
+        (HEAVY, [5], [3], 3),
+        (HEAVY, [5], [None], 5),
+    ],
+)
+def test_the_later_command_wins_and_else_the_careful_one(key, here, there, winner):
+    one, other = after(*here, key=key), after(*there, key=key)
+    assert ledger.merge(one, other) == ledger.merge(other, one)
+    assert ledger.merge(one, other).records[key].setting == winner
+
+
+def test_the_command_on_a_reinstalled_director_wins_once():
+    old, new = after(UNCUT, None, UNCUT), after(None, start=Ledger({}))
+    assert ledger.merge(old, new) == old
+    assert ledger.merge(old, ledger.merge(new, old)).settings == ledger.merge_all([old, new]).settings == {}
+    assert ledger.merge(after(UNCUT, start=ledger.merge(new, old)), new).settings == {ONE: UNCUT}
+
+
+def test_only_the_oldest_tombstones_are_dropped(monkeypatch):
+    monkeypatch.setattr(ledger, "MAX_TOMBSTONES", 2)
+    stale = own = after(UNCUT, None, UNCUT, None)
+    keys = [Key(DRAIN, f"10.0.1.{number}") for number in (3, 2, 1)]
+    for key in keys:
+        own = after(UNCUT, None, start=own, key=key)
+    assert set(own.records) == set(ledger.merge(own, stale).records) == set(keys[1:])
+    assert ledger.merge(after(UNCUT, start=own), stale).settings == {ONE: UNCUT}
+
+
+def test_the_longest_part_fits_into_a_message():
+    record = Record(2**62, Period(-1.2345678901234567e100, -1.2345678901234567e100), 2**62)
+    keys = [Key(DRAIN, ":".join(["ffff"] * 8), 65535 - number) for number in range(ledger.RECORDS_PER_PART + 1)]
+    part, _rest = ledger.split(Ledger(dict.fromkeys(keys, record)))
+    body = wire.encode(wire.LedgerPart(part, is_last=False))
+    assert len(body) < LONGEST * 0.75
+    assert wire.decode(body) == wire.LedgerPart(part, is_last=False)
+
+
+@pytest.mark.parametrize(
+    "row",
+    [
+        5,
+        ["drain"],
+        ["drain", "web1", 0, 1, 1, None],
+        ["drain", "10.0.0.1", 65536, 1, 1, None],
+        ["drain", "10.0.0.1", 0, -1, 1, None],
+        ["drain", "10.0.0.1", 0, 1, 1, 5],
+        ["drain", "10.0.0.1", 0, 1, 1, [1, float("nan")]],
+        ["drain", "10.0.0.1", 0, 1, 1, [10**400, None]],
+        ["weight", "10.0.0.1", 0, 1, 1, 0],
+    ],
+)
+def test_a_malformed_record_is_refused(row):
+    with pytest.raises(ValueError, match="ledger"):
+        wire.decode(json.dumps({"ledger": {"new": False, "forgotten": 0, "records": [row]}}).encode())
+
+
+def test_what_a_later_version_adds_is_ignored():
+    rows = [["limit", 1, 2, 3, 4, 5], ["drain", "10.0.0.1", 0, 1, 1, [5, None], "more"]]
+    assert ledger.load({"new": False, "forgotten": 0, "records": rows, "more": 1}) == after(UNCUT)
+
+
+def test_the_journals_of_earlier_versions_open_whole_and_stay_as_they_are(tmp_path):
+    shutil.copy(STATE / "format-1/d2/var/lib/lvs-agent/drains.json", tmp_path)
+    shutil.copy(STATE / "weights-c9fb5f58.json", tmp_path / "weights.json")
+    before = {path: path.read_bytes() for path in tmp_path.iterdir()}
+    opened = ledger_io.read(str(tmp_path))
+    assert opened.settings == {
+        Key(DRAIN, "10.9.0.12"): Period(1797561271.7038436),
+        Key(WEIGHT, "10.9.0.11"): 5,
+        Key(WEIGHT, "2001:db8::11", 80): 7,
+    }
+    ledger_io.write(str(tmp_path), opened)
+    assert {path: path.read_bytes() for path in before} == before
+    assert ledger.merge(opened, Ledger({}, is_new=False)).settings == opened.settings
+    undrained = after(None, key=Key(DRAIN, "10.9.0.12"))
+    assert Key(DRAIN, "10.9.0.12") not in ledger.merge(opened, undrained).settings
+
+
+def test_a_downgrade_finds_the_settings_and_its_commands_count_afterwards(tmp_path):
+    stored = after(7, key=HEAVY, start=after(Period(1.0, 9.0)))
+    ledger_io.write(str(tmp_path), stored)
+    assert drain.load(drain_file.read(str(tmp_path / "drains.json"))) == (drain.Drain("10.0.0.1", None, 1.0, 9.0),)
+    assert overrides.load(drain_file.read(str(tmp_path / "weights.json"))) == {("2001:db8::1", 80): 7}
+    drain_file.write(str(tmp_path / "drains.json"), [])
+    assert ledger.merge(stored, ledger_io.read(str(tmp_path))).settings == {HEAVY: 7}
+
+
+@pytest.mark.parametrize("name", ["drains.json", "weights.json", "ledger.json"])
+@pytest.mark.parametrize("text", ["", "5", "[{}]", "\udcff"])
+def test_one_damaged_file_loses_nothing(tmp_path, name, text):
+    stored = after(7, key=HEAVY, start=after(UNCUT))
+    ledger_io.write(str(tmp_path), stored)
+    (tmp_path / name).write_text(text, errors="surrogateescape")
+    assert ledger_io.read(str(tmp_path)).settings == stored.settings
