@@ -19,6 +19,7 @@ action_groups:
     - director_firewall
     - director_info
     - director_kernel
+    - director_ledger
     - director_scripts
     - drill_fault
     - drill_plan

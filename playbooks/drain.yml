@@ -47,3 +47,7 @@
     - name: Change the state of the real server
       lvs.cluster.real_server_state: *drain_asked
       when: drain_seen.real_servers is not defined
+
+    - name: Bring directors up to date that have missed a drain or a weight
+      ansible.builtin.import_tasks: tasks/ledgers.yml
+      when: drain_seen.real_servers is not defined

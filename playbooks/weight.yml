@@ -59,3 +59,7 @@
       ansible.builtin.debug:
         msg: "{{ weight_set.weights or 'none: all servers have the weights of the description' }}"
       when: weight_set is not skipped
+
+    - name: Bring directors up to date that have missed a drain or a weight
+      ansible.builtin.import_tasks: tasks/ledgers.yml
+      when: weight_seen.real_servers is not defined

@@ -115,7 +115,7 @@ from typing import TYPE_CHECKING, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import observer
-from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, plan, records_io
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, ledger, plan, records_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
@@ -141,6 +141,13 @@ def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan
         module.fail_json(msg=reason, real_servers=list(dict.fromkeys(destination for _service, destination in places)))
 
 
+def was_drained(target: plan.Target) -> bool:
+    """Whether the agent knows of an ended drain. The same task on another director may have just ended it."""
+    document = (ask_agent("ledger") or {}).get("ledger")
+    records = ledger.load(document).records if document else {}
+    return any(ledger.Key(ledger.DRAIN, server, target.port or ledger.ALL_PORTS) in records for server in target.servers)
+
+
 def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) -> dict[str, object]:
     """Let the agent drain the server or return it to service, for each of its addresses that the agent knows."""
     if target.service:
@@ -149,9 +156,9 @@ def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) ->
     places = plan.places_of_agent((ask_agent("status") or {}).get("status") or {})
     names = {plan.format_server(server, target.port): target._replace(servers=(server,)) for server in target.servers}
     served_names = [name for name, one in names.items() if name in out or not plan.unknown(places, one)]
-    if not served_names:
-        refuse_unknown(module, places, target)
     draining = module.params["state"] != "serving"
+    if not served_names and (draining or not was_drained(target)):
+        refuse_unknown(module, places, target)
     todo = [name for name in served_names if (name in out) is not draining]
     rows = table()
     planned = (

@@ -44,7 +44,7 @@ def play(folder, name, oldest, *directors):
         env=dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_STRATEGY="free"), capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode != 0
-    changed = [path.stem for path in folder.glob("*.calls") if path.read_text() == "\n\n"]
+    changed = [path.stem for path in folder.glob("*.calls") if path.read_text().startswith("\n\n")]
     return " ".join((done.stdout + done.stderr).split()), changed
 
 

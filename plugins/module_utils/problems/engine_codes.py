@@ -170,7 +170,7 @@ CODES = (
         WARNING,
         Source.PLAY,
         "An agent lacks a drain or a run-time weight that another has.",
-        "run lvs.cluster.drain or lvs.cluster.weight for that server again, on all directors",
+        "run lvs.cluster.site for all directors, or lvs.cluster.drain or lvs.cluster.weight for that server",
     ),
     Code(
         "notify-script-failed",

@@ -36,6 +36,7 @@ class Stage(enum.Enum):
     ASK_SERVERS = "ask_servers"
     PREPARE = "prepare"
     UNPACK = "unpack"
+    SHARE = "share"
     SHOW_ORDER = "show_order"
     TURN = "turn"
     SETTLE = "settle"
@@ -88,6 +89,8 @@ class Director:
     leaves: it has director_state=absent.
     is_idle: it has no engine, no VIP and no IPVS service, not even another tool's.
     lacks_version: it needs the agent's files.
+    wants_agent: the cluster configuration gives it the agent.
+    overrides: its drains and run-time weights in words. None if no agent runs.
     was_failing: its clients were not served before the play.
     regression: how the change has cut its clients off.
     """
@@ -103,6 +106,8 @@ class Director:
     has_new_file: bool = False
     is_idle: bool = False
     lacks_version: bool = False
+    wants_agent: bool = False
+    overrides: frozenset[str] | None = None
     was_failing: bool = False
     regression: str = ""
     outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)

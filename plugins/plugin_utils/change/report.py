@@ -16,6 +16,7 @@ if TYPE_CHECKING:
 _FAILED_AT = {
     Stage.END_PENDING: "could not end the change of an earlier play",
     Stage.PREPARE: "could not be prepared",
+    Stage.SHARE: "could not take the drains and weights of its cluster",
     Stage.SETTLE: "could not be settled",
     Stage.REVERT: "could not be reverted",
     Stage.SETTLE_REVERTS: "could not be settled",

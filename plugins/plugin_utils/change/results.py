@@ -199,6 +199,8 @@ class Run:
             has_new_file="file" in inspection.get("differs", ()),
             is_idle=bool(report) and not (report["engine"] or report["holds"] or report["table"] or standing.engine),
             lacks_version=bool(inspection.get("lacks_version")),
+            wants_agent=bool(inspection.get("version")),
+            overrides=frozenset(report["overrides"] or ()) if report and report["engine"] == "agent" else None,
             was_failing=host in self._preflight.get("failing", ()),
             regression=regression,
             outcomes=outcomes,

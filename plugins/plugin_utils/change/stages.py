@@ -140,6 +140,25 @@ def _plan_unpacking(change: Change) -> Requests:
     return {host: None for host in _plan_turns(change) if directors[host].lacks_version}
 
 
+def _may_have_missed_commands(cluster: Cluster) -> bool:
+    """Whether the agents differ in their drains or weights. Those that --limit leaves out count only for a new one."""
+    known = {one.overrides for one in cluster.directors.values() if one.wants_agent or one.overrides is not None}
+    has_left_out = any(not director.is_selected for director in cluster.directors.values())
+    return len(known) > 1 or (None in known and has_left_out)
+
+
+def _plan_sharing(change: Change) -> Requests:
+    """Before the turns, so that an agent starts with the drains and weights of its cluster."""
+    requests = {}
+    for cluster in admission.list_admitted(change)[0].values():
+        if change.changes_directors and _may_have_missed_commands(cluster):
+            sources = [host for host, one in cluster.directors.items() if one.inspected or not one.is_selected]
+            for host, director in cluster.directors.items():
+                if director.wants_agent:
+                    requests[host] = AskRequest({source: () for source in sources if source != host})
+    return requests
+
+
 def _join(plans: Sequence[Mapping[str, Step]]) -> dict[str, Step]:
     """The steps of all clusters. Joint changes come last, as their holds end only after the last turn."""
     ordered = sorted(plans, key=lambda plan: any(step.hold for step in plan.values()))
@@ -296,6 +315,7 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         Row(Stage.ASK_SERVERS, "ask_servers", _plan_server_questions),
         Row(Stage.PREPARE, "real_server", _plan_preparation),
         Row(Stage.UNPACK, "unpack", _plan_unpacking),
+        Row(Stage.SHARE, "share", _plan_sharing),
         Row(Stage.SHOW_ORDER, "show_order", _plan_for_first, is_last=True),
     ),
     Play.TURNS: (Row(Stage.TURN, "turn", _plan_turns, is_last=True),),

@@ -182,13 +182,13 @@ def _compare_revisions(survey: Survey) -> Iterator[Problem]:
 
 
 def _compare_overrides(survey: Survey) -> Iterator[Problem]:
-    """Each agent stores its own drains and run-time weights, so one that was added or reinstalled has none."""
+    """Without a peer link, an agent that was down lacks drains and run-time weights until a play brings them."""
     stored = {host: report["overrides"] for host, report in survey.directors.items() if report["overrides"] is not None}
     every = {override for overrides in stored.values() for override in overrides}
     for host, overrides in stored.items():
         if missing := sorted(every.difference(overrides)):
             cause = f"it lacks what is set on another director: {services.join_names(missing)}"
-            remedy = "run lvs.cluster.drain or lvs.cluster.weight for that server again, on all directors"
+            remedy = "run lvs.cluster.site for all directors, or lvs.cluster.drain or lvs.cluster.weight for that server"
             yield Problem(host, Finding(WARNING, "overrides-differ", cause, remedy))
 
 

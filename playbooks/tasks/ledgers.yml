@@ -1,0 +1,20 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# After a drain or a weight: the directors of each cluster merge their ledgers, as they would over a peer link.
+- name: Read the drains and weights
+  lvs.cluster.director_ledger:
+  register: ledger_seen
+
+- name: Note the cluster that they belong to
+  ansible.builtin.set_fact:
+    ledger_cluster: "{{ lvs_cluster_name | default('default', true) }}"
+
+- name: Merge those of the cluster's other directors
+  lvs.cluster.director_ledger:
+    others: "{{ ledger_others }}"
+  when: ledger_seen.ledger is defined and ledger_others | length > 0
+  vars:
+    ledger_others: >-
+      {{ ansible_play_hosts | reject('eq', inventory_hostname) | map('extract', hostvars)
+      | selectattr('ledger_seen.ledger', 'defined') | selectattr('ledger_cluster', 'eq', ledger_cluster)
+      | map(attribute='ledger_seen.ledger') | list }}

@@ -1,0 +1,19 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Read the drains and weights of the other directors
+  lvs.cluster.director_ledger:
+  loop: "{{ change_request.hosts | list }}"
+  delegate_to: "{{ item }}"
+  register: lvs_ledgers
+  no_log: true # one unreachable host would make Ansible print the results of all
+  ignore_errors: true # a dead director stops no other
+
+- name: Merge them
+  lvs.cluster.director_ledger:
+    others: "{{ lvs_ledgers.results | selectattr('ledger', 'defined') | map(attribute='ledger') | list }}"
+  register: lvs_result
+  ignore_errors: true # the report names it
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
