@@ -74,6 +74,10 @@ REGRESSIONS = {
     "a restart with a dead backup server": make_case("backup_real_server", ("fail", BACKUP, "restart", 9)),
     "a restart before one failed attempt": make_case("", ("blip", ONE, "restart", 0.1)),
     "a restart at the floor": make_case("floor", ("fail", ONE), ("fail", TWO, "restart", 9)),
+    **{
+        f"quorum_of with floor and {action}": make_case("floor quorum_of", ("fail", ONE), ("fail", TWO, action, 19))
+        for action in ("restart", "kill tracker", "kill vrrp", "edit name", "edit floor")
+    },
     "an edit of a dynamic check": make_case("misc_dynamic", ("misc_dynamic", ONE, "edit check", 9)),
     "a dynamic weight at the floor": make_case(
         "floor misc_dynamic", ("fail", ONE), ("fail", TWO), ("misc_dynamic", TWO, "edit other", 9)
@@ -127,6 +131,30 @@ def test_a_restart_does_not_begin_preempt_delay_anew(features):
     for director in (calm, restarted):
         director.clock.advance(60)
     assert restarted.seen == calm.seen != []
+
+
+@pytest.mark.parametrize("features", ["floor quorum_of", "floor quorum_of preempt_delay vrrp_sync_group"])
+def test_with_quorum_of_and_floor_the_last_director_fails_open(features):
+    director = start(features, 60)
+    director.faults = dict.fromkeys(PRIMARIES, "fail")
+    director.clock.advance(60)
+    assert not director.addresses
+    assert [problem.subject for problem in director.vrrp.last_resort.list_problems()] == ["floor"]
+    director.has_rival = False
+    director.clock.advance(30)
+    assert VIP in director.addresses
+    assert len(director.weights) == 1
+
+
+def test_a_floor_in_percent_follows_the_size_of_the_pool():
+    director = start("floor")
+    director.faults = dict.fromkeys((*PRIMARIES, *cases.ADDED), "fail")
+    counts = []
+    for _edit in range(3):
+        director.clock.advance(30)
+        counts.append(len(director.weights))
+        director.edit("size")
+    assert counts == [1, 2, 1]
 
 
 def test_a_member_that_joins_during_a_failback_takes_over_with_its_group():

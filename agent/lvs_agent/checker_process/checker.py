@@ -708,11 +708,6 @@ class Checker:
         return change_count
 
 
-def has_quorum(state: pool_state.State | None) -> bool:
-    """For `quorum_of`. Serving backup servers count, or the instance would give up the address that they serve."""
-    return state is not None and (state.quorum_up or state.backup_in)
-
-
 def _takes_connections(entries: Iterable[Entry]) -> bool:
     return any(destination.weight for entry in entries for destination in entry.destinations)
 

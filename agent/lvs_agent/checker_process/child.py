@@ -25,7 +25,7 @@ from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..system import open_files_io
-from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, TIMEOUTS, Checker, has_quorum
+from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, TIMEOUTS, Checker
 from .group_marks_io import GroupMarks
 from .history import History
 from .host_settings_io import list_lost_settings, list_stuck_clients
@@ -34,6 +34,7 @@ from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
 from .problems import list_problems
+from .quorums import report_quorums
 from .service_rules_io import list_missing_rules
 
 if TYPE_CHECKING:
@@ -145,7 +146,7 @@ def run(
             messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
             messages.AskSettled: answer_settled,
             messages.AskQuorums: lambda message: channel.send(
-                messages.Quorums({n: has_quorum(checker.states.get(n)) for n in message.services})
+                report_quorums(message.services, checker.plan.services, checker.states)
             ),
             messages.BfdStates: lambda message: checker.runner.set_bfd_states(message.states),
         },

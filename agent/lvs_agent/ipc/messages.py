@@ -180,13 +180,14 @@ class TrackedChecks(Fact):
     """By vrrp_track_check: whether it is up, if that is known, and its last results as text.
 
     unchecked: those that are down because a condition cannot be tested. standbys: those that are down because their
-    database is a standby.
+    database is a standby. failing_open: those whose quorum_of holds only because of `floor`.
     """
 
     verdicts: Mapping[str, bool]
     texts: Mapping[str, str]
     unchecked: frozenset[str] = frozenset()
     standbys: frozenset[str] = frozenset()
+    failing_open: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -198,9 +199,10 @@ class AskQuorums(Message):
 
 @dataclass(frozen=True)
 class Quorums(Message):
-    """By virtual server, whether it has its quorum."""
+    """By virtual server, whether it has its quorum. failing_open: those that have it only because of `floor`."""
 
     up: Mapping[str, bool]
+    failing_open: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)

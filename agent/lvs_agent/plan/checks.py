@@ -333,10 +333,11 @@ def _service(
         bool(block.sorry_server_inhibit),
         bool(block.omega),
         bool(effective.global_defs(document).rs_init_notifies),
-        block.floor or 0,
+        block.floor if isinstance(block.floor, int) else 0,
         block.slow_start or 0.0,
         next(filter(None, map(_load_settings, blocks)), None),
         (block.failover_threshold or 100) if servers[-1].backup else None,
+        floor_percent=int(block.floor[:-1]) if isinstance(block.floor, str) else 0,
     )
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
 

@@ -6,9 +6,9 @@ A server is up while none of its checks fails. The quorum is gained when the wei
 `quorum + hysteresis`, and lost when they fall below `quorum - hysteresis` or to 0. While it is lost, the table has only
 the sorry server or, without one, the servers that are up.
 
-Two options that keepalived does not have, both off by default. floor: the number of servers that stay in the table even
-if their checks fail; such a server is held: it counts as up until enough others are. slow_start: the seconds in which
-the weight of a server that recovers or is undrained grows from a small share to the full value.
+Two options that keepalived does not have, both off by default. floor: the number or percentage of servers that stay in
+the table even if their checks fail; such a server is held: it counts as up until enough others are. slow_start: the
+seconds in which the weight of a server that recovers or is undrained grows from a small share to the full value.
 
 Backup servers count for neither quorum nor floor. While they take over (backup.py), the table has only them.
 
@@ -17,6 +17,7 @@ Long because each of these rules depends on the running sums of one update.
 
 from __future__ import annotations
 
+import math
 from collections import OrderedDict
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -90,6 +91,14 @@ class Pool:
     """How weights follow the servers' load agents; None: there are no agents."""
     failover_threshold: int | None = None
     """The percentage of failed primary servers at which the backup servers take over; None: there are none."""
+    floor_percent: int = 0
+
+    @cached_property
+    def floor_count(self) -> int:
+        """The floor for the present number of primary servers. A percentage is rounded up."""
+        if not self.floor_percent:
+            return self.floor
+        return math.ceil(self.floor_percent * sum(not server.backup for server in self.servers) / 100)
 
     @cached_property
     def by_key(self) -> Mapping[Hashable, Server]:
@@ -216,8 +225,10 @@ def reload(
         deltas = tuple(delta for delta in before.deltas if delta[0] in server.checks)
         server_states[server.key] = ServerState(failed_checks.get(server.key, NO_CHECKS), deltas)
     sorry_in = old.sorry_in and pool.sorry is not None and (old_pool is None or old_pool.sorry == pool.sorry)
-    held = tuple(key for key in old.held if pool.floor and key in server_states and not server_states[key].up)
+    held = tuple(key for key in old.held if pool.floor_count and key in server_states and not server_states[key].up)
     held = tuple(key for key in held if not pool.by_key[key].backup)
+    successors = _choose_successors(old, pool, server_states, held) if pool.floor_percent else ()
+    held += successors
     slow_starts = old.slow_starts if pool.slow_start else {}
     loads = old.loads if pool.load_settings is not None else {}
     update = _Update(
@@ -236,9 +247,28 @@ def reload(
         if share:  # the first servers that are up again may gain the quorum
             update.sum += share
             update.update_quorum()
+    update.effects += map(ServerHeld, successors)
     update.release_held()
     update.update_quorum(at_start=pool.sorry is not None)
     return update.result()
+
+
+def _choose_successors(
+    old: State, pool: Pool, server_states: Mapping[Hashable, ServerState], held: Sequence[Hashable]
+) -> tuple[Hashable, ...]:
+    """The failed servers that the floor holds in place of serving ones which have left the pool."""
+    left = sum(state.up or key in old.held for key, state in old.server_states.items() if key not in server_states)
+    primaries = [server.key for server in pool.servers if not server.backup]
+    missing = pool.floor_count - len(held) - sum(server_states[key].up for key in primaries)
+    failed = [key for key in primaries if key in old.server_states and not server_states[key].up and key not in held]
+    return tuple(failed[: max(0, min(left, missing))])
+
+
+def is_failing_open(pool: Pool, state: State) -> bool:
+    """Whether the pool has its quorum only because of the servers that the floor holds."""
+    held_sum = sum(state.server_states[key].weight(pool.by_key[key]) for key in state.held)
+    lacks_quorum = state.sum - held_sum < max(1, pool.quorum - pool.hysteresis)
+    return state.quorum_up and not state.backup_in and lacks_quorum
 
 
 def stop(pool: Pool, state: State) -> tuple[Effect, ...]:
@@ -318,7 +348,7 @@ class _Update:
         self.now = now
         self.held = OrderedDict.fromkeys(state.held)
         primaries = (server.key for server in pool.servers if not server.backup)
-        self.up_count = sum(self.server_states[key].up for key in primaries) if pool.floor else 0
+        self.up_count = sum(self.server_states[key].up for key in primaries) if pool.floor_count else 0
         self.slow_starts = dict(finish_slow_start(pool, state, now).slow_starts)
         self.loads = state.loads
         self.effects: list[Effect] = []
@@ -337,7 +367,7 @@ class _Update:
 
     def release_held(self) -> None:
         """Release held servers that the floor no longer needs, the longest held first."""
-        while self.held and self.up_count + len(self.held) > self.pool.floor:
+        while self.held and self.up_count + len(self.held) > self.pool.floor_count:
             key = next(iter(self.held))
             self.sum -= self.share(key)
             del self.held[key]
@@ -350,7 +380,7 @@ class _Update:
                 del self.held[key]
                 self.effects.append(ServerFree(key))
             return True
-        if before.up and not after.up and self.up_count + len(self.held) < self.pool.floor:
+        if before.up and not after.up and self.up_count + len(self.held) < self.pool.floor_count:
             self.held[key] = None
             self.effects.append(ServerHeld(key))
             return True
@@ -372,7 +402,7 @@ class _Update:
         share = self.share(key)
         self.server_states[key] = after
         self.up_count += 0 if server.backup else after.up - before.up
-        floor_applied = bool(self.pool.floor) and not server.backup and self._apply_floor(key, before, after)
+        floor_applied = bool(self.pool.floor_count) and not server.backup and self._apply_floor(key, before, after)
         self.sum += self.share(key) - share
         if floor_applied:
             pass

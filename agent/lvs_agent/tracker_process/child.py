@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..checks.outcome import NO_ROW
@@ -25,6 +26,9 @@ if TYPE_CHECKING:
     from ..checks.outcome import Outcome
     from ..checks.scheduler import State
     from ..ipc.channel import Channel
+
+WITHOUT_FLOOR = "\0without floor"
+"""Follows the name of a check in the memory, for its verdict by the servers that pass their checks."""
 
 
 class CheckKey(NamedTuple):
@@ -68,7 +72,12 @@ class Tracker:
         """carried: the verdicts that the previous process last reported to its parent. Its memory may be newer."""
         self._memory = memory or Memory()
         self._loop, self._send = loop, send
-        self._verdicts = Verdicts({**carried, **self._memory.recall(bool)})
+        recalled = self._memory.recall(bool)
+        self._verdicts = Verdicts({**carried, **recalled})
+        self._without_floor = Verdicts(
+            {name.removesuffix(WITHOUT_FLOOR): up for name, up in recalled.items() if name.endswith(WITHOUT_FLOOR)}
+        )
+        """Down, with the check's own rise and fall, while a quorum holds only because of `floor`."""
         self._runner = Runner(loop, lambda *_change: None, lambda: 0.0)
         self._runner.context.on_attempt = self._on_attempt
         self._runner.context.on_postponed = self._on_postponed
@@ -81,8 +90,10 @@ class Tracker:
         """Run the checks that the document tracks."""
         before, self._plans = self._plans, track_checks.plan(document)
         self._verdicts.configure(self._plans, self._loop.now())
+        self._without_floor.configure(_select_quorums(self._plans), self._loop.now())
         for name in before.keys() - self._plans.keys():
             self._memory.forget(name)
+            self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
         wanted = {
             CheckKey(name, each): (each.schedule, each.check)
@@ -105,7 +116,12 @@ class Tracker:
         for name, condition in list(self._unanswered):
             if isinstance(condition, QuorumCondition) and set(condition.services) <= set(message.up):
                 up = all(message.up[service] for service in condition.services)
-                self._record(name, condition, "has its quorum" if up else "no quorum", success=up)
+                text = "has its quorum" if up else "no quorum"
+                fails_open = up and not message.failing_open.isdisjoint(condition.services)
+                if fails_open:
+                    text += " only because of floor"
+                self._without_floor.record(name, condition, text, self._loop.now(), success=not fails_open)
+                self._record(name, condition, text, success=up)
 
     def _poll(self, name: str, now: float) -> None:
         plan = self._plans.get(name)
@@ -148,12 +164,25 @@ class Tracker:
     def _report(self) -> None:
         texts = {name: self._verdicts.describe(name) for name in self._plans}
         unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
-        report = messages.TrackedChecks(dict(self._verdicts.verdicts), texts, unchecked, standbys)
+        failing_open = frozenset(name for name, up in self._without_floor.verdicts.items() if not up)
+        report = messages.TrackedChecks(dict(self._verdicts.verdicts), texts, unchecked, standbys, failing_open)
         if report != self._reported:
             self._send(report)
             if self._reported is None or report.verdicts != self._reported.verdicts:
                 self._send(messages.States({name: "up" if up else "down" for name, up in report.verdicts.items()}))
                 for name, up in report.verdicts.items():
                     self._memory.keep(name, up)
-                self._memory.save()
+            for name, up in self._without_floor.verdicts.items():
+                self._memory.keep(name + WITHOUT_FLOOR, up)
+            self._memory.save()
             self._reported = report
+
+
+def _select_quorums(plans: Mapping[str, track_checks.TrackCheck]) -> dict[str, track_checks.TrackCheck]:
+    """The checks that have a quorum_of, with only that condition."""
+    selected = {}
+    for name, plan in plans.items():
+        quorums = tuple(condition for condition in plan.conditions if isinstance(condition, QuorumCondition))
+        if quorums:
+            selected[name] = replace(plan, conditions=quorums, init_fail=False)
+    return selected

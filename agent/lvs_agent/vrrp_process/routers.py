@@ -143,6 +143,7 @@ class Routers:
         self.resets = Resets(self.routers, self._start_job)
         self.acquisitions.on_change = self.continuity.save_soon
         self.continuity.before_save = self.acquisitions.keep_record
+        self.tracking.on_failing_open = lambda reason: self.last_resort.report("floor", reason)
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice

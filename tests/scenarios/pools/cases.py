@@ -13,6 +13,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
 VIP, SECOND_VIP = "192.0.2.80", "192.0.2.81"
 PRIMARIES, BACKUP, SORRY = ("10.0.0.1", "10.0.0.2"), "10.0.0.3", "10.0.0.9"
+ADDED = ("10.0.0.4", "10.0.0.5")
+"""Further primary servers, after the edit `size`."""
 SCRIPT, TRACKED = "script", "127.0.0.1"
 WEIGHT, INTERVAL, FALL, SLOW_START, PREEMPT_DELAY = 10, 4, 2, 4, 20
 
@@ -20,7 +22,7 @@ SERVICE_LINES = {
     "quorum": "quorum 15",
     "hysteresis": "hysteresis 5",
     "sorry_server": f"sorry_server {SORRY} 80",
-    "floor": "@lvs_agent floor 1",
+    "floor": "@lvs_agent floor 50%",
     "inhibit_on_failure": "inhibit_on_failure",
     "persistence_timeout": "persistence_timeout 300",
     "ha_suspend": "ha_suspend",
@@ -87,6 +89,8 @@ def draw(seed):
     events.append(("edit", "weight"))
     if "quorum_of" not in features:
         events.append(("edit", "port"))
+    if "floor" in features:
+        disturbances.append("edit floor")
     if has_vrrp(features):
         disturbances += ["kill vrrp", "edit name"]
     if "vrrp_sync_group" in features:
@@ -158,7 +162,9 @@ def _write_service(features, edits):
     lines += [f"snmp_name {'shop' if 'labels' in edits else 'web'}"]
     lines += ['quorum_up "/bin/true quorum up"', 'quorum_down "/bin/true quorum down"']
     lines += [line for feature, line in SERVICE_LINES.items() if feature in features]
-    for address in PRIMARIES:
+    if "floor" in edits:
+        lines = [line.replace("floor 50%", "floor 1") for line in lines]
+    for address in (*PRIMARIES, *ADDED) if "size" in edits else PRIMARIES:
         lines += _block(f"real_server {address} 80", *_write_server(address, features, edits))
     if "backup_real_server" in features:
         lines += _prefix(_block(f"backup_real_server {BACKUP} 80", *_write_server(BACKUP, features, edits)))

@@ -14,6 +14,7 @@ from unittest import mock
 from lvs_agent.checker_process import checker as checker_module
 from lvs_agent.checker_process import drain_file, ha_suspend
 from lvs_agent.checker_process.history import History
+from lvs_agent.checker_process.quorums import report_quorums
 from lvs_agent.checks import runner_io
 from lvs_agent.ipc import messages
 from lvs_agent.memory import Memory
@@ -199,8 +200,8 @@ class Director:
         elif isinstance(message, messages.TrackedChecks):
             self._outside.call_later(host.LATENCY, lambda: self._pass_on_checks(message))
         elif isinstance(message, messages.AskQuorums):
-            quorums = {name: checker_module.has_quorum(self.checker.states.get(name)) for name in message.services}
-            self._loops[sender].call_later(host.LATENCY, lambda: self.tracker.on_quorums(messages.Quorums(quorums)))
+            quorums = report_quorums(message.services, self.checker.plan.services, self.checker.states)
+            self._loops[sender].call_later(host.LATENCY, lambda: self.tracker.on_quorums(quorums))
         elif isinstance(message, messages.Returning):
             self._loops[sender].call_later(TRANSFER_TIME, lambda: self.vrrp.returning.returned(switch=True))
 

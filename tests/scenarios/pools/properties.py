@@ -9,6 +9,7 @@ drain     A drain cuts no connection and fails no check.
 alike     A director that starts now schedules like the one that went through the events.
 service   Clients leave a failed server or director in time, and service returns when all faults end. Otherwise `check`
           names the combination.
+floor     Failed checks leave a server in the table. With quorum_of, a director that has no other yields to a healthy one.
 """
 
 from __future__ import annotations
@@ -79,6 +80,7 @@ def _run_undisturbed(features, events):
             _judge_history(director, step, servers)
         _judge_drain(director, step, weights)
         _judge_service(director, step, began)
+        _judge_floor(director)
         seen = _group_by_subject(director) if unnoticed < 2 else None
         outcomes.append(Outcome(position, event, subject, seen, director.weights, VIP in director.addresses))
     _judge_newcomer(director)
@@ -257,6 +259,16 @@ def _judge_service(director, step, began):
         serving = sorted(address for address, weight in weights.items() if weight)
         require(serving == list(PRIMARIES), "service, no return of servers", weights)
         require(not director.vrrp or VIP in director.addresses, "service, no failback")
+
+
+def _judge_floor(director):
+    features = set(director.features)
+    if "floor" not in features or "backup_real_server" in features:
+        return
+    if not director.drains and not features & {"alpha", "quorum"}:
+        require(any(director.weights.get(address) for address in PRIMARIES), "floor, no server", director.weights)
+    if "quorum_of" in features and director.faults.keys() >= set(PRIMARIES):
+        require(VIP not in director.addresses, "floor, hidden from quorum_of", director.seen)
 
 
 class _DefaultHost:

@@ -280,6 +280,7 @@ VALUES: dict[type, Any] = {
     scalars.Int: lambda kind: (
         st.integers(kind.low, kind.high) | (st.just(kind.bare) if kind.bare is not None else st.nothing())
     ),
+    scalars.IntOrPercent: lambda kind: st.integers(kind.low, kind.high) | st.integers(1, 100).map("{}%".format),
     scalars.Seconds: seconds,
     scalars.Milliseconds: seconds,
     scalars.Word: lambda kind: words_of(kind.longest),

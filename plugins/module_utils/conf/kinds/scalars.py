@@ -175,6 +175,30 @@ class Int(Kind):
         return str(value)
 
 
+class IntOrPercent(Int):
+    """A whole number in a range, or a whole percentage. The value of that is its text, such as '50%'; 0% is 0."""
+
+    def __init__(self, low: int, high: int) -> None:
+        super().__init__(low, high)
+        self.shape += "|0..100%"
+
+    def read(self, words: Sequence[str]) -> Any:
+        word = first_word(words, "a number or a percentage")
+        if words[1:2] and words[1] == "%":
+            raise InvalidValue("a percentage is one word", f"write {word}%", code="not-a-number")
+        if not word.endswith("%"):
+            return super().read(words)
+        percent = integer(word[:-1], 0, 100)
+        return check_extra(words, 1, f"{percent}%" if percent else 0)
+
+    def write(self, value: int | str) -> str:
+        if not isinstance(value, str):
+            return super().write(value)
+        if not re.fullmatch("([1-9][0-9]?|100)%", value):
+            raise ValueError(f"{value!r} is not from 1% to 100%")
+        return value
+
+
 class Seconds(Kind):
     """A duration in seconds with at most six decimals. The value is a float."""
 

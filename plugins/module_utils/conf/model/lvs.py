@@ -11,7 +11,7 @@ from ..kinds.blocks import Blocks, Checks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.ipvs_lines import Scheduler
 from ..kinds.lines import AddressPortLine, ForwardingLine, ScriptLine
-from ..kinds.scalars import Address, Choice, Flag, GranularityLine, Int, OnOff, Ports, Seconds, Word
+from ..kinds.scalars import Address, Choice, Flag, GranularityLine, Int, IntOrPercent, OnOff, Ports, Seconds, Word
 from ..kinds.values import AddressPort, Forwarding, GroupMember, Script
 from .check import Check
 
@@ -120,9 +120,9 @@ class VirtualServer(Declared):
         default=0.0,
         agent=True,
     )
-    floor: int | None = key(
-        Int(0, _U32),
-        "number of servers that checks never remove; these are the last ones that fail",
+    floor: int | str | None = key(
+        IntOrPercent(0, _U32),
+        "fail-open: number or percentage of the servers that checks never remove; these are the last ones that fail",
         default=0,
         agent=True,
     )
