@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax import expand, positions, tree
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture_io, journal_io
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import program_io as load
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captures_io, packets, report, rows
@@ -20,6 +21,7 @@ from lvs_agent.monitoring import http_io, routes_io
 from lvs_agent.monitoring.page import markup, services, view
 from lvs_agent.notify import mail, output, scripts
 from lvs_agent.peers import session, stream_io
+from lvs_agent.peers_process import ledgers
 
 PAGE = (Path(__file__).parents[3] / "docs" / "limits.md").read_text()
 ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAGE.splitlines()) if len(cells) == 5}
@@ -43,6 +45,8 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("connections from one director", [stream_io.MOST]),
         ("time to prove the key", [int(stream_io.PROVE)]),
         ("a message, and the first message", [session.LONGEST, session.LONGEST_UNPROVED]),
+        ("ended drains and weights that are remembered", [ledger.MAX_TOMBSTONES]),
+        ("drains and weights of another director", [ledgers.MAX_RECORDS]),
         ("connections", [http_io.CLIENTS]),
         ("clients that wait for an answer or read it, without probes", [http_io.MAX_READERS]),
         ("time for the VRRP process to answer a probe", [routes_io.PROBE_TIMEOUT]),
