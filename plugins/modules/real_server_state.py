@@ -145,7 +145,9 @@ def was_drained(target: plan.Target) -> bool:
     """Whether the agent knows of an ended drain. The same task on another director may have just ended it."""
     document = (ask_agent("ledger") or {}).get("ledger")
     records = ledger.load(document).records if document else {}
-    return any(ledger.Key(ledger.DRAIN, server, target.port or ledger.ALL_PORTS) in records for server in target.servers)
+    return any(
+        ledger.Key(ledger.DRAIN, server, target.port or ledger.ALL_PORTS) in records for server in target.servers
+    )
 
 
 def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) -> dict[str, object]:

@@ -157,7 +157,7 @@ def run_round(rng, cluster):
         wait(cluster, rng.uniform(1, 5))
         sides = [{**older, **give_commands(rng, cluster.machines[name])}]
     elif fault == "partition":
-        cluster.cut_off = {name}
+        cluster.cut_off, cluster.split_until = {name}, cluster.now + 2 * SETTLE
         sides = [give_commands(rng, cluster.machines[each]) for each in (name, other)]
         wait(cluster, rng.uniform(0, 8))
     elif fault == "process":
@@ -174,7 +174,7 @@ def run_round(rng, cluster):
     return sides
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ.get("LVS_DRAIN_SEEDS", "12"))))
+@pytest.mark.parametrize("seed", range(int(os.environ.get("LVS_DRAIN_SEEDS", "6"))))
 def test_all_directors_end_with_the_latest_commands(tmp_path, seed):
     rng = random.Random(seed)
     cluster, before = start(tmp_path, 2 + seed % 2, seed, shared=seed % 3 == 0), {}

@@ -111,7 +111,17 @@ class LedgerPart:
 
 
 Message = Union[
-    Report, Masters, AskConnections, Datagram, EndOfConnections, Refused, AskSample, Sample, AskFetch, Fetched, LedgerPart
+    Report,
+    Masters,
+    AskConnections,
+    Datagram,
+    EndOfConnections,
+    Refused,
+    AskSample,
+    Sample,
+    AskFetch,
+    Fetched,
+    LedgerPart,
 ]
 GREETING = b"{}"
 """The first message of a connection, which has to be short. It has no meaning."""

@@ -188,7 +188,9 @@ def _compare_overrides(survey: Survey) -> Iterator[Problem]:
     for host, overrides in stored.items():
         if missing := sorted(every.difference(overrides)):
             cause = f"it lacks what is set on another director: {services.join_names(missing)}"
-            remedy = "run lvs.cluster.site for all directors, or lvs.cluster.drain or lvs.cluster.weight for that server"
+            remedy = (
+                "run lvs.cluster.site for all directors, or lvs.cluster.drain or lvs.cluster.weight for that server"
+            )
             yield Problem(host, Finding(WARNING, "overrides-differ", cause, remedy))
 
 

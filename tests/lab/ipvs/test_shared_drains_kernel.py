@@ -64,10 +64,10 @@ def test_an_undrain_wins_over_the_drain_of_a_director_that_was_down(lab, tmp_pat
             shutil.copy(d1.folder / name, tmp_path)
         lab.cut("d1")
         ask(d2, "undrain", server=R1)
-        d1 = lab.directors["d1"] = Director("d1", 1, 150)
-        shutil.copytree(tmp_path, d1.folder, dirs_exist_ok=True)
+        returned = lab.directors["d1"] = Director("d1", 1, 150)
+        shutil.copytree(tmp_path, returned.folder, dirs_exist_ok=True)
         assert wait(lambda: d2.has(VIP), 30) is not None
-        d1.up("DR", "agent", lab.advert_int, lab.peer_wait)
-        wait_for_master(d1, d2)
+        returned.up("DR", "agent", lab.advert_int, lab.peer_wait)
+        wait_for_master(returned, d2)
         assert count_responses(lab) == {"r1": 5, "r2": 5}
         assert ask(d2, "drains")["drains"] == []

@@ -21,7 +21,7 @@ from lvs_agent.pool import drain, overrides
 
 STATE = Path(__file__).parents[2] / "vectors" / "state"
 ONE, HEAVY = Key(DRAIN, "10.0.0.1"), Key(WEIGHT, "2001:db8::1", 80)
-UNCUT = Period(5.0)
+UNCUT, EMPTY = Period(5.0), Ledger({}, is_new=False)
 PERIODS = st.builds(Period, st.sampled_from([1.0, 2.0]), st.sampled_from([None, 8.0, 9.0]))
 LEDGERS = st.builds(
     Ledger,
@@ -37,7 +37,7 @@ LEDGERS = st.builds(
 )
 
 
-def after(*commands, start=Ledger({}, is_new=False), key=ONE):
+def after(*commands, start=EMPTY, key=ONE):
     for setting in commands:
         settings = {**start.settings, key: setting}
         start = ledger.record_commands(start, {each: value for each, value in settings.items() if value}, [key])
