@@ -70,10 +70,14 @@ class LedgerKeeper:
             self._record(key)
         return response
 
-    def handle_ledger(self, merged: Ledger | None) -> dict[str, object]:
+    def handle_ledger(self, document: object) -> dict[str, object]:
         """Return the ledger to a play, or take a part of the one that it has merged."""
-        if merged is None:
+        if document is None:
             return {"ok": True, "ledger": ledger.dump(self.ledger)}
+        try:
+            merged = ledger.load(document)
+        except ValueError as error:
+            return {"ok": False, "error": str(error)}
         self._replace(ledger.join([self.ledger, merged]), "a play")
         return {"ok": False, "error": self._store_error} if self._store_error else {"ok": True}
 

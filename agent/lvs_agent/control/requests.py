@@ -13,7 +13,6 @@ from collections.abc import Callable, Mapping
 from typing import Any, Optional
 
 import voluptuous as vol
-from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 
 from ..network import parse_server
 from .client import DEFAULT_SECONDS, MAX_SECONDS
@@ -73,7 +72,7 @@ _WEIGHT = vol.Schema(
         vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run is true or false"),
     }
 )
-_LEDGER = vol.Schema({"merged": vol.All(ledger.load, msg="merged is a ledger, as this command returns it")})
+_LEDGER = vol.Schema({"merged": vol.All(dict, msg="merged is a ledger, as this command returns it")})
 _NO_KEYS = vol.Schema({})
 
 

@@ -12,11 +12,13 @@ import time
 from unittest import mock
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 from limit_trials import Row, edge_and_beyond, rest, trying
 from netns import wait
 
 from lvs_agent.loop import Loop
 from lvs_agent.peers import session, stream_io
+from lvs_agent.peers_process import ledgers, wire
 
 pytestmark = pytest.mark.netns(limit=120)
 
@@ -118,3 +120,27 @@ def test_messages(link, before, limit, times, more):
     with trying(Row("link", "a message, and the first message"), times):
         assert closed(link.director(*before, size)) is (size > limit)
         assert (size in link.heard) is (size == limit)
+
+
+def make_records(numbers, setting):
+    return {ledger.Key(ledger.WEIGHT, str(number)): ledger.Record(1, setting, number) for number in numbers}
+
+
+@edge_and_beyond
+def test_tombstones(times):
+    with trying(Row("link", "ended drains and weights that are remembered"), times):
+        merged = ledger.merge(ledger.Ledger({}), ledger.Ledger(make_records(range(2000 * times), None)))
+        assert merged.records == make_records(range(2000 * (times - 1), 2000 * times), None)
+
+
+@edge_and_beyond
+def test_records_of_another_director(times):
+    passed_on, stream = [], mock.Mock()
+    receiver = ledgers.Ledgers(mock.Mock(), passed_on.append)
+    receiver.on_own(ledger.Ledger({}))
+    with trying(Row("link", "drains and weights of another director"), times):
+        for start in range(0, 100_000 * times, 250):
+            part = wire.LedgerPart(ledger.Ledger(make_records(range(start, start + 250), 1)), is_last=False)
+            receiver.on_part(PEER, stream, part, accepted=True)
+        receiver.on_part(PEER, stream, wire.LedgerPart(ledger.Ledger({})), accepted=True)
+        assert [len(message.ledger.records) for message in passed_on] == ([100_000] if times == 1 else [])

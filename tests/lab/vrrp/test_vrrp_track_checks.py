@@ -156,6 +156,24 @@ def test_the_address_follows_the_quorum_of_a_virtual_server(pair):
     pair.moved(pair.ours)
 
 
+def test_a_quorum_that_only_the_floor_keeps_makes_the_director_the_last_resort(pair):
+    server = serve(pair)
+    path = pair.folder(pair.ours) / "conf"
+    service = VIRTUAL.replace(" protocol TCP", " protocol TCP\n @lvs_agent floor 50%")
+    path.write_text(config("quorum_of 10.0.0.100 80") + service)
+    command = (*pair.agent, "run", "-n", "-l", "-f", str(path), *pair.socket)
+    pair.program = pair.ours.start(*command, log=f"{pair.folder(pair.ours)}/log")
+    pair.start_rival(instance(100))
+    assert wait(lambda: "TCP_CHECK" in pair.log() and "succeeded" in pair.log(), 20) is not None
+    pair.moved(pair.ours, 20)
+    pair.ours.stop(server)
+    pair.moved(pair.theirs, 20)
+    assert tracked(pair)["last"] == "virtual_server 10.0.0.100 80: has its quorum only because of floor"
+    pair.theirs.stop(pair.rival)
+    pair.rival = None
+    pair.moved(pair.ours, 20)
+
+
 def test_a_missing_script_is_listed_and_after_a_reload_its_output(pair):
     script = pair.folder(pair.ours) / "check"
     text = f"vrrp_script web {{\nscript {script}\nuser root\n}}\n" + instance(110, "track_script {\nweb\n}")

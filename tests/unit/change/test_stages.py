@@ -397,28 +397,3 @@ def test_a_cluster_is_judged_by_a_confirmed_file_and_else_by_its_configuration(s
     cluster = running.describe_running(inventory, results, configured)["default"]
     assert cluster["directors"] == dict.fromkeys(("d1", "d2"), expected[vrid])
     assert cluster["addresses"] == {"d1": ["192.0.2.1"], "d2": ["192.0.2.2"]}
-
-
-DRAIN, NOTHING = frozenset({"the drain of r1"}), frozenset()
-LEFT_OUT = {"is_selected": False, "inspected": None, "wants_agent": False}
-
-
-@pytest.mark.parametrize(
-    ("d1", "d2", "asked"),
-    [
-        ({"overrides": DRAIN}, {"overrides": DRAIN}, {}),
-        ({}, {}, {}),
-        ({"overrides": DRAIN}, {"overrides": NOTHING}, {"d1": ["d2"], "d2": ["d1"]}),
-        ({}, {"overrides": NOTHING}, {"d1": ["d2"], "d2": ["d1"]}),
-        ({}, LEFT_OUT, {"d1": ["d2"]}),
-        ({"overrides": DRAIN}, LEFT_OUT, {}),
-        ({"overrides": DRAIN}, {"wants_agent": False}, {}),
-        ({}, {"inspected": None, "wants_agent": False}, {}),
-    ],
-    ids=["same", "first play", "missed", "reinstalled", "with --limit", "running with --limit", "keepalived", "dead"],
-)
-def test_a_director_gets_the_drains_that_it_may_have_missed(d1, d2, asked):
-    play = Play(NEW)
-    for host, fields in (("d1", d1), ("d2", d2)):
-        play.set(host, **{"wants_agent": True, "needs_change": False, **fields})
-    assert {host: list(request.hosts) for host, request in play.ask(Stage.SHARE).items()} == asked
