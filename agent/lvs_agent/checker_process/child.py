@@ -64,6 +64,16 @@ def release(state: Mapping[str, str]) -> None:
         withdraw()
 
 
+def _handle_request(checker: Checker, keeper: LedgerKeeper, request: messages.Request) -> dict[str, object]:
+    if request.kind == "weight":
+        return keeper.handle_weight(request.words)
+    if request.kind == "drain":
+        return keeper.handle_drain(request.words)
+    if request.kind == "ledger":
+        return keeper.handle_ledger(*request.words)
+    return checker.announce(*request.words)
+
+
 def run(
     channel: Channel,
     document: model.Document,
@@ -104,15 +114,7 @@ def run(
         channel.send(messages.States(checker.handover()))
 
     def answer(request: messages.Request) -> None:
-        if request.kind == "weight":
-            response = keeper.handle_weight(request.words)
-        elif request.kind == "drain":
-            response = keeper.handle_drain(request.words)
-        elif request.kind == "ledger":
-            response = keeper.handle_ledger(*request.words)
-        else:
-            response = checker.announce(*request.words)
-        channel.send(messages.Answer(request.number, response))
+        channel.send(messages.Answer(request.number, _handle_request(checker, keeper, request)))
 
     def answer_settled(question: messages.AskSettled) -> None:
         if question.repeat:
