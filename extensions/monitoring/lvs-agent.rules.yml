@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: "{{ $labels.code }} {{ $labels.subject }} on {{ $labels.instance }}: lvs-agent status says more"
       - alert: LvsStatusNotClean
-        expr: "count without (code, subject) (lvs_agent_problem{level=\"warning\",code!=\"server-drained\",code!=\"server-down\"})"
+        expr: "count without (code, subject) (lvs_agent_problem{level=\"warning\",code!~\"server-drained|server-down|in-standby\"})"
         for: 10m
         labels:
           severity: warning
@@ -122,6 +122,13 @@ groups:
           severity: info
         annotations:
           summary: "{{ $labels.real_server }} is drained on {{ $labels.instance }} for a day"
+      - alert: LvsStandbyForgotten
+        expr: "lvs_agent_problem{code=\"in-standby\"} == 1"
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is in standby for two hours: lvs-agent standby --end returns it to service"
       - alert: LvsNotAnnounced
         expr: "max by (cluster, address) (lvs_agent_announced) == 0"
         for: 30s

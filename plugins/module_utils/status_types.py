@@ -103,7 +103,8 @@ class Request(TypedDict):
     """An operator's takeover or standby."""
 
     asked: str
-    seconds_left: float
+    seconds_left: float | None
+    """None for a standby without a time limit."""
 
 
 class _Acquisition(TypedDict):

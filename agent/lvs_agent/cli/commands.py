@@ -41,10 +41,10 @@ GROUPS: dict[str, dict[str, Command]] = {
     },
     "Failover and maintenance of a director": {
         "takeover": Command(
-            "cli.operate", "mastership", "[NAME...]", "move the VIPs to this director for a time.", shared=True
+            "cli.mastership", "mastership", "[NAME...]", "move the VIPs to this director for a time.", shared=True
         ),
         "standby": Command(
-            "cli.operate", "mastership", "[NAME...]", "move the VIPs to another director for a time.", shared=True
+            "cli.mastership", "mastership", "[NAME...]", "give the VIPs away, for maintenance.", shared=True
         ),
         "withdraw": Command("cli.operate", "announcement", "", "stop advertising the VIPs by BGP.", shared=True),
         "announce": Command("cli.operate", "announcement", "", "advertise the VIPs by BGP again.", shared=True),

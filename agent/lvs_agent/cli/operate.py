@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands that send requests to the running agent: status, reload, restart, takeover, drain and others."""
+"""Commands that send requests to the running agent: status, reload, restart, drain and others."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
 from ..control import agents, unix
-from ..control.client import DEFAULT_SECONDS
 from ..network import parse_server
 from ..paths import CONFIG_FILE
 from ..pool.idle import IdleWatch, Packets
@@ -32,8 +31,6 @@ DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'
 SERVER_HELP = "NAME, NAME:PORT, SERVICE/NAME, ADDRESS, ADDRESS:PORT, or as in status: [192.0.2.11]:tcp:80"
 _T = TypeVar("_T")
-SWITCH_TIMEOUT = 1800.0
-"""Seconds to wait for the end of a switch: three adverts with priority 0 at the longest possible advert_int."""
 RESTART_TIMEOUT = 120.0
 """Seconds to wait for the processes of a restarted agent: as long as the parent lets a child compute at its start."""
 
@@ -253,33 +250,6 @@ def _await_readiness(path: str) -> bool:
                 return True
         time.sleep(0.2)
     return False
-
-
-def mastership(kind: str, arguments: list[str]) -> int:
-    """Run takeover or standby, and wait for the switch; exit status 2 if it was refused or no other took over."""
-    text = {
-        "takeover": "Move the VIPs to this director without an interruption, by advertising priority 254.",
-        "standby": "Fail over to another director, for maintenance. The VIPs are released only once it is MASTER.",
-    }[kind]
-    p = request_parser(kind, f"{text} When the time is over, the file's priorities apply again.")
-    p.add_argument("name", nargs="*", help="a vrrp_instance or vrrp_sync_group (default: all); a group moves together")
-    p.add_argument(
-        "--for",
-        dest="seconds",
-        type=parse_duration,
-        default=DEFAULT_SECONDS,
-        metavar="DURATION",
-        help="how long the request lasts: seconds, or 30m, 2h, 1d (default: %(default)g)",
-    )
-    p.add_argument("--end", action="store_true", help="cancel the request now")
-    options = p.parse_args(arguments)
-    request = {"command": "end" if options.end else kind, "names": options.name, "seconds": options.seconds}
-    answer = send_request(request, options.socket, SWITCH_TIMEOUT)
-    if answer is None:
-        return UNREADABLE
-    for name, state in answer.get("instances", {}).items():
-        print(f"{name} {state}")
-    return DONE if answer["ok"] else REFUSED
 
 
 def drain(kind: str, arguments: list[str]) -> int:

@@ -18,6 +18,7 @@ from ..monitoring.status_parts import read_vip_states
 from ..monitoring.status_words import (
     describe_balancing,
     describe_last_failure,
+    describe_request,
     describe_rise,
     describe_time_in_state,
     describe_transitions,
@@ -162,7 +163,7 @@ def _instance(name: str, instance: Instance, request: Request | None) -> list[ob
         f"for {duration(instance['since_seconds'])}",
         f"{instance['interface']} vrid {instance['virtual_router_id']} priority {priority}",
         " ".join(instance["virtual_ipaddress"]),
-        master if request is None else (_request_text(request), "doubt"),
+        master if request is None else (describe_request(request), "doubt"),
     ]
 
 
@@ -175,14 +176,10 @@ def _share(address: str, share: Share) -> list[object]:
     return [address, local_share, parts or "no agreement known", note]
 
 
-def _request_text(request: Request) -> str:
-    return f"{request['asked']} as asked, {duration(request['seconds_left'])} left"
-
-
 def _group(name: str, group: Group, mastership_requests: Mapping[str, Request]) -> list[object]:
     members = group["members"]
     request = next((mastership_requests[member] for member in members if member in mastership_requests), None)
-    last = "" if request is None else (_request_text(request), "doubt")
+    last = "" if request is None else (describe_request(request), "doubt")
     state = (group["state"], _STATES.get(group["state"], "doubt"))
     return [name, state, "", f"sync group of {' '.join(members)}", "", last]
 

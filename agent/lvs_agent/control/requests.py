@@ -9,6 +9,7 @@ with a text for the operator.
 from __future__ import annotations
 
 import functools
+import math
 from collections.abc import Callable, Mapping
 from typing import Any, Optional
 
@@ -92,8 +93,10 @@ def _validate(schema: vol.Schema, request: Mapping[str, object]) -> Mapping[str,
 
 
 def _mastership(kind: str, request: Mapping[str, object]) -> Message:
-    fields = _validate(_MASTERSHIP, request)
-    return "mastership", (kind, tuple(fields["names"]), fields["seconds"])
+    """A null for `seconds` asks for a standby without a time limit."""
+    is_unlimited = kind == "standby" and request.get("seconds", DEFAULT_SECONDS) is None
+    fields = _validate(_MASTERSHIP, {**request, "seconds": DEFAULT_SECONDS} if is_unlimited else request)
+    return "mastership", (kind, tuple(fields["names"]), math.inf if is_unlimited else fields["seconds"])
 
 
 def _drain(kind: str, request: Mapping[str, object]) -> Message:

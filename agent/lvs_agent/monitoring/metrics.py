@@ -211,7 +211,8 @@ def _states(status: Status) -> Iterator[Sample]:
 def _mastership_requests(status: Status) -> Iterator[Sample]:
     vrrp = status.get("vrrp")
     for name, request in ((vrrp.get("mastership") if vrrp else None) or {}).items():
-        yield (name, request["asked"]), float(request["seconds_left"])
+        left = request["seconds_left"]
+        yield (name, request["asked"]), float("inf") if left is None else float(left)
 
 
 def _sample_drains(status: Status) -> Iterator[Sample]:
@@ -365,7 +366,7 @@ FAMILIES: tuple[Family, ...] = (
     Family(
         "vrrp_request_seconds_left",
         "gauge",
-        "How long a takeover or standby still holds.",
+        "How long a takeover or standby still holds; infinite without a time limit.",
         ("vrrp_instance", "asked"),
         _mastership_requests,
     ),

@@ -72,6 +72,20 @@ def _of_vrrp(status: Status) -> Iterator[Finding]:
         elif instance["state"] == "INIT" or (instance["state"] == "BACKUP" and not instance["master"]):
             yield make_finding("no-master-heard", name, f"{name} is {instance['state']} and has heard no master yet")
         yield from status_tracking.list_problems(name, instance)
+    yield from _of_standbys(status)
+
+
+def _of_standbys(status: Status) -> Iterator[Finding]:
+    vrrp, instances = status.get("vrrp"), read_instances(status)
+    requests = (vrrp.get("mastership") if vrrp else None) or {}
+    names = [name for name, request in requests.items() if request["asked"] == "standby"]
+    if not names:
+        return
+    listed = ", ".join(names[:_NAMED_SERVERS]) + (", ..." if len(names) > _NAMED_SERVERS else "")
+    text = f"this director is in standby for maintenance ({listed})"
+    if any(instances[name]["state"] == "MASTER" for name in names if name in instances):
+        text += ", and is MASTER until another one takes over"
+    yield make_finding("in-standby", "", text)
 
 
 def _of_link(status: Status) -> Iterator[Finding]:

@@ -8,7 +8,7 @@ import functools
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Check, Pool, Server
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Check, Pool, Request, Server
 
 
 def name_service(service: Pool) -> str:
@@ -64,6 +64,12 @@ def list_drain_names(server: str) -> tuple[str, ...]:
     address, _bracket, rest = server[1:].partition("]")
     port = rest.rpartition(":")[2]
     return address, f"{address}:{port}", f"[{address}]:{port}"
+
+
+def describe_request(request: Request) -> str:
+    """Describe an operator's takeover or standby."""
+    left = request["seconds_left"]
+    return f"{request['asked']} as asked, " + ("without a time limit" if left is None else f"{duration(left)} left")
 
 
 def duration(seconds: float) -> str:

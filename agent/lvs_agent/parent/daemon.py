@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, Callable
 from .. import KEEPALIVED, __version__
 from ..config.revision_io import read_revision
 from ..control import events, requests, unix
-from ..control.mastership_requests import RequestsFile
+from ..control.mastership_requests import RequestsFile, find_standby_path
 from ..control.recent import History
 from ..ipc import messages
 from ..ipc.handover_file import CLAIM, path_of
@@ -77,7 +77,10 @@ class Parent:
         self.children = {kind.name: Child(self.loop, kind, options) for kind in callbacks.kinds}
         self.server: unix.Server | None = None
         self.relay = Relay()
-        self.mastership_requests = RequestsFile(os.path.join(os.path.dirname(options.socket_path), "mastership.json"))
+        self.mastership_requests = RequestsFile(
+            os.path.join(os.path.dirname(options.socket_path), "mastership.json"),
+            find_standby_path(options.state_directory, options.socket_path),
+        )
         self.stopping = False
         self.loaded_at = time.time()
         self.reloads = {"accepted": 0, "refused": 0}
@@ -452,6 +455,8 @@ class Parent:
         if not os.path.exists(logging.__file__):
             text = f"the library of the running Python, {os.path.dirname(logging.__path__[0])}, has been removed"
             problems.append(make_finding("python-replaced", "", text))
+        if self.mastership_requests.error:
+            problems.append(make_finding("state-not-saved", "standby", self.mastership_requests.error))
         if self._socket_error:
             text = f"no control socket at {self.options.socket_path}: {self._socket_error}"
             problems.append(make_finding("no-control-socket", self.options.socket_path, text))

@@ -66,6 +66,8 @@ class View:
     preempt_delay: float
     wait: float
     gives_way: bool
+    in_maintenance: bool = False
+    """An operator's standby holds. A return then only fetches the connections, and leaves the priority alone."""
 
 
 @dataclass(frozen=True)
@@ -101,10 +103,11 @@ def _forget(_hold: Hold, _view: View, _now: float) -> Step:
 
 
 def _begin(hold: Hold, view: View, now: float) -> Step:
-    if not (view.wait and view.free):
+    if not (view.wait and (view.free or view.in_maintenance)):
         return hold, ()
     until = now + (max(view.wait, view.preempt_delay + ASK_INTERVAL) if view.preempt_delay else view.wait)
-    return Hold(State.HELD, until, now + view.preempt_delay, wake_at=until), (Effect.STAND_BY,)
+    effects = () if view.in_maintenance else (Effect.STAND_BY,)
+    return Hold(State.HELD, until, now + view.preempt_delay, wake_at=until), effects
 
 
 def _begin_again(hold: Hold, view: View, now: float) -> Step:
@@ -130,11 +133,11 @@ def _release(_hold: Hold, view: View, now: float) -> Step:
 
 def _time_out(_hold: Hold, view: View, now: float) -> Step:
     after, effects = _end(view, now, Effect.PREEMPT)
-    return after, (Effect.WARN, *effects)
+    return after, effects if view.in_maintenance else (Effect.WARN, *effects)
 
 
 def _end(view: View, now: float, effect: Effect) -> Step:
-    if not view.standing_by:
+    if not view.standing_by or view.in_maintenance:
         return Hold(), ()
     return (Hold(State.YIELDED, yielded_at=now), ()) if view.gives_way else (Hold(), (effect,))
 

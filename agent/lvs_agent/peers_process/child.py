@@ -46,10 +46,14 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
         if plan.key_error and plan_peers.is_configured(document):  # else the link has just been removed from the file
             log.error("no link to other directors: %s", plan.key_error)
         directors.configure(plan)
-        loop.wake("key", loop.now() + KEY_RETRY_INTERVAL if plan.key_error else None, lambda _now: retry(document))
+        due = loop.now() + KEY_RETRY_INTERVAL if plan.key_error or plan_peers.has_key_file(document) else None
+        loop.wake("key", due, lambda _now: retry(document))
 
     def retry(document: model.Document) -> None:
-        if plan_peers.read_key(document)[0]:
+        """Read the key again while a director does not answer: its file may have been repaired."""
+        cluster = directors.cluster
+        is_linked = cluster.plan.key and len(cluster.find_answering(loop.now())) == len(cluster.peers)
+        if not is_linked and plan_peers.read_key(document)[0] not in (b"", cluster.plan.key):
             configure(document, plan_peers.plan(document))
         else:
             loop.wake("key", loop.now() + KEY_RETRY_INTERVAL, lambda _now: retry(document))

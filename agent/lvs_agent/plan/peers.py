@@ -60,6 +60,11 @@ def is_configured(document: model.Document) -> bool:
     return bool(glob.peers and glob.peer_key and document.vrrp_instances)
 
 
+def has_key_file(document: model.Document) -> bool:
+    """Whether the key is in a file of its own."""
+    return (effective.global_defs(document).peer_key or "").startswith("file:")
+
+
 def read_key(document: model.Document) -> tuple[bytes, str]:
     """The key and '', or b'' and why it is unusable."""
     from .hmac_keys import key_bytes  # noqa: PLC0415 - the parent asks `is_configured` at each start

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The operator's requests `takeover` and `standby`, each with a time limit, by instance or sync group.
+"""The operator's requests `takeover` and `standby`, by instance or sync group.
 
 Keeps the requests until they expire, reports them to the parent (so that the next VRRP process continues them), and
 answers when the switch is done. vrrp/planned.py defines what a request does to a virtual router.
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import functools
 import logging
+import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Callable
@@ -32,7 +33,8 @@ POLL_INTERVAL = 0.01
 """Seconds between two checks whether a switch is done."""
 EVENTS: Mapping[str, Event] = {"takeover": PlannedTakeOver(), "standby": PlannedStandBy(), "end": PlannedEnd()}
 MastershipRequests = dict[str, tuple[str, float]]
-"""By instance: takeover or standby, and when it expires on the monotonic clock, which all processes of a host share."""
+"""By instance: takeover or standby, and when it expires on the monotonic clock, which all processes of a host share.
+A standby without a time limit expires at infinity."""
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,9 @@ class Ports:
     send: messages.Send
     asked: Callable[[Sequence[str]], None] = lambda _names: None
     """Called with the instances of each accepted request."""
+    return_from_standby: Callable[[str], bool] = lambda _name: False
+    """Begins the return of an instance, which then gets its own priority. False if it has nothing to wait for."""
+    is_returning: Callable[[str], bool] = lambda _name: False
 
 
 class Mastership:
@@ -68,7 +73,9 @@ class Mastership:
         kind, until = self.resumed.pop(name, ("", 0.0))
         if kind and until > self.loop.now():
             self.ports.give(name, EVENTS[kind])
-            self._request([name], kind, until)
+            self._remember(name, kind, until)
+        if kind:  # once for all instances that start, because the parent writes each list to the disk
+            self.loop.wake("resumed requests", self.loop.now(), lambda _now: self._publish_requests())
 
     def configure(self, names: Mapping[str, str]) -> None:
         """After a reload, drop requests for removed instances and rename the others. names: new name by old name."""
@@ -99,9 +106,10 @@ class Mastership:
         for name in self._one_of_each_group(chosen):
             if kind == "end":
                 log.info(events.REQUEST_ENDED, name)
+                self._end(name)
             else:
                 log.info(events.REQUEST, name, kind, seconds)
-            self.ports.give(name, EVENTS[kind])
+                self.ports.give(name, EVENTS[kind])
         if kind == "end":
             self._forget(chosen)
         else:
@@ -113,7 +121,7 @@ class Mastership:
         """JSON-able."""
         now = self.loop.now()
         return {
-            name: {"asked": kind, "seconds_left": round(until - now, 3)}
+            name: {"asked": kind, "seconds_left": round(until - now, 3) if math.isfinite(until) else None}
             for name, (kind, until) in self.mastership_requests.items()
         }
 
@@ -144,16 +152,27 @@ class Mastership:
 
     def _request(self, names: Sequence[str], kind: str, until: float) -> None:
         for name in names:
-            self.mastership_requests[name] = (kind, until)
-            self.loop.wake(("mastership", name), until, functools.partial(self._on_expired, name))
+            self._remember(name, kind, until)
         self._publish_requests()
+
+    def _remember(self, name: str, kind: str, until: float) -> None:
+        self.mastership_requests[name] = (kind, until)
+        due = until if math.isfinite(until) else None
+        self.loop.wake(("mastership", name), due, functools.partial(self._on_expired, name))
+
+    def _end(self, name: str) -> None:
+        """After a standby, a linked director takes over only when it has its checks and the newest connections."""
+        is_standing_by = self.ports.routers[name].router.planned == planned.STANDBY
+        if not (is_standing_by and self.ports.return_from_standby(name)):
+            self.ports.give(name, EVENTS["end"])
 
     def _on_expired(self, name: str, _now: float) -> None:
         kind, _until = self.mastership_requests.get(name, ("", 0.0))
         if kind and name in self.ports.routers:
             log.info(events.REQUEST_OVER, name, kind)
+            self.ports.asked(self.ports.members(name))
+            self._end(name)
             self._forget(self.ports.members(name))
-            self.ports.give(name, EVENTS["end"])
 
     def _forget(self, names: Sequence[str]) -> None:
         for name in names:
@@ -169,7 +188,8 @@ class Mastership:
     def _await_switch(self, number: int, kind: str, names: list[str], patience: float, now: float) -> None:
         routers = {name: self.ports.routers[name].router for name in names if name in self.ports.routers}
         moving = any(r.farewells is not None or r.settle_at is not None for r in routers.values())
-        if moving and now < patience:
+        is_returning = kind == "end" and any(map(self.ports.is_returning, routers))
+        if (moving or is_returning) and now < patience:
             self.loop.wake(
                 ("asked", number),
                 now + POLL_INTERVAL,

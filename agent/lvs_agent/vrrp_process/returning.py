@@ -49,6 +49,8 @@ class Returning:
         """The longest delay in seconds; 0: the file names no other director."""
         self.on_change: Callable[[], None] = lambda: None
         """Called when a delay has begun, changed or ended."""
+        self.is_requested: Callable[[str], bool] = lambda _name: False
+        """Whether an operator's request holds for an instance."""
         self._holds: dict[str, Hold] = {}
         self._gives_way = self._stopping = False
 
@@ -157,6 +159,19 @@ class Returning:
         for name in names:
             self._step(name, machine.Event.OPERATOR)
 
+    def return_from_standby(self, name: str) -> bool:
+        """End an operator's standby by a return, without preempt_delay. False: this router has nothing to wait for."""
+        if not self.wait or self._stopping or self._routers[name].router.state is not State.BACKUP:
+            return False
+        now = self._loop.now()
+        self._store(name, Hold(machine.State.HELD, now + self.wait, now, wake_at=now + self.wait))
+        self._ask_peers(now)
+        return True
+
+    def is_delayed(self, name: str) -> bool:
+        """Whether a router is returning."""
+        return self._holds.get(name, Hold()).is_delayed
+
     def status(self) -> dict[str, dict[str, float]]:
         """By instance, the seconds until its delay ends at the latest."""
         now = self._loop.now()
@@ -176,6 +191,7 @@ class Returning:
             preempt_delay=router.settings.preempt_delay,
             wait=self.wait,
             gives_way=self._gives_way,
+            in_maintenance=router.planned == STANDBY and self.is_requested(name),
         )
         after, effects = machine.step(self._holds.get(name, Hold()), event, view, self._loop.now())
         self._store(name, after)

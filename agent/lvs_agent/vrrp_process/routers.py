@@ -116,8 +116,11 @@ class Routers:
                 self._deliver,
                 send_to_parent,
                 self.returning.on_operator_request,
+                self.returning.return_from_standby,
+                self.returning.is_delayed,
             ),
         )
+        self.returning.is_requested = lambda name: name in self.mastership.mastership_requests
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
         self.refresh = Refresh(loop, self.routers, Listener(loop), VirtualRouter.announce)
         self.last_resort = LastResort(

@@ -222,6 +222,13 @@ CODES = (
         "`lvs-agent segment` shows the error",
     ),
     Code(
+        "in-standby",
+        WARNING,
+        Source.AGENT,
+        "An operator has put this director into standby for maintenance. It serves only if no other director does.",
+        "`lvs-agent standby --end` when the work is done",
+    ),
+    Code(
         "no-master-heard",
         WARNING,
         Source.AGENT,

@@ -280,3 +280,23 @@ def test_the_verdict_learns_of_pending_checks_and_drains(segment) -> None:
     assert engine_state.list_overrides(director.status()) == ["the drain of 10.9.0.50:1000"]
     assert [(server["weight"], "drained" in server) for server in servers(director)] == [(0, True), (1, False)]
     assert "server-drained" in director.problems()
+
+
+def test_a_standby_survives_a_reboot_and_the_last_director_serves(segment) -> None:
+    master, backup = segment.add(), segment.add()
+    backup.launch(instance(100))
+    master.up(instance(150))
+    master.expect(lambda: backup.is_ready() and segment.holders() == [master])
+    assert master.run(*master.command("standby", "--for", "forever")) == "A BACKUP\n"
+    master.stop(master.program)
+    for path in master.state.iterdir():
+        path.unlink()
+    master.up(instance(150))
+    master.expect(lambda: master.status()["vrrp"]["instances"]["A"]["counters"].get("advert_received", 0) > 8)
+    assert segment.holders() == [backup]
+    assert "in-standby" in master.problems()
+    assert "without a time limit" in master.run(*master.command("status"), check=False)
+    backup.stop(backup.program)
+    master.expect(lambda: master.has(VIP))
+    assert master.ask("end")["ok"]
+    assert "in-standby" not in master.problems()

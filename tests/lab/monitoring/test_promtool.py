@@ -94,6 +94,10 @@ FIRES = {
         {f'lvs_agent_real_server_drained{{{RS},by="request",{D1}}}': "1x4000"},
         {f'lvs_agent_real_server_drained{{{RS},by="request",{D1}}}': "1x60"},
     ),
+    "LvsStandbyForgotten": (
+        {f'lvs_agent_problem{{code="in-standby",level="warning",{D1}}}': "1x4000"},
+        {f'lvs_agent_problem{{code="in-standby",level="warning",{D1}}}': "1x60"},
+    ),
     "LvsNotAnnounced": (
         {f'lvs_agent_announced{{address="A",{d}}}': NEVER for d in (D1, D2)},
         {f'lvs_agent_announced{{address="A",{d}}}': v for d, v in ((D1, NEVER), (D2, "0.5x4000"))},

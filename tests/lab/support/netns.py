@@ -11,6 +11,7 @@ without starting ipvsadm.
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import errno
 import itertools
@@ -21,6 +22,7 @@ import socket
 import subprocess
 import threading
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Callable
 
@@ -34,6 +36,19 @@ SOURCE_PORTS = range(32769, 61000, 2)
 
 _source_port_numbers = itertools.count(random.randrange(len(SOURCE_PORTS)))
 _libc = ctypes.CDLL(None, use_errno=True)
+
+
+@contextlib.contextmanager
+def private_state() -> Iterator[None]:
+    """An empty /var/lib for agents in namespaces, so that what they store does not reach this machine."""
+    if os.environ.get("LAB") != "netns":
+        yield
+        return
+    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/var/lib"], check=True)
+    try:
+        yield
+    finally:
+        subprocess.run(["umount", "-l", "/var/lib"], check=True)
 
 
 def _setns(fd: int) -> None:

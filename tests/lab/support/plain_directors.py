@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import shutil
 import sys
 from pathlib import Path
 from typing import Callable
 
-from netns import Host, bridge, plug, wait
+from netns import Host, bridge, plug, private_state, wait
 from speaker import ENVIRONMENT
 
 from lvs_agent.control import unix
@@ -101,6 +102,8 @@ class Segment:
 
     def __init__(self) -> None:
         bridge("br0")
+        self._state = contextlib.ExitStack()
+        self._state.enter_context(private_state())
         self.directors: list[Director] = []
 
     def add(self) -> Director:
@@ -118,3 +121,4 @@ class Segment:
                 os.system(f"umount -l {each.state}")
             shutil.rmtree(each.folder)
         os.system("ip link del br0")
+        self._state.close()

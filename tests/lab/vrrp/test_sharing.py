@@ -20,7 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe, pr
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings, observe
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import timeline
-from netns import Host, get, wait
+from netns import Host, get, private_state, wait
 from sharing import NAMES, VIP, Segment
 
 pytestmark = pytest.mark.netns(limit=240)
@@ -29,7 +29,7 @@ MANY = 600
 
 @pytest.fixture(scope="module")
 def hosts() -> Iterator[Segment]:
-    with contextlib.closing(Segment()) as network:
+    with private_state(), contextlib.closing(Segment()) as network:
         yield network
 
 

@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+import math
+
 from lvs_agent.peers_process.directors import INTERRUPTION
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised
+from lvs_agent.vrrp.router import State
 
 from .machine import KEY, NFT_SECONDS
 from .world import BrokenGuaranteeError
@@ -13,6 +16,7 @@ from .world import BrokenGuaranteeError
 SPLIT_DURATION = 5.0
 """Seconds after a fault of the segment in which two masters, and two groups of directors, find each other."""
 RETRY_INTERVAL = 0.1
+REBOOT_DELAY = 1.8
 
 
 def power_cut(world, name, _other):
@@ -211,11 +215,15 @@ def lost_ping_node(world, name, _other):
     return lambda: world.reached.update({name: 2})
 
 
-def _request(world, name, kind):
+def _request(world, name, kind, seconds=3600):
     def end():
         """If the VRRP process ends before the parent has its answer, the command fails (parent/relay.py) and is given
         again.
         """
+        machine = world.machines.get(name)
+        if machine is None:
+            world.at(world.now + RETRY_INTERVAL, end)
+            return
         process, answers = machine.vrrp, []
 
         def ask():
@@ -225,13 +233,13 @@ def _request(world, name, kind):
         process.run(ask)
 
         def await_answer():
-            if not answers and world.machines.get(name) is machine:
+            if not answers:
                 world.at(world.now + RETRY_INTERVAL, await_answer if process.alive else end)
 
         await_answer()
 
     machine = world.machines[name]
-    machine.vrrp.run(lambda: machine.mastership.ask(1, kind, [name], 3600))
+    machine.vrrp.run(lambda: machine.mastership.ask(1, kind, [name], seconds))
     return end
 
 
@@ -239,11 +247,23 @@ def standby(world, name, _other):
     return _request(world, name, "standby")
 
 
+def maintenance(world, name, other):
+    """A standby without a time limit, and a reboot if it lasts long enough."""
+
+    def reboot():
+        if world.machines.get(name) is machine and world.standbys[name] and machine.router.state is State.BACKUP:
+            stop(world, name, other)()
+
+    machine = world.machines[name]
+    world.at(world.now + REBOOT_DELAY, reboot)
+    return _request(world, name, "standby", math.inf)
+
+
 def takeover(world, name, _other):
     return _request(world, name, "takeover")
 
 
-RETURNS = (power_cut, stop, cable, partition, pause, standby, takeover, restart)
+RETURNS = (power_cut, stop, cable, partition, pause, standby, maintenance, takeover, restart)
 """One of these at a time loses no connection that another director has."""
 LINK = (link_cut, one_link_cut, other_key, missing_key, stuck_peers, dead_peers, killed_peers, stuck_parent)
 PROCESSES = (stuck_vrrp, stopped_vrrp, killed_vrrp, freeze, no_ipvs, reload)

@@ -8,7 +8,7 @@ import functools
 from dataclasses import dataclass
 
 from lvs_agent.peers_process import status
-from lvs_agent.vrrp.planned import TAKEOVER
+from lvs_agent.vrrp.planned import STANDBY, TAKEOVER
 from lvs_agent.vrrp.router import State
 
 from . import faults
@@ -113,6 +113,7 @@ def _check_service(state):
         _check_status(world)
     if elapsed >= YIELD_BOUND:
         _check_ability(world)
+        _check_standby(world)
 
 
 def _check_holders(world):
@@ -135,6 +136,15 @@ def _check_ability(world):
     if not any(each.router.planned == TAKEOVER for each in machines):
         answering = {name for cell in CLIENTS for name in world.find_answering(cell, world.neighbour)}
         _require(not answering & unable, f"ability: {sorted(answering & unable)} cannot forward at {world.now:.1f}")
+
+
+def _check_standby(world):
+    """A director in standby is not master while a backup could preempt it."""
+    routers = {name: world.routers[name] for name in world.machines if world.is_reachable(name)}
+    able = [name for name, router in routers.items() if router.state is State.BACKUP and router.priority > STANDBY]
+    for name, router in routers.items():
+        if world.preempt and able and world.standbys[name] and not world.machines[name].parent.stopped:
+            _require(router.state is not State.MASTER, f"standby: {name} is master at {world.now:.1f}")
 
 
 def _check_status(world):

@@ -213,7 +213,7 @@ class Machine:
         self.counters, self.place = Counter(), SimpleNamespace(index=1)
         self.plan = SimpleNamespace(addresses=(), settings=world.nodes[name].settings, refreshes=True)
         self.announcements = SimpleNamespace(macs={VIP: name}, families=(4,), probe=lambda *_vip: world.probe(name))
-        self._requests, self._impairment = {}, ""
+        self._requests, self._impairment = world.standbys[name], ""
         self.lines = Line(), Line()
         self.lines[0].other, self.lines[1].other = self.lines[1], self.lines[0]
         self.parent = self._make_process()
@@ -248,6 +248,10 @@ class Machine:
         self.returning = Returning(self.vrrp, routers, world.give, self.send)
         self.returning.wait = PEER_WAIT if world.linked else 0.0
         ports = Ports(routers, dict, lambda name: (name,), world.give, self.send, self.returning.on_operator_request)
+        ports = replace(
+            ports, return_from_standby=self.returning.return_from_standby, is_returning=self.returning.is_delayed
+        )
+        self.returning.is_requested = self.is_requested
         self.mastership = Mastership(self.vrrp, ports)
         self.mastership.resume(self._requests)
         self.last_resort = LastResort(
@@ -318,6 +322,7 @@ class Machine:
         self.peers = Directors(loop, self.send, self.lines[1], host, self._plan_link())
         self.reload()
         self.peers.sharing.on_impaired(self._impairment)
+        self.peers.on_requests(self._requests)
         if self.name in world.routers:
             self.send(messages.VrrpStates({self.name: self.router.state.value}))
             self.send(messages.MastershipRequests(dict(self.mastership.mastership_requests)))
@@ -369,6 +374,7 @@ class Machine:
         peers, kind = self.peers, type(message)
         if kind is messages.MastershipRequests:
             self._requests = message.requests
+            self.world.standbys[self.name] = {name: one for name, one in self._requests.items() if one[0] == "standby"}
         elif kind is messages.Impaired:
             self._impairment = message.reason
             peers.loop.soon(lambda: peers.sharing.on_impaired(message.reason))

@@ -64,6 +64,8 @@ class Cluster(World):
             self.add(own["name"], Settings(advert_int=advert_int, **own, **common))
         self.keys, self.weights, self.reached = (dict.fromkeys(self.nodes, value) for value in (KEY, 1, 2))
         self.machines, self.listeners = {}, {}
+        self.standbys = {name: {} for name in self.nodes}
+        """The requests that each director has on its disk."""
         self.watched = set()
         """The stopped VRRP processes that their parent can replace."""
         self.cut_off, self.deaf, self.unflooded, self.cut_links = set(), set(), set(), set()

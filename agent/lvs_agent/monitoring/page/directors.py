@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT
 
 from ..status_parts import read_announced, read_vip_states
-from ..status_words import duration
+from ..status_words import describe_request, duration
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, join, note, section, table, tag
 
 if TYPE_CHECKING:
@@ -81,9 +81,7 @@ def _describe_instance(vrrp: Vrrp, name: str, one: Instance) -> Row:
         since.append(tag("div", master if one["master"] else "no master is heard yet"))
     request = vrrp["mastership"].get(name)
     if request:
-        since.append(
-            tag("div", tag("strong", f"{request['asked']} as asked, {duration(request['seconds_left'])} left"))
-        )
+        since.append(tag("div", tag("strong", describe_request(request))))
     return state, [join([name, place]), addresses, join([one["effective_priority"], lowered]), join(since)]
 
 
