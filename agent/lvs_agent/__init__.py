@@ -36,7 +36,8 @@ them on to the children that subscribe to them:
     vrrp -> peers          Returning, TakingOver, Released
     peers -> vrrp          Returned, ExtendReturn, GiveWay, Advertise, Announce, MayYield, HandedOver
     vrrp <-> peers         the reports of shares/fallback.py, on a line of their own (ipc/direct_io.py)
-    peers <-> checker      AskSettled, PeerLedger; Settled, the fact OwnLedger
+    peers <-> checker      AskSettled, PeerLedger, Examine; Settled, Examined, the facts OwnLedger and ServiceHealth
+    peers -> vrrp, peers   Yielding, a fact: the next peers process continues from it
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform
 """
 

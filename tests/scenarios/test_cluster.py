@@ -32,6 +32,8 @@ REVEALED_BY = {
     "stopped-vrrp-is-not-replaced": one_fault("stopped_vrrp"),
     "reload-loses-route": one_fault("reload"),
     "no-announcement-after-pause": Schedule(1, 2, (Fault(10.0, 5.0, "freeze", "d1"),), linked=False),
+    "no-comparison": one_fault("dead_back_end", duration=20.0, services=True),
+    "reports-are-trusted": one_fault("dead_servers", count=3, services=True),
     "no-refresh": REGRESSIONS["a deaf master misses another one"],
     "lone-master-keeps-shared-mac": REGRESSIONS["a master without a link, and no flooding"],
     "shared-mac-is-not-announced": one_fault("dead_peers", shared=True),

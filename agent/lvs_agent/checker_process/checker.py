@@ -108,6 +108,8 @@ class Checker:
         self.notices.configure_services(self.plan.services.values())
         self.send_event: Callable[[StateEvent], None] | None = None
         """Passes changes on to SNMP; None while SNMP is off."""
+        self.on_verdicts: Callable[[Iterable[str]], None] = lambda _names: None
+        """Called with the virtual servers whose pools have got new verdicts."""
         self.drains = Drains(loop, time.time, self._on_drains_changed)
         self.weights = RuntimeWeights(self._on_weights_changed)
         self.loads = Loads()
@@ -593,6 +595,7 @@ class Checker:
             self._update_weights(changed)
         if changed or (self.announcements is not None and not self.announcements.checks_settled):
             self._announce()
+        self.on_verdicts(new)
 
     def _update_weights(self, changed: Sequence[str] = ()) -> None:
         """Update the table for `changed` virtual servers and for slow starts, and schedule the next slow-start step."""

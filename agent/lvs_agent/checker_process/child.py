@@ -26,9 +26,10 @@ from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..system import open_files_io
 from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, TIMEOUTS, Checker
+from .examiner import Examiner
 from .group_marks_io import GroupMarks
 from .history import History
-from .host_settings_io import list_lost_settings, list_stuck_clients
+from .host_settings_io import find_blocked_servers, list_lost_settings, list_stuck_clients
 from .ledger_keeper import LedgerKeeper
 from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
@@ -97,6 +98,8 @@ def run(
     logging.getLogger("checker").addFilter(names)
     marks = GroupMarks(loop)
     keeper = LedgerKeeper(checker, channel.send)
+    examiner = Examiner(checker, channel.send, find_blocked_servers)
+    checker.on_verdicts = examiner.update
     left_out = list_left_out(document, checker.document)
 
     def send_event(event: StateEvent) -> None:
@@ -108,6 +111,7 @@ def run(
         names.former = checker.plan.services
         checker.reload(document)
         names.former = {}
+        examiner.configure()
         left_out[:] = list_left_out(document, checker.document)
         marks.configure(document, checker.plan.services.values())
         freeze_heap()
@@ -115,11 +119,6 @@ def run(
 
     def answer(request: messages.Request) -> None:
         channel.send(messages.Answer(request.number, _handle_request(checker, keeper, request)))
-
-    def answer_settled(question: messages.AskSettled) -> None:
-        if question.repeat:
-            checker.runner.repeat_failed()
-        channel.send(messages.Settled(checker.settled() and not checker.runner.context.repeating))
 
     checker.send_event = send_event if has_snmp(document) else None
     checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
@@ -146,7 +145,8 @@ def run(
             messages.Request: answer,
             messages.PeerLedger: keeper.on_peer_ledger,
             messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
-            messages.AskSettled: answer_settled,
+            messages.AskSettled: examiner.answer_settled,
+            messages.Examine: examiner.examine,
             messages.AskQuorums: lambda message: channel.send(
                 report_quorums(message.services, checker.plan.services, checker.states)
             ),
@@ -159,6 +159,7 @@ def run(
     checker.start(resume, memory_io.open_memory(channel.handover_path, "checker"))
     keeper.open()
     Supervision(loop, scripts, checker.notices.notifier)
+    examiner.configure()
     marks.configure(document, checker.plan.services.values())
     channel.send(messages.States(checker.handover()))
     freeze_heap()

@@ -68,6 +68,13 @@ def _check_forwarding(services: Iterable[Service], root: Path) -> Iterator[Findi
             yield make_finding("forwarding-off", name, f"{text}; run sysctl -w {name}=1")
 
 
+def find_blocked_servers(servers: Iterable[str]) -> frozenset[str]:
+    """Return those of these NAT servers whose responses are lost because IP forwarding is off."""
+    return frozenset(
+        address for address, _name in forwarding_io.list_blocked(servers) if forwarding_io.is_remote(address)
+    )
+
+
 def list_stuck_clients(
     document: model.Document, services: Mapping[str, Service], states: Mapping[str, State], root: Path = Path("/")
 ) -> Iterator[Finding]:

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Ledger
 
     from ..control.recent import Entry
+    from ..peers.ability import Health
     from ..problem import Finding
     from .events import StateEvent
 
@@ -255,6 +256,47 @@ class GiveWay(Message):
     """Whether this director leaves the addresses to one that reaches more of the network."""
 
     gives: bool
+
+
+@dataclass(frozen=True)
+class ServiceHealth(Fact):
+    """By virtual server, whether this director can serve it. Empty if it does not compare that with others."""
+
+    services: Mapping[str, Health]
+
+
+@dataclass(frozen=True)
+class Examine(Message):
+    """The checker runs the checks of these virtual servers now, and answers Examined with this number.
+
+    restart: it gives up the running attempts of failed checks.
+    """
+
+    number: int
+    services: tuple[str, ...]
+    restart: bool = False
+
+
+@dataclass(frozen=True)
+class Examined(Message):
+    """The virtual servers that have passed their checks since the request."""
+
+    number: int
+    passed: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Yielding(Fact):
+    """The result of the comparison with other directors. It ends unless it is repeated.
+
+    instances: those that get the lowest priority, each with the director and the ids of the services that cause it.
+    offers: those of them that another director should take over now.
+    unfit: by instance, why a standby would give it to a director that serves less.
+    """
+
+    instances: Mapping[str, tuple[str, frozenset[str]]]
+    offers: frozenset[str]
+    unfit: Mapping[str, str]
 
 
 @dataclass(frozen=True)

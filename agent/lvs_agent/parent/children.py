@@ -62,11 +62,14 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         line()
         _import_vrrp()
 
-    to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums, m.PeerLedger)
+    to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums, m.PeerLedger, m.Examine)
     to_peers = (
         m.MastershipRequests,
         m.VrrpStates,
         m.Settled,
+        m.ServiceHealth,
+        m.Examined,
+        m.Yielding,
         m.Returning,
         m.TakingOver,
         m.Released,
@@ -80,6 +83,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.Returned,
         m.ExtendReturn,
         m.GiveWay,
+        m.Yielding,
         m.Advertise,
         m.Announce,
         m.MayYield,

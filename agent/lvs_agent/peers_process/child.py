@@ -76,10 +76,14 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
             messages.VrrpStates: lambda message: directors.on_states(message.states),
             messages.Settled: lambda message: directors.on_settled(settled=message.settled),
             messages.OwnLedger: lambda message: directors.on_ledger(message.ledger),
+            messages.ServiceHealth: lambda message: directors.comparison.on_health(message.services),
+            messages.Examined: directors.comparison.on_examined,
+            messages.Yielding: directors.comparison.resume,
             messages.Returning: lambda _message: directors.on_returning(),
             messages.TakingOver: lambda _message: directors.on_taking_over(),
             messages.MastershipRequests: lambda message: directors.on_requests(message.requests),
         },
+        first={messages.Yielding},
     )
     configure(document, first)
     channel.send(messages.Ready())

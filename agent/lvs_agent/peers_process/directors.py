@@ -1,7 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Exchanges states with the other directors in the file, and passes what follows from them to the shares, the handover
-of connections, and the VRRP process.
+of connections, the comparison of services, and the VRRP process.
+
+Long because every message of the link is dispatched here.
 """
 
 from __future__ import annotations
@@ -14,10 +16,12 @@ from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
 from ..peers import reach, returning, two_masters
+from ..peers.ability import Ability, Role
 from ..peers.returning import Peer
 from ..peers.takeover_filter_io import Rules
 from . import samples, wire
 from .background_filter import BackgroundFilter
+from .comparison import Comparison, Ports
 from .exchange import Exchange
 from .handover import Cluster, Handover
 from .ledgers import Ledgers
@@ -82,6 +86,8 @@ class Directors:
             self._find_answering, self._send_reports, lambda done: self.handover.fetch(self._find_answering(), done)
         )
         self.sharing = Sharing(loop, host.kernel, line, link)
+        ports = Ports(send, self._find_abilities, self._find_role, host.streams.find_stream, self._on_compared)
+        self.comparison = Comparison(loop, ports)
         self.missing = samples.SyncSampler(loop, host.exchange.connections)
         self.ledgers = Ledgers(loop, send)
         self.reach = reach.Reach()
@@ -99,6 +105,7 @@ class Directors:
         self._started_at, self._sampled_at = loop.now(), -math.inf
         self.handover.find_held_back = self.sharing.find_better_served
         self.handover.list_other_blockers = self.ledgers.list_blockers
+        self.handover.is_comparing = self.comparison.check_return
         host.exchange.on_answered = self._on_answered
         host.streams.on_connected, host.streams.on_message = self._on_connected, self._on_message
         host.streams.on_closed = host.exchange.forget
@@ -120,6 +127,8 @@ class Directors:
         self.host.exchange.namespace = plan.namespace
         streams.configure(plan)
         self.host.nodes.configure(plan.nodes)
+        self.comparison.configure(plan.compared)
+        self.sharing.yielding = self.comparison.decision.instances
         self.sharing.configure(plan.shared, tuple(cluster.peers), plan.quiet.addresses, has_key=bool(plan.key))
         self._turn(self.loop.now())
 
@@ -205,6 +214,7 @@ class Directors:
         if not cluster.here.settled:
             self._send(messages.AskSettled())
         self._compare_reach(now)
+        self.comparison.renew()
         self._send_reports()
         self._check_return()
         self._check_partition(now)
@@ -271,6 +281,30 @@ class Directors:
         if gives or before.gives_way:
             self._send(messages.GiveWay(gives))
 
+    def _find_abilities(self) -> dict[str, Ability | None]:
+        return {name: self._latest[name].ability for name in self._find_answering()}
+
+    def _find_role(self, instance: str) -> Role | None:
+        state, sharing = self._states.get(instance), self.sharing
+        if state not in ("MASTER", "BACKUP"):
+            return None
+        role = Role(0)
+        if state == "MASTER" or any(
+            one.plan.instance == instance and one.share.cells for one in sharing.addresses.values()
+        ):
+            role |= Role.SERVING
+        stands_by = sharing.requests.get(instance, ("", 0.0))[0] == "standby"
+        if sharing.is_impaired:
+            role |= Role.IMPAIRED
+        elif not (stands_by or self.handover.gate.is_closed or self.reach.gives_way):
+            role |= Role.READY
+        return role
+
+    def _on_compared(self) -> None:
+        self.sharing.yielding = self.comparison.decision.instances
+        self.sharing.request_update()
+        self._send_reports()
+
     # the link
 
     def _send_reports(self) -> None:
@@ -281,7 +315,13 @@ class Directors:
         self.cluster.here = here = replace(self.cluster.here, master=self._is_serving())
         context, masters = self.sharing.context, list(self._find_masters().values())[:MAX_MASTERS]
         report = wire.Report(
-            here, context.name, self.sharing.reports, context.process, self._sequence, self.sharing.vrids
+            here,
+            context.name,
+            self.sharing.reports,
+            context.process,
+            self._sequence,
+            self.sharing.vrids,
+            self.comparison.report,
         )
         for stream in streams:
             self.ledgers.send_own(stream)
@@ -307,6 +347,8 @@ class Directors:
             self.ledgers.on_part(name, stream, message, accepted=accepted)
         elif accepted:
             self._on_request(name, stream, message)
+        elif isinstance(message, wire.Proof):
+            self.comparison.on_proof(name, message)
         elif isinstance(message, wire.Fetched):
             self.fetches.add((name, message.number))
         elif isinstance(message, wire.Datagram):
@@ -322,6 +364,8 @@ class Directors:
     def _on_request(self, name: str, stream: Stream, message: wire.Message) -> None:
         if isinstance(message, wire.AskConnections):
             self.host.exchange.give(stream, message.syncid, whole=message.whole)
+        elif isinstance(message, wire.AskProof):
+            self.comparison.on_question(stream, message)
         elif isinstance(message, wire.AskSample):
             self.host.exchange.give_sample(stream)
         elif isinstance(message, wire.AskFetch):
@@ -337,6 +381,8 @@ class Directors:
         if latest.process == report.process and latest.sequence > report.sequence:
             return
         self._latest[name] = report
+        if report.ability != latest.ability or report is latest:
+            self.comparison.request_update()
         now, before = self.loop.now(), self.cluster.peers[name]
         interrupted = name in self._silent or now >= self._expect_report(name)
         served_at = now if report.state.master else before.served_at

@@ -66,6 +66,8 @@ class Handover:
         self._loop, self._cluster, self._streams, self._exchange, self._send = loop, cluster, streams, exchange, send
         self.find_held_back: Callable[[], tuple[str, ...]] = tuple
         self.list_other_blockers: Callable[[], tuple[str, ...]] = tuple
+        self.is_comparing: Callable[[], bool] = bool
+        """Whether it is still open if this director serves less than the master."""
         self.gate = gate.Gate()
         self.waits: tuple[str, ...] = ()
         self.outdated: set[str] = set()
@@ -126,6 +128,8 @@ class Handover:
             awaits_silent=awaits_silent,
         )
         waits += self.list_other_blockers()
+        if self.is_comparing():
+            waits += ("the checks of services that the master serves",)
         if waits and waits != self.waits:
             log.info("before it takes over, this director waits for %s", ", ".join(waits))
         serving = cluster.find_serving(now)

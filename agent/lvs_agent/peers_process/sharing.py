@@ -49,7 +49,9 @@ class Sharing:
         self.context = Context("", os.urandom(4).hex(), has_key=False, peers=0)
         self.ready = True
         """Whether this director wants clients; not while it waits for the connections of the others."""
-        self._impaired = False
+        self.is_impaired = False
+        self.yielding: Collection[str] = ()
+        """The instances whose services another director serves better."""
         self.requests: Mapping[str, tuple[str, float]] = {}
         self.addresses: dict[str, SharedAddress] = {}
         self.reports: dict[str, ShareState] = {}
@@ -127,7 +129,7 @@ class Sharing:
 
     def on_impaired(self, reason: str) -> None:
         """Take why this director cannot forward, or ''. It then accepts clients only if no other director does."""
-        self._impaired = bool(reason)
+        self.is_impaired = bool(reason)
         self.request_update()
 
     def forget_others(self) -> None:
@@ -161,11 +163,12 @@ class Sharing:
         heard = [self._others[peer] for peer in self._peers if peer in answering and peer in self._others]
         for key, one in self.addresses.items():
             others = {name: reports[key] for name, reports in heard if key in reports}
+            is_unable = self.is_impaired or one.plan.instance in self.yielding
             one.update(
                 self.context,
                 elections.get(key, Election()),
                 others,
-                willing=self.ready and not (self._impaired or self._is_drained(one)),
+                willing=self.ready and not (is_unable or self._is_drained(one)),
             )
         served = frozenset(key for key, one in self.addresses.items() if one.is_served(now))
         blocked = frozenset(key for key, one in self.addresses.items() if one.is_blocked)

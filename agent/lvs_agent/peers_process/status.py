@@ -36,6 +36,7 @@ def report(directors: Directors) -> Peers:
 
 def list_problems(directors: Directors) -> Iterator[Finding]:
     """Those that do not follow from the status."""
+    yield from directors.comparison.list_problems()
     if directors.missing.is_failing:
         text = (
             f"a failover would break {directors.missing.share:.0%} of the connections: the sync daemon has not brought"

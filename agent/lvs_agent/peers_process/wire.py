@@ -8,6 +8,7 @@ older one does not send have defaults.
 
 from __future__ import annotations
 
+import functools
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -16,6 +17,7 @@ from typing import TYPE_CHECKING, Callable, Union
 import voluptuous as vol
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 
+from ..peers.ability import ID_LENGTH, MAX_IDS, Ability, Health, Role
 from ..peers.returning import PeerState
 from ..shares.agreement import MOST_WEIGHT, ShareState
 
@@ -29,7 +31,7 @@ MAX_DIRECTORS = 64
 class Report:
     """A director's state. name: its name in the weights. Reports take either of two connections, so one may overtake
     another: `sequence` counts those of one `process`. vrids: of all shared addresses that it runs, even if it takes no
-    part at present; None from an older agent.
+    part at present; None from an older agent. ability: None from one that does not compare its services.
     """
 
     state: PeerState
@@ -38,6 +40,7 @@ class Report:
     process: str = ""
     sequence: int = 0
     vrids: Mapping[str, int] | None = None
+    ability: Ability | None = None
 
 
 @dataclass(frozen=True)
@@ -110,7 +113,27 @@ class LedgerPart:
     is_last: bool = True
 
 
+@dataclass(frozen=True)
+class AskProof:
+    """Run the checks of these services now, and answer Proof with the same unit and number."""
+
+    unit: str
+    number: int
+    services: frozenset[str]
+
+
+@dataclass(frozen=True)
+class Proof:
+    """The services that have passed their checks since the request."""
+
+    unit: str
+    number: int
+    services: frozenset[str]
+
+
 Message = Union[
+    AskProof,
+    Proof,
     Report,
     Masters,
     AskConnections,
@@ -157,6 +180,14 @@ _SHARE = {
     "agreed": bool,
     "plain": bool,
 }
+_MOST_ENTRIES = vol.Length(max=MAX_IDS * (ID_LENGTH + 1))
+_ABILITY = {
+    vol.Required("services"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[a-z])*\Z")),
+    vol.Required("roles"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH + 1}}})*\Z")),
+}
+"""Each entry is an id and one character, so that thousands of services fit into a message."""
+_TRIAL = {vol.Required("unit"): _TEXT, vol.Required("number"): _COUNT, vol.Required("services"): [_TEXT]}
+_HEALTH = {health.value: health for health in Health}
 _SCHEMA = vol.Schema(
     {
         "said": _STATE,
@@ -165,6 +196,9 @@ _SCHEMA = vol.Schema(
         "process": _TEXT,
         "sequence": _COUNT,
         "vrids": {str: _integer(0, 255)},
+        "ability": _ABILITY,
+        "prove": _TRIAL,
+        "proof": _TRIAL,
         "masters": [str],
         "ask": str,
         "syncid": _integer(0, 255),
@@ -199,7 +233,11 @@ def decode(body: bytes) -> Message | None:
         shares = {address: ShareState(**share) for address, share in fields.get("shares", {}).items()}
         name, process = fields.get("name", ""), fields.get("process", "")
         state, sequence = PeerState(**fields["said"]), fields.get("sequence", 0)
-        message = Report(state, name, shares, process, sequence, fields.get("vrids"))
+        ability = _decode_ability(**fields["ability"]) if "ability" in fields else None
+        message = Report(state, name, shares, process, sequence, fields.get("vrids"), ability)
+    elif "prove" in fields or "proof" in fields:
+        kind, trial = (AskProof, fields["prove"]) if "prove" in fields else (Proof, fields["proof"])
+        message = kind(trial["unit"], trial["number"], frozenset(trial["services"]))
     elif "masters" in fields:
         message = Masters(frozenset(fields["masters"]))
     elif fields.get("ask") == "connections":
@@ -223,6 +261,25 @@ def decode(body: bytes) -> Message | None:
     return message
 
 
+def _split_entries(text: str) -> dict[str, str]:
+    return {text[start : start + ID_LENGTH]: text[start + ID_LENGTH] for start in range(0, len(text), ID_LENGTH + 1)}
+
+
+@functools.lru_cache(maxsize=8)  # a director repeats its report
+def _decode_ability(services: str, roles: str) -> Ability:
+    return Ability(
+        {service: _HEALTH.get(letter, Health.UNKNOWN) for service, letter in _split_entries(services).items()},
+        {router: Role(int(digit, 16)) for router, digit in _split_entries(roles).items()},
+    )
+
+
+def _encode_ability(ability: Ability) -> dict[str, str]:
+    return {
+        "services": "".join(service + health.value for service, health in ability.services.items()),
+        "roles": "".join(f"{router}{role.value:x}" for router, role in ability.roles.items()),
+    }
+
+
 def encode(message: Message) -> bytes:
     """The body of a message."""
     fields: Mapping[str, object]
@@ -237,6 +294,11 @@ def encode(message: Message) -> bytes:
         fields = {**fields, "process": message.process, "sequence": message.sequence}
         if message.vrids is not None:
             fields = {**fields, "vrids": message.vrids}
+        if message.ability is not None:
+            fields = {**fields, "ability": _encode_ability(message.ability)}
+    elif isinstance(message, (AskProof, Proof)):
+        trial = {"unit": message.unit, "number": message.number, "services": sorted(message.services)}
+        fields = {"prove" if isinstance(message, AskProof) else "proof": trial}
     elif isinstance(message, Masters):
         fields = {"masters": sorted(message.identities)}
     elif isinstance(message, AskConnections):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-from dataclasses import astuple, dataclass
+from dataclasses import astuple, dataclass, field
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
@@ -16,6 +16,7 @@ from ..ipvs.table import Forward
 from ..network import PEER_PORT
 from ..peers.takeover_filter import TakeoverFilter
 from . import checks as plan_checks
+from .units import Units, identify_router, plan_units
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -52,6 +53,8 @@ class Plan:
     """Why the key is unusable; `key` is empty then, and there is no link."""
     extends_wait: bool = False
     """Whether peer_wait is the default, which a transfer that makes progress extends."""
+    compared: Units = field(default_factory=Units)
+    """The services that are compared with those of the others."""
 
 
 def is_configured(document: model.Document) -> bool:
@@ -95,17 +98,11 @@ def plan(document: model.Document) -> Plan:
         tuple(tuple(str(ip_address(each)) for each in node) for node in glob.ping_nodes),
         document.net_namespace_ipvs,
         plan_shares.plan(document),
-        tuple((one.name, _identity(one)) for one in document.vrrp_instances if not one.active_active),
+        tuple((one.name, identify_router(one)) for one in document.vrrp_instances if not one.active_active),
         key_error,
         glob.peer_wait is None,
+        compared=plan_units(document, services.services),
     )
-
-
-def _identity(instance: model.VrrpInstance) -> str:
-    addresses = (item.address.partition("/")[0] for item in instance.virtual_ipaddress)
-    return hashlib.sha256(
-        ascii((instance.virtual_router_id, min(addresses, default=instance.name))).encode()
-    ).hexdigest()[:10]
 
 
 def _quiet(document: model.Document, services: Services) -> TakeoverFilter:

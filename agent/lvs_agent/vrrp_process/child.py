@@ -100,6 +100,7 @@ def run(
         handlers={
             messages.Begin: begin,
             messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
+            messages.Yielding: routers.last_resort.follow,
             messages.Stop: on_stop,
             messages.MayYield: handover.on_progress,
             messages.HandedOver: handover.on_progress,
@@ -114,7 +115,7 @@ def run(
             messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
             messages.TrackedChecks: routers.tracking.on_checks,
         },
-        first={messages.Impaired, messages.MastershipRequests, messages.TrackedChecks},
+        first={messages.Impaired, messages.Yielding, messages.MastershipRequests, messages.TrackedChecks},
         problems=lambda: [
             *problems.find(routers),
             *routers.last_resort.list_problems(),

@@ -5,6 +5,8 @@
 Its routers have priority 1, so that any other preempts them. For those with nopreempt or preempt_delay, a MASTER also
 offers its addresses by a standby (vrrp/planned.py), and keeps them if nobody takes over. An impaired BACKUP declines
 the offer of an impaired MASTER, so that the addresses stay where they are if no director is able.
+
+Single routers yield in the same way when the peers process has found a director that serves more (peers/yielding.py).
 """
 
 from __future__ import annotations
@@ -13,6 +15,7 @@ import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
+from ..ipc.messages import Yielding
 from ..problem import Finding, make_finding
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy
 from ..vrrp.planned import STANDBY
@@ -31,6 +34,9 @@ FIRST_OFFER = 1.5
 """Advert intervals before the first offer, so that the others have heard priority 1."""
 OFFER_INTERVAL = 10.0
 """Seconds from an offer that nobody took to the next one."""
+DECISION_TTL = 10.0
+"""Seconds for which a decision of the peers process holds, so that it ends when that process fails."""
+_NO_DECISION = Yielding({}, frozenset(), {})
 
 
 class LastResort:
@@ -52,6 +58,9 @@ class LastResort:
         self._is_requested, self._on_change = is_requested, on_change
         self.reasons: dict[str, str] = {}
         """Why this director is impaired, by the source of the report."""
+        self.decision = _NO_DECISION
+        self.on_yielding: Callable[[str], None] = lambda _name: None
+        """Called with each instance that begins or ceases to yield by that decision."""
         self._due: dict[VirtualRouter, float] = {}
         self._offering: set[VirtualRouter] = set()
 
@@ -69,9 +78,24 @@ class LastResort:
             self._on_change()
             self._check(self._loop.now())
 
+    def follow(self, decision: Yielding) -> None:
+        """Apply the result of the comparison with other directors."""
+        before, self.decision, now = self.decision, decision, self._loop.now()
+        expires_at = None if decision == _NO_DECISION else now + DECISION_TTL
+        self._loop.wake("yielding", expires_at, lambda _now: self.follow(_NO_DECISION))
+        for name in sorted(before.instances.keys() ^ decision.instances.keys()):
+            if name in self._routers:
+                self.on_yielding(name)
+        if decision.offers != before.offers:
+            self._check(now)
+
+    def yields(self, name: str) -> bool:
+        """Return whether an instance yields to other directors."""
+        return bool(self.reasons) or name in self.decision.instances
+
     def limit(self, router: VirtualRouter, priority: int) -> int:
         """The priority that a router may have. The owner's addresses are the host's own, and cannot move."""
-        return PRIORITY if self.reasons and router.plan.settings.priority != OWNER else priority
+        return PRIORITY if self.yields(router.plan.name) and router.plan.settings.priority != OWNER else priority
 
     def interpret(self, router: Router, priority: int) -> int:
         """The priority that a received advert counts for: an impaired master's offer is a sign of life here."""
@@ -87,21 +111,24 @@ class LastResort:
 
     def _check(self, now: float) -> None:
         leaders = {one: name for name, one in self._routers.items() if self._members(name)[0] == name}
-        self._due = {one: due for one, due in self._due.items() if self.reasons and one.router.state is State.MASTER}
+        offers = {one for name, one in self._routers.items() if self.reasons or name in self.decision.offers}
+        self._due = {one: due for one, due in self._due.items() if one in offers and one.router.state is State.MASTER}
         self._offering &= set(self._routers.values())
         for name, one in list(self._routers.items()):
             if one in self._offering:
                 self._finish_offer(name, one, now)
-            elif self.reasons and one in leaders:
+            elif one in offers and one in leaders:
                 self._offer(name, one, now)
-        self._loop.wake("last resort", now + CHECK_INTERVAL if self.reasons or self._offering else None, self._check)
+        is_busy = self.reasons or self.decision.offers or self._offering
+        self._loop.wake("last resort", now + CHECK_INTERVAL if is_busy else None, self._check)
 
     def _offer(self, name: str, one: VirtualRouter, now: float) -> None:
         group = [self._routers[member].router for member in self._members(name)]
         if any(r.state is not State.MASTER or r.planned is not None or r.settings.priority == OWNER for r in group):
             return
         longest = max(router.settings.advert_int for router in group)
-        if now >= self._due.setdefault(one, now + FIRST_OFFER * longest):
+        delay = 0.0 if name in self.decision.offers else FIRST_OFFER * longest  # that decision has a successor
+        if now >= self._due.setdefault(one, now + delay):
             # All members, because a reload may remove or regroup any of them before the offer ends.
             self._offering.update(self._routers[member] for member in self._members(name))
             self._deliver(name, PlannedStandBy())

@@ -32,6 +32,7 @@ log = logging.getLogger("lvs-agent")
 POLL_INTERVAL = 0.01
 """Seconds between two checks whether a switch is done."""
 EVENTS: Mapping[str, Event] = {"takeover": PlannedTakeOver(), "standby": PlannedStandBy(), "end": PlannedEnd()}
+_FORCING = "to move it all the same, run lvs-agent takeover there first"
 MastershipRequests = dict[str, tuple[str, float]]
 """By instance: takeover or standby, and when it expires on the monotonic clock, which all processes of a host share.
 A standby without a time limit expires at infinity."""
@@ -63,6 +64,10 @@ class Mastership:
         self.mastership_requests: MastershipRequests = {}
         self.resumed: MastershipRequests = {}
         """Requests made to an earlier process, for instances that have not started yet."""
+        self.explain_unfit: Callable[[str], str] = lambda _name: ""
+        """Returns why the linked directors would serve an instance worse than this one; '' if one would not."""
+        self._leaving: set[str] = set()
+        """The instances that were MASTER when they were last told to stand by."""
 
     def resume(self, requests: MastershipRequests) -> None:
         """Take over the requests that were made to an earlier process."""
@@ -95,13 +100,17 @@ class Mastership:
         if kind == "end":
             chosen = [name for name in chosen if name in self.mastership_requests]
         for name in chosen:
-            why = planned.refusal(routers[name].router, EVENTS[kind])
+            why = planned.refusal(routers[name].router, EVENTS[kind]) or self._refuse_standby(kind, name)
             if why:
                 refused.append(f"{name}: {why}")
         if refused:
             self._answer(number, {"ok": False, "error": "; ".join(refused)})
             return
         now = self.loop.now()
+        self._leaving.difference_update(chosen)
+        self._leaving.update(
+            name for name in chosen if kind == "standby" and routers[name].router.state is State.MASTER
+        )
         self.ports.asked(chosen)
         for name in self._one_of_each_group(chosen):
             if kind == "end":
@@ -124,6 +133,12 @@ class Mastership:
             name: {"asked": kind, "seconds_left": round(until - now, 3) if math.isfinite(until) else None}
             for name, (kind, until) in self.mastership_requests.items()
         }
+
+    def _refuse_standby(self, kind: str, name: str) -> str:
+        if kind != "standby" or self.ports.routers[name].router.state is not State.MASTER:
+            return ""
+        reason = self.explain_unfit(name)
+        return reason and f"it stays MASTER here, because {reason}; {_FORCING}"
 
     # which instances
 
@@ -189,7 +204,10 @@ class Mastership:
         routers = {name: self.ports.routers[name].router for name in names if name in self.ports.routers}
         moving = any(r.farewells is not None or r.settle_at is not None for r in routers.values())
         is_returning = kind == "end" and any(map(self.ports.is_returning, routers))
-        if (moving or is_returning) and now < patience:
+        # A successor with the lowest priority may be impaired. It then offers the VIPs back (last_resort.py).
+        leaving = {name: router for name, router in routers.items() if name in self._leaving}
+        may_come_back = any(r.state is State.BACKUP and r.master_priority == planned.STANDBY for r in leaving.values())
+        if (moving or is_returning or may_come_back) and now < patience:
             self.loop.wake(
                 ("asked", number),
                 now + POLL_INTERVAL,
@@ -199,6 +217,9 @@ class Mastership:
         states = {name: router.state.value for name, router in routers.items()}
         failed = [name for name, router in routers.items() if kind != "end" and router.planned is None]
         failed += [name for name, r in routers.items() if kind == "takeover" and r.state is not State.MASTER]
+        returned = [name for name, router in leaving.items() if router.state is State.MASTER and name not in failed]
+        error = _failure_text(kind, failed) if failed else _describe_return(returned)
+        failed += returned
         if not failed:
             self._answer(number, {"ok": True, "instances": states})
             return
@@ -206,10 +227,14 @@ class Mastership:
         for name in self._one_of_each_group(failed):
             if routers[name].planned is not None:  # otherwise it would keep the priority of a forgotten request
                 self.ports.give(name, EVENTS["end"])
-        self._answer(number, {"ok": False, "error": _failure_text(kind, failed), "instances": states})
+        self._answer(number, {"ok": False, "error": error, "instances": states})
 
     def _answer(self, number: int, answer: dict[str, object]) -> None:
         self.ports.send(messages.Answer(number, answer))
+
+
+def _describe_return(names: Sequence[str]) -> str:
+    return f"{', '.join(names)}: the director that took over is impaired, so it is MASTER here again; {_FORCING}"
 
 
 def _failure_text(kind: str, names: Sequence[str]) -> str:

@@ -147,6 +147,8 @@ class Routers:
         self.acquisitions.on_change = self.continuity.save_soon
         self.continuity.before_save = self.acquisitions.keep_record
         self.tracking.on_failing_open = lambda reason: self.last_resort.report("floor", reason)
+        self.last_resort.on_yielding = self._update_ability
+        self.mastership.explain_unfit = lambda name: self.last_resort.decision.unfit.get(name, "")
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
@@ -449,10 +451,14 @@ class Routers:
             self.returning.hold(name)
 
     def _ability_changed(self) -> None:
-        for name, router in list(self.routers.items()):
-            self._apply_tracking(router)
-            if not self.last_resort.reasons and router.router.state is State.BACKUP:
-                self.returning.hold(name)
+        for name in list(self.routers):
+            self._update_ability(name)
+
+    def _update_ability(self, name: str) -> None:
+        router = self.routers[name]
+        self._apply_tracking(router)
+        if not self.last_resort.yields(name) and router.router.state is State.BACKUP:
+            self.returning.hold(name)
 
     def _track_interfaces(self) -> None:
         """Pass the state of tracked interfaces to the tracking."""

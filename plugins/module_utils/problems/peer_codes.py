@@ -58,6 +58,13 @@ CODES = (
         "repair its path to the ping nodes",
     ),
     Code(
+        "serves-less",
+        WARNING,
+        Source.AGENT,
+        "Another director can serve a service that this one could not, so this one yields.",
+        "repair its path to the real servers, or its IP forwarding",
+    ),
+    Code(
         "share-failed",
         ERROR,
         Source.AGENT,

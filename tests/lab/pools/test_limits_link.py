@@ -12,6 +12,7 @@ import time
 from unittest import mock
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 from limit_trials import Row, edge_and_beyond, rest, trying
 from netns import wait
@@ -19,6 +20,7 @@ from netns import wait
 from lvs_agent.loop import Loop
 from lvs_agent.peers import session, stream_io
 from lvs_agent.peers_process import ledgers, wire
+from lvs_agent.plan import peers as plan_peers
 
 pytestmark = pytest.mark.netns(limit=120)
 
@@ -144,3 +146,14 @@ def test_records_of_another_director(times):
             receiver.on_part(PEER, stream, part, accepted=True)
         receiver.on_part(PEER, stream, wire.LedgerPart(ledger.Ledger({})), accepted=True)
         assert [len(message.ledger.records) for message in passed_on] == ([100_000] if times == 1 else [])
+
+
+@pytest.mark.parametrize("count", [4000, 4001])
+def test_compared_services(count):
+    text = f"global_defs {{\n@lvs_agent peer {PEER}\n@lvs_agent peer_key {KEY.decode()}\n}}\n"
+    text += "vrrp_instance V {\ninterface lo\nvirtual_router_id 51\nvirtual_ipaddress {\n192.0.2.80\n}\n}\n"
+    for port in range(1, count):
+        text += f"virtual_server 192.0.2.80 {port} {{\nprotocol TCP\nreal_server 10.0.0.1 80 {{\n}}\n}}\n"
+    with trying(Row("link", "virtual servers and instances that are compared"), 1):
+        compared = plan_peers.plan(conf.read(text, "x").document).compared
+        assert len(compared.services) + len(compared.routers) == (count if count == 4000 else 0)

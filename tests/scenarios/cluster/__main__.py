@@ -21,15 +21,19 @@ def main() -> int:
     parser.add_argument("--first", type=int, default=0, help="the first seed (0)")
     parser.add_argument("--count", type=int, default=1000, help="the number of seeds (1000); 1 replays one")
     parser.add_argument("--defect", choices=sorted(DEFECTS), help="put this fault back into the agent")
+    parser.add_argument(
+        "--services", action="store_true", help="every seed has faults of the back end, not every third"
+    )
     parser.add_argument("--failures", type=int, default=1, help="stop after so many failing seeds (1)")
     options = parser.parse_args()
     began, longest, failures = time.process_time(), 0.0, 0
     with simulated_sockets(), DEFECTS[options.defect]() if options.defect else contextlib.nullcontext():
         for done, seed in enumerate(range(options.first, options.first + options.count), 1):
+            drawn = schedule.draw(seed, services=options.services)
             try:
-                longest = max(longest, guarantees.run_simulated(schedule.draw(seed)).longest_outage)
+                longest = max(longest, guarantees.run_simulated(drawn).longest_outage)
             except BrokenGuaranteeError as error:
-                small = _shrink(seed, str(error).split()[0])
+                small = _shrink(drawn, str(error).split()[0])
                 print(
                     f"seed {seed} fails, after {done} schedules: {guarantees.find_violation(small)}\n{small}",
                     flush=True,
@@ -49,8 +53,8 @@ def main() -> int:
     return int(failures > 0)
 
 
-def _shrink(seed: int, kind: str) -> schedule.Schedule:
-    return schedule.shrink(schedule.draw(seed), lambda one: guarantees.find_violation(one).startswith(kind))
+def _shrink(drawn: schedule.Schedule, kind: str) -> schedule.Schedule:
+    return schedule.shrink(drawn, lambda one: guarantees.find_violation(one).startswith(kind))
 
 
 sys.exit(main())

@@ -8,7 +8,7 @@ import contextlib
 from dataclasses import replace
 from unittest import mock
 
-from lvs_agent.peers import returning
+from lvs_agent.peers import returning, yielding
 from lvs_agent.peers_process.directors import Directors
 from lvs_agent.peers_process.handover import Handover
 from lvs_agent.peers_process.share_rules import ShareRules
@@ -91,6 +91,8 @@ DEFECTS = {
     "stopped-vrrp-is-not-replaced": lambda: _skip(liveness, "diagnose"),
     "reload-loses-route": _set_only_new_addresses,
     "no-announcement-after-pause": _stay_silent_after_pause,
+    "no-comparison": lambda: _skip(LastResort, "follow"),
+    "reports-are-trusted": lambda: mock.patch.object(yielding, "CONFIRMATIONS", 0),
     "no-refresh": lambda: _skip(Refresh, "_check"),
     "lone-master-keeps-shared-mac": lambda: _skip(ShareRules, "_select_mac"),
     "shared-mac-is-not-announced": lambda: _skip(SharedAddress, "_announce"),

@@ -10,6 +10,7 @@ from lvs_agent.peers_process.directors import INTERRUPTION
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised
 from lvs_agent.vrrp.router import State
 
+from .checker import POOLS, SERVERS
 from .machine import KEY, NFT_SECONDS
 from .world import BrokenGuaranteeError
 
@@ -215,6 +216,33 @@ def lost_ping_node(world, name, _other):
     return lambda: world.reached.update({name: 2})
 
 
+def dead_back_end(world, name, _other):
+    return _add(world, world.back_end.cut, *(("all", name, server) for server in SERVERS))
+
+
+def unreachable_pool(world, name, other):
+    port = sorted(POOLS)[other in ("d2", "d4")]
+    return _add(world, world.back_end.cut, *(("pool", name, server) for server in POOLS[port]))
+
+
+def no_forwarding(world, name, _other):
+    return _add(world, world.back_end.not_forwarding, name)
+
+
+def dead_servers(world, name, _other):
+    return _add(world, world.back_end.dead, *((("all", name), server) for server in SERVERS))
+
+
+def dead_server(world, name, _other):
+    return _add(world, world.back_end.dead, (("one", name), world.random.choice(SERVERS)))
+
+
+def flapping_server(world, _name, _other):
+    """The only server of its service."""
+    world.back_end.flapping[SERVERS[-1]] = world.random.uniform(0.4, 6.0)
+    return world.back_end.flapping.clear
+
+
 def _request(world, name, kind, seconds=3600):
     def end():
         """If the VRRP process ends before the parent has its answer, the command fails (parent/relay.py) and is given
@@ -269,4 +297,5 @@ LINK = (link_cut, one_link_cut, other_key, missing_key, stuck_peers, dead_peers,
 PROCESSES = (stuck_vrrp, stopped_vrrp, killed_vrrp, freeze, no_ipvs, reload)
 OTHERS = (*PROCESSES, one_way_loss, loss, delay, lost_ping_node, slow_nft)
 SHARES = (no_flooding, no_flooding_to_one, no_nft, flushed_rules, other_weight)
-BY_NAME = {fault.__name__: fault for fault in (*RETURNS, *LINK, *OTHERS, *SHARES)}
+BACK_END = (dead_back_end, unreachable_pool, no_forwarding, dead_servers, dead_server, flapping_server)
+BY_NAME = {fault.__name__: fault for fault in (*RETURNS, *LINK, *OTHERS, *SHARES, *BACK_END)}

@@ -7,11 +7,14 @@ from __future__ import annotations
 import functools
 from dataclasses import dataclass
 
+from lvs_agent.peers.ability import Health
+from lvs_agent.peers.yielding import HOLD_DOWN
 from lvs_agent.peers_process import status
 from lvs_agent.vrrp.planned import STANDBY, TAKEOVER
 from lvs_agent.vrrp.router import State
 
 from . import faults
+from .checker import DELAY_LOOP, DETECTION_TIME
 from .machine import SHARED_MAC, VIP
 from .world import CLIENTS, STEP, BrokenGuaranteeError, Cluster, simulated_sockets
 
@@ -38,7 +41,9 @@ def run(schedule) -> Run:
 
 def run_simulated(schedule) -> Run:
     """As `run`, inside `simulated_sockets`."""
-    options = {word: getattr(schedule, word) for word in ("shared", "preempt", "pings", "advert_int", "linked")}
+    options = {
+        word: getattr(schedule, word) for word in ("shared", "preempt", "pings", "advert_int", "linked", "services")
+    }
     world = Cluster(schedule.seed, schedule.directors, **options)
     state, active = Run(world), set()
 
@@ -61,7 +66,7 @@ def run_simulated(schedule) -> Run:
     for fault in schedule.faults:
         world.at(fault.at, functools.partial(begin, fault))
     until = max((fault.at + fault.duration for fault in schedule.faults), default=0.0) + CONVERGENCE_BOUND
-    while world.now < until:
+    while world.now < until + _find_hold_down(world):
         world.run(world.now + STEP)
         world.check_answers()
         _check_service(state)
@@ -70,6 +75,12 @@ def run_simulated(schedule) -> Run:
             _require(not world.lost, f"connections: reset by {world.lost[:1]}")
     _check_convergence(world)
     return state
+
+
+def _find_hold_down(world):
+    """The seconds that a director may still yield after its back end is repaired."""
+    count = max(map(len, world.back_end.yielded_at.values()))
+    return count and DELAY_LOOP + HOLD_DOWN * 2 ** (count - 1)
 
 
 def find_violation(schedule) -> str:
@@ -104,13 +115,15 @@ def _check_service(state):
     if world.loss or world.deaf or stuck or not any(map(world.is_reachable, world.machines)):
         state.changed_at = world.now
         return
-    elapsed = world.now - state.changed_at
+    elapsed = world.now - max(state.changed_at, world.back_end.released_at)
     if elapsed > state.longest_outage and (unserved := _find_unserved(world)):
         state.longest_outage = elapsed
         _require(elapsed < SERVICE_BOUND, f"service: clients of {unserved} are not answered at {world.now:.1f}")
     if elapsed >= SERVICE_BOUND:
         _check_holders(world)
         _check_status(world)
+    if world.services and elapsed >= DETECTION_TIME + SERVICE_BOUND:
+        _check_comparison(world)
     if elapsed >= YIELD_BOUND:
         _check_ability(world)
         _check_standby(world)
@@ -147,6 +160,30 @@ def _check_standby(world):
             _require(router.state is not State.MASTER, f"standby: {name} is master at {world.now:.1f}")
 
 
+def _check_comparison(world):
+    """No client goes to a director while a linked one could serve more, and a director that yields says so."""
+    machines = [each for name, each in world.machines.items() if world.is_reachable(name)]
+    stuck = any(each.parent.stopped or each.peers.loop.stopped or not each.peers.loop.alive for each in machines)
+    if stuck or world.back_end.flapping or any(each.router.planned == TAKEOVER for each in machines):
+        return
+    answering = {name for cell in CLIENTS for name in world.find_answering(cell, world.neighbour)}
+    for machine in machines:
+        is_silent = machine.last_resort.decision.instances and not list(machine.peers.comparison.list_problems())
+        _require(not is_silent, f"status: {machine.name} yields and is clean at {world.now:.1f}")
+        if machine.name in answering:
+            better = [each.name for each in machines if _is_better(world, each, machine.name)]
+            _require(not better, f"comparison: {machine.name} has clients, not {better}, at {world.now:.1f}")
+
+
+def _is_better(world, machine, name):
+    is_linked = world.linked and world.is_link_open(name, machine.name) and world.keys[name] == world.keys[machine.name]
+    serves_more = world.back_end.list_served(name) < world.back_end.list_served(machine.name)
+    if not (is_linked and world.keys[name] and serves_more):
+        return False
+    is_ready = machine.kernel.has_ipvs and not machine.is_requested(machine.name) and not machine.peers.reach.gives_way
+    return is_ready and Health.FLAPPING not in machine.peers.comparison.report.services.values()
+
+
 def _check_status(world):
     """A director that does not take its part, or lacks a link, says so."""
     for name, machine in world.machines.items():
@@ -160,7 +197,7 @@ def _check_status(world):
         if world.shared and not machine.kernel.accepted:
             share = report["shares"][VIP]
             shown = share["trouble"] or share["drained"] or machine.shared.status() or report["waits_for"]
-            shown = shown or machine.last_resort.list_problems()
+            shown = shown or machine.last_resort.list_problems() or list(machine.peers.comparison.list_problems())
             silent = any(director["trouble"] for director in report["directors"].values())
             _require(shown or silent, f"status: {name} accepts nobody and is clean at {world.now:.1f}")
 

@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One director: a model of its kernel, and the agent's processes on it."""
+"""One director: a model of its kernel, and the agent's processes on it.
+
+Long because it stands in for the kernel and the parent towards every process.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +24,7 @@ from lvs_agent.peers_process.streams import Streams
 from lvs_agent.plan.peers import Plan
 from lvs_agent.plan.process import PEER_WAIT
 from lvs_agent.plan.shares import SharedRouter
+from lvs_agent.plan.units import Units
 from lvs_agent.shares.rules import LEASE, Rules
 from lvs_agent.system import liveness
 from lvs_agent.vrrp.events import ConfigChanged, PriorityChanged, Resume, Shutdown, Startup
@@ -31,6 +35,7 @@ from lvs_agent.vrrp_process.refresh import Refresh
 from lvs_agent.vrrp_process.returning import Returning
 from lvs_agent.vrrp_process.shared_addresses import SharedAddresses
 
+from .checker import Checker
 from .network import Line, Process
 
 VIP, SHARED_MAC, KEY = "192.0.2.80", "shared", b"key"
@@ -211,12 +216,15 @@ class Machine:
         self.world, self.name, self.kernel = world, name, Kernel(world, name)
         self.vrrp = self.peers = self.on_announcement = None
         self.counters, self.place = Counter(), SimpleNamespace(index=1)
-        self.plan = SimpleNamespace(addresses=(), settings=world.nodes[name].settings, refreshes=True)
+        self.plan = SimpleNamespace(name=name, addresses=(), settings=world.nodes[name].settings, refreshes=True)
         self.announcements = SimpleNamespace(macs={VIP: name}, families=(4,), probe=lambda *_vip: world.probe(name))
         self._requests, self._impairment = world.standbys[name], ""
         self.lines = Line(), Line()
         self.lines[0].other, self.lines[1].other = self.lines[1], self.lines[0]
         self.parent = self._make_process()
+        self._health, self.decision = {}, messages.Yielding({}, frozenset(), {})
+        self.checker = Checker(self, self.parent) if world.services else None
+        """It shares the parent's process, and so its faults."""
         self.surprised_at = self._permitted_at = -math.inf
         """When it last became master without the permission of a return, and when it last got that permission."""
         self.settled_at = world.now + world.random.uniform(0, 3)
@@ -257,7 +265,10 @@ class Machine:
         self.last_resort = LastResort(
             self.vrrp, routers, ports.members, world.give, self.is_requested, self._on_ability_changed
         )
+        self.last_resort.on_yielding = lambda _name: self._on_ability_changed()
+        self.mastership.explain_unfit = lambda name: self.last_resort.decision.unfit.get(name, "")
         self.last_resort.report("checker", self._impairment)
+        self.last_resort.follow(self.decision)
         if not world.shared:
             Refresh(self.vrrp, routers, self, lambda _router: world.announce(self.name, self.name))
         self.shared = SharedAddresses(self.vrrp, routers, self.lines[0], self.kernel)
@@ -280,7 +291,7 @@ class Machine:
     def _on_ability_changed(self):
         if self._find_priority() != self.router.own:
             self.world.give(self.name, PriorityChanged(self._find_priority()))
-        if not self.last_resort.reasons and self.router.state is State.BACKUP:
+        if not self.last_resort.yields(self.name) and self.router.state is State.BACKUP:
             self.returning.hold(self.name)
 
     def set_ipvs(self, *, present):
@@ -320,6 +331,8 @@ class Machine:
         kernel.worker = Worker(loop, kernel)
         host = Host(Streams(loop), Transfer(loop, kernel), nodes, kernel, lambda: Filter(kernel), Worker(loop, kernel))
         self.peers = Directors(loop, self.send, self.lines[1], host, self._plan_link())
+        self.peers.comparison.resume(self.decision)
+        self.peers.comparison.on_health(self._health)
         self.reload()
         self.peers.sharing.on_impaired(self._impairment)
         self.peers.on_requests(self._requests)
@@ -360,18 +373,46 @@ class Machine:
             shared=self._plan_shares(),
             routers=() if world.shared else ((self.name, "51"),),
             key_error="" if world.keys[self.name] else "no such file",
+            compared=self.checker.units if self.checker else Units(),
         )
 
     def send(self, message):
         """Through the parent."""
+        if isinstance(message, messages.Yielding) and message.instances and not self.decision.instances:
+            self.world.on_yield(self.name)
+        elif isinstance(message, messages.Yielding) and self.decision.instances and not message.instances:
+            self.world.back_end.released_at = self.world.now
         if isinstance(message, messages.Returned) and message.switch:
             self._permitted_at = self.world.now
         elif message == messages.VrrpStates({self.name: "MASTER"}) and self.world.now - self._permitted_at > 2:
             self.surprised_at = self.world.now
         self.parent.soon(lambda: self._relay(message))
 
+    def _relay_comparison(self, message):
+        """Return whether the message was one between the checker and the others."""
+        peers, kind = self.peers, type(message)
+        if kind is messages.AskSettled:
+            self.checker.examiner.answer_settled(message)
+        elif kind is messages.Examine:
+            self.checker.examiner.examine(message)
+        elif kind is messages.Settled:
+            peers.loop.soon(lambda: peers.on_settled(settled=message.settled))
+        elif kind is messages.Examined:
+            peers.loop.soon(lambda: peers.comparison.on_examined(message))
+        elif kind is messages.ServiceHealth:
+            self._health = message.services
+            peers.loop.soon(lambda: peers.comparison.on_health(message.services))
+        elif kind is messages.Yielding:
+            self.decision = message
+            self.vrrp.soon(lambda: self.last_resort.follow(message))
+        else:
+            return False
+        return True
+
     def _relay(self, message):
         peers, kind = self.peers, type(message)
+        if self.checker and self._relay_comparison(message):
+            return
         if kind is messages.MastershipRequests:
             self._requests = message.requests
             self.world.standbys[self.name] = {name: one for name, one in self._requests.items() if one[0] == "standby"}

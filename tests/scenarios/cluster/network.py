@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import functools
+import math
 
 from lvs_agent.peers.stream_io import AGAIN, PROVE
 
@@ -27,7 +28,7 @@ class Process:
 
     def __init__(self, world):
         self.world, self.alive, self.stopped = world, True, False
-        self._timers, self._waiting = {}, []
+        self._timers, self._waiting, self.resumed_at = {}, [], -math.inf
 
     def now(self):
         return self.world.now
@@ -50,6 +51,7 @@ class Process:
             call()
 
     def resume(self):
+        self.resumed_at = self.now()
         self.stopped, waiting, self._waiting = False, self._waiting, []
         for call in waiting:
             self.run(call)

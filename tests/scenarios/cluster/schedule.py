@@ -38,9 +38,30 @@ class Schedule:
     advert_int: float = 1.0
     keeps_connections: bool = False
     linked: bool = True
+    services: bool = False
+    """Whether the directors check real servers, and compare the results."""
 
 
-def draw(seed: int) -> Schedule:
+def draw(seed: int, *, services: bool = False) -> Schedule:
+    """Every third seed has faults of the back end too; with `services`, every seed."""
+    schedule = _draw_directors(seed)
+    return _add_back_end(schedule) if services or seed % 3 == 2 else schedule
+
+
+def _add_back_end(schedule: Schedule) -> Schedule:
+    rng = random.Random(f"back end {schedule.seed}")
+    names = [f"d{number}" for number in range(1, schedule.directors + 1)]
+    drawn = rng.sample(schedule.faults, min(len(schedule.faults), rng.randint(0, 3)))
+    drawn = [fault._replace(at=round(rng.uniform(0, 25), 2), duration=min(fault.duration, 20.0)) for fault in drawn]
+    for _fault in range(rng.randint(1, 3)):
+        name = rng.choice(["d1", *names])
+        other = rng.choice([each for each in names if each != name])
+        duration = round(rng.choice((3.0, 8.0, 16.0, 30.0)) * rng.uniform(0.7, 1.3), 2)
+        drawn.append(Fault(round(rng.uniform(0, 16), 2), duration, rng.choice(faults.BACK_END).__name__, name, other))
+    return replace(schedule, faults=tuple(sorted(drawn)), services=True, keeps_connections=False)
+
+
+def _draw_directors(seed: int) -> Schedule:
     rng = random.Random(seed)
     count, shared, returns = rng.choice((2, 2, 2, 3, 3, 3, 4, 5)), rng.random() < 0.6, rng.random() < 0.3
     linked = shared or returns or rng.random() < 0.8

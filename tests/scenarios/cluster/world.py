@@ -11,6 +11,8 @@ import math
 from dataclasses import replace
 from unittest import mock
 
+from lvs_agent.checks import runner_io
+from lvs_agent.checks.protocols.tcp import TcpCheck
 from lvs_agent.ipc import messages
 from lvs_agent.peers.partition_guard import DELAY, PartitionGuard
 from lvs_agent.peers.takeover_filter import TakeoverFilter
@@ -19,7 +21,7 @@ from lvs_agent.vrrp.events import AdvertReceived, Announce, RemoveAddresses, Set
 from lvs_agent.vrrp.router import Settings, State
 
 from ..segment import World, packed
-from . import network, shortcuts
+from . import checker, network, shortcuts
 from .machine import KEY, NFT_SECONDS, ROUTE, ROUTE_SOURCES, SHARED_MAC, VIP, Machine
 
 CLIENTS = range(0, 8192, 331)
@@ -44,6 +46,7 @@ def simulated_sockets(*, fast=True):
     with contextlib.ExitStack() as stack:
         stack.enter_context(mock.patch.multiple(streams, Caller=network.Caller, Listener=network.Listener))
         stack.enter_context(mock.patch.multiple(wire, encode=lambda one: one, decode=lambda one: one, GREETING=()))
+        stack.enter_context(mock.patch.dict(runner_io.TASKS, {TcpCheck: checker.Attempts}))
         for patch in shortcuts.list_patches() if fast else ():
             stack.enter_context(patch)
         stack.callback(logging.disable, logging.root.manager.disable)
@@ -54,7 +57,9 @@ def simulated_sockets(*, fast=True):
 class Cluster(World):
     """Directors d1, d2, ... with falling priorities, all off."""
 
-    def __init__(self, seed, count, *, shared=False, preempt=True, pings=False, advert_int=1.0, linked=True):
+    def __init__(
+        self, seed, count, *, shared=False, preempt=True, pings=False, advert_int=1.0, linked=True, services=False
+    ):
         super().__init__(seed)
         self.shared, self.preempt, self.pings, self.linked = shared, preempt, pings, linked
         for number in range(1, count + 1):
@@ -66,6 +71,7 @@ class Cluster(World):
         self.machines, self.listeners = {}, {}
         self.standbys = {name: {} for name in self.nodes}
         """The requests that each director has on its disk."""
+        self.services, self.back_end = services, checker.BackEnd(self)
         self.watched = set()
         """The stopped VRRP processes that their parent can replace."""
         self.cut_off, self.deaf, self.unflooded, self.cut_links = set(), set(), set(), set()
@@ -135,6 +141,13 @@ class Cluster(World):
 
     def _measure(self, until):
         """guarantees.py judges instead."""
+
+    def on_yield(self, name):
+        """A failure of the servers, whenever each director notices it, is no reason to yield."""
+        self.back_end.yielded_at[name].append(self.now)
+        is_outdated = self.machines[name].parent.stopped or self.now < self.machines[name].parent.resumed_at + 1.0
+        if self.now - self.back_end.troubled_at[name] > checker.TIMEOUT + 1.0 and not is_outdated:
+            raise BrokenGuaranteeError(f"needless: {name} yields at {self.now:.1f} without a fault of its own")
 
     # the network
 

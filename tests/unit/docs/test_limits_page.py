@@ -20,7 +20,7 @@ from lvs_agent.control import client, logs, recent, unix
 from lvs_agent.monitoring import http_io, routes_io
 from lvs_agent.monitoring.page import markup, services, view
 from lvs_agent.notify import mail, output, scripts
-from lvs_agent.peers import session, stream_io
+from lvs_agent.peers import ability, session, stream_io
 from lvs_agent.peers_process import ledgers
 
 PAGE = (Path(__file__).parents[3] / "docs" / "limits.md").read_text()
@@ -47,6 +47,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("a message, and the first message", [session.LONGEST, session.LONGEST_UNPROVED]),
         ("ended drains and weights that are remembered", [ledger.MAX_TOMBSTONES]),
         ("drains and weights of another director", [ledgers.MAX_RECORDS]),
+        ("virtual servers and instances that are compared", [ability.MAX_IDS]),
         ("connections", [http_io.CLIENTS]),
         ("clients that wait for an answer or read it, without probes", [http_io.MAX_READERS]),
         ("time for the VRRP process to answer a probe", [routes_io.PROBE_TIMEOUT]),

@@ -110,6 +110,9 @@ class GlobalDefs(Declared):
         default=60.0,
         agent=True,
     )
+    peer_compare: bool | None = key(
+        OnOff(), "a director that cannot serve a service yields to a linked one that can", default=True, agent=True
+    )
     ping_nodes: tuple[tuple[str, ...], ...] = key(
         AddressesLine(),
         "a node outside, as the gateway, or several that count as one: of two directors the one that reaches fewer of"

@@ -1,0 +1,143 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a director can serve, and how that compares with another director. Pure; yielding.py decides with it.
+
+Services and virtual routers are known by ids that are the same on every director.
+"""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+
+ID_LENGTH = 10
+MAX_IDS = 4000
+"""The most services and virtual routers in a report, which has to fit into one message."""
+
+
+class Health(enum.Enum):
+    """One director's view of a virtual service, before floor and sorry server apply. The values go over the link."""
+
+    SERVES = "s"
+    """Enough servers are up, and passed their last checks."""
+    FLAPPING = "l"
+    """As SERVES, but it has recovered twice within a short time."""
+    UNCHECKED = "a"
+    """Enough servers count as up without a check: they have none, or ha_suspend is set."""
+    DRAINED = "d"
+    """Only drains or weights of 0 keep the service from serving."""
+    UNKNOWN = "u"
+    """Checks have no result yet."""
+    CHANGING = "c"
+    """Checks have begun to fail or to succeed, and their verdicts have not followed yet."""
+    DOWN = "f"
+    """Too many servers are down."""
+    BLOCKED = "b"
+    """IP forwarding is off for too many of its NAT servers."""
+
+
+WORKING = frozenset((Health.SERVES, Health.FLAPPING, Health.UNCHECKED))
+FAILED = frozenset((Health.DOWN, Health.BLOCKED))
+
+
+class Role(enum.IntFlag):
+    """The part of a director in a virtual router. The values go over the link."""
+
+    SERVING = 1
+    """It is MASTER, or has clients of an active_active VIP."""
+    READY = 2
+    """It may take over: it is not impaired, standing by or returning, and has not lost ping nodes."""
+    YIELDING = 4
+    IMPAIRED = 8
+
+
+@dataclass(frozen=True)
+class Ability:
+    """A director's report. `roles` lacks the virtual routers that are in FAULT or not running."""
+
+    services: Mapping[str, Health] = field(default_factory=dict)
+    roles: Mapping[str, Role] = field(default_factory=dict)
+
+    @cached_property
+    def failed(self) -> frozenset[str]:
+        """The services that this director cannot serve."""
+        return frozenset(service for service, health in self.services.items() if health in FAILED)
+
+
+@dataclass(frozen=True)
+class Unit:
+    """Virtual routers that move together, and the services that depend on them."""
+
+    routers: tuple[str, ...]
+    services: frozenset[str]
+
+
+def is_serving(unit: Unit, director: Ability) -> bool:
+    """Return whether a director gets clients of any of the unit's virtual routers."""
+    return any(director.roles.get(router, 0) & Role.SERVING for router in unit.routers)
+
+
+def has_role(unit: Unit, director: Ability, role: Role) -> bool:
+    """Return whether a director has this role in all of the unit's virtual routers."""
+    return all(director.roles.get(router, 0) & role for router in unit.routers)
+
+
+def find_lacking(unit: Unit, director: Ability, other: Ability) -> frozenset[str]:
+    """Return the services that `director` cannot serve, and that work on `other`."""
+    return frozenset(service for service in director.failed & unit.services if other.services.get(service) in WORKING)
+
+
+def find_gains(unit: Unit, director: Ability, other: Ability) -> frozenset[str]:
+    """Return the lacking services that are worth a move: `other` serves them steadily, by like evidence."""
+    gains = set()
+    for service in find_lacking(unit, director, other):
+        theirs = other.services[service]
+        if theirs is Health.SERVES or (theirs is Health.UNCHECKED and director.services[service] is Health.BLOCKED):
+            gains.add(service)
+    return frozenset(gains)
+
+
+def is_no_worse(unit: Unit, director: Ability, other: Ability) -> bool:
+    """Return whether a move from `other` to `director` loses no service. In doubt it does."""
+    for service in unit.services - other.failed:
+        health = director.services.get(service)
+        if health not in WORKING and health is not other.services.get(service):
+            return False
+    return True
+
+
+def is_successor(unit: Unit, director: Ability, other: Ability) -> bool:
+    """Return whether `director` could take the unit from `other` now, with a gain and without a loss."""
+    is_ready = has_role(unit, director, Role.READY)
+    return is_ready and bool(find_gains(unit, other, director)) and is_no_worse(unit, director, other)
+
+
+def find_doubts(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> frozenset[str]:
+    """Return the services that work on a serving director, and fail or have begun to fail here."""
+    doubts = set()
+    for other in others.values():
+        if is_serving(unit, other) and not has_role(unit, other, Role.IMPAIRED):
+            for service in unit.services:
+                ours = here.services.get(service)
+                if (ours in FAILED or ours is Health.CHANGING) and other.services.get(service) in WORKING:
+                    doubts.add(service)
+    return frozenset(doubts)
+
+
+def find_unfit(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> dict[str, frozenset[str]]:
+    """Return the directors that would take the unit at a standby, unless one of them is as able as this one.
+
+    Each has the services that clients would lose there; none if it is impaired.
+    """
+    if not is_serving(unit, here) or has_role(unit, here, Role.IMPAIRED):
+        return {}
+    unfit = {}
+    for name, other in others.items():
+        if all(router in other.roles for router in unit.routers):
+            lacking = find_lacking(unit, other, here)
+            if not lacking and not has_role(unit, other, Role.IMPAIRED):
+                return {}
+            unfit[name] = lacking
+    return unfit

@@ -1,0 +1,77 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An agent from before the comparison of services links with the present one, and VRRP alone decides."""
+
+from __future__ import annotations
+
+import sys
+
+import previous_release
+import pytest
+from plain_directors import VIP, Segment, instance
+
+pytestmark = [pytest.mark.netns(limit=120), pytest.mark.needs("history")]
+SERVICE = f"""
+virtual_server {VIP} 80 {{
+    lvs_method DR
+    protocol TCP
+    delay_loop 1
+    real_server 10.9.0.2 80 {{
+        TCP_CHECK {{
+            connect_ip 127.0.0.1
+        }}
+    }}
+}}
+"""
+"""The check succeeds on a director that runs a web server."""
+
+
+def configure(peer: int, priority: int) -> str:
+    link = f"@lvs_agent peer 10.9.0.{peer}\n@lvs_agent peer_key {'k' * 32}\n@lvs_agent ipvs_optional"
+    return f"global_defs {{\n{link}\n}}\n{instance(priority)}{SERVICE}"
+
+
+@pytest.fixture
+def segment():
+    segment = Segment()
+    yield segment
+    segment.close()
+
+
+def test_the_link_works_in_both_directions(segment, tmp_path) -> None:
+    root = previous_release.checkout(tmp_path, previous_release.WITH_REVISIONS)
+    paths = ":".join(map(str, [root / "agent", root / ".ansible" / "collections", *root.glob("agent/*.whl")]))
+    present, earlier = segment.add(), segment.add()
+    earlier.command = lambda *words: (
+        *("env", f"PYTHONPATH={paths}", sys.executable, "-m", "lvs_agent"),
+        *(*words, "--socket", earlier.socket),
+    )
+    earlier.web()
+    earlier.up(configure(1, 100))
+    earlier.expect(lambda: segment.holders() == [earlier])
+    present.up(configure(2, 150))
+    present.expect(lambda: segment.holders() == [present])
+
+    def describe_peer(director) -> tuple:
+        (peer,) = director.status()["peers"]["directors"].values()
+        return peer["answers"], peer["same_services"], peer["master"]
+
+    present.expect(
+        lambda: (describe_peer(present), describe_peer(earlier)) == ((True, True, False), (True, True, True))
+    )
+    assert "all-servers-down" in present.problems()
+    assert "serves-less" not in present.problems()
+    assert present.ask("standby", names=[], seconds=60)["ok"]
+    assert "malformed" not in present.log() + earlier.log()
+
+    assert present.ask("end", names=[], seconds=60)["ok"]
+    earlier.stop(earlier.program)
+    del earlier.command
+    earlier.up(configure(1, 100))
+    present.expect(lambda: segment.holders() == [earlier] and "serves-less" in present.problems())
+
+    present.conf.write_text(
+        present.conf.read_text().replace("global_defs {", "global_defs {\n@lvs_agent peer_compare off")
+    )
+    assert present.ask("reload")["ok"]
+    present.expect(lambda: segment.holders() == [present] and "serves-less" not in present.problems())

@@ -1,0 +1,118 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The comparison of two directors' reports, the trial that confirms it, and both on the wire."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from lvs_agent.peers import ability, session, yielding
+from lvs_agent.peers.ability import MAX_IDS, Ability, Health, Role, Unit
+from lvs_agent.peers.returning import PeerState
+from lvs_agent.peers_process import wire
+
+UNIT = Unit(("V", "W"), frozenset("ab"))
+MASTER = Role.SERVING | Role.READY
+
+
+def report(letters: str, role: Role = Role.READY) -> Ability:
+    """letters: the health of the services a, b and c; `-` for one that the file lacks. The unit does not have c."""
+    services = {name: Health(letter) for name, letter in zip("abc", letters) if letter != "-"}
+    return Ability(services, dict.fromkeys(UNIT.routers, role))
+
+
+CASES = {
+    "it serves what fails here": ("fs", "ss", True),
+    "both lack another service": ("ff", "sf", True),
+    "the same failure": ("fs", "fs", False),
+    "it lacks another service": ("fs", "sf", False),
+    "its file lacks another service": ("fs", "s-", False),
+    "its file lacks the failed service": ("fs", "-s", False),
+    "it has not checked another service yet": ("fs", "su", False),
+    "neither has": ("fu", "su", True),
+    "another service begins to fail there": ("fs", "sc", False),
+    "another service is drained there": ("fs", "sd", False),
+    "another service flaps": ("fl", "sl", True),
+    "the failed service flaps there": ("fs", "ls", False),
+    "the failed service is drained there": ("fs", "ds", False),
+    "it does not check the failed service": ("fs", "as", False),
+    "forwarding is off, and there are no checks": ("bs", "as", True),
+    "a drain here": ("ds", "ss", False),
+    "retries are not over": ("cs", "ss", False),
+    "no result yet": ("us", "ss", False),
+    "it lacks a service of another unit": ("fss", "ssf", True),
+    "only a service of another unit fails": ("ssf", "sss", False),
+}
+
+
+@pytest.mark.parametrize(("ours", "theirs", "expected"), CASES.values(), ids=CASES)
+def test_who_is_a_successor(ours, theirs, expected):
+    assert ability.is_successor(UNIT, report(theirs), report(ours, MASTER)) is expected
+
+
+@pytest.mark.parametrize("roles", [{"V": Role.READY}, {"V": Role.READY, "W": Role(0)}])
+def test_a_successor_is_ready_for_every_router_of_the_unit(roles):
+    assert not ability.is_successor(UNIT, Ability(report("ss").services, roles), report("fs", MASTER))
+
+
+def run_trial(answers, number_offset=0):
+    """Return the state after these answers of the other director, and the effects."""
+    here, others, now = report("ff", MASTER), {"d2": report("ss")}, 0.0
+    state, effects = yielding.step(yielding.State(), UNIT, here, others, now)
+    for answer in answers:
+        state = yielding.confirm(state, "d2", effects[-1].number + number_offset, frozenset(answer), now)
+        for now in (now, state.wake_at):  # noqa: B020
+            state, more = yielding.step(state, UNIT, here, others, now)
+            effects += more
+    return state, effects
+
+
+def test_own_checks_are_repeated_between_the_confirmations():
+    state, effects = run_trial(["ab"] * 3)
+    assert (state.offers, state.causes, state.rival) == (True, {"a", "b"}, "d2")
+    assert [getattr(effect, "restart", "ask") for effect in effects] == ["ask", True, "ask", False, "ask"]
+
+
+@pytest.mark.parametrize("answers", [["a", "a"], ["a", "a", "", "a", "a"], ["a", "b", "a"]], ids=str)
+def test_one_service_must_be_confirmed_three_times_in_a_row(answers):
+    assert not run_trial(answers)[0].causes
+
+
+def test_an_answer_to_an_earlier_request_does_not_count():
+    assert not run_trial(["a"] * 4, number_offset=-1)[0].causes
+
+
+def test_the_largest_report_fits_into_a_message_and_comes_back():
+    services = {f"{number:010x}": list(Health)[number % len(Health)] for number in range(MAX_IDS - 16)}
+    roles = {f"{number:010x}": Role(number) for number in range(16)}
+    message = wire.Report(PeerState(), ability=Ability(services, roles))
+    assert len(wire.encode(message)) < 0.75 * session.LONGEST
+    assert wire.decode(wire.encode(message)) == message
+
+
+@pytest.mark.parametrize("kind", [wire.AskProof, wire.Proof])
+def test_a_trial_comes_back(kind):
+    assert wire.decode(wire.encode(kind("V", 7, frozenset("ab")))) == kind("V", 7, frozenset("ab"))
+
+
+def test_the_health_of_a_newer_agent_is_unknown():
+    body = json.dumps({"said": {}, "ability": {"services": "0123456789z", "roles": ""}}).encode()
+    assert wire.decode(body).ability == Ability({"0123456789": Health.UNKNOWN})
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"said": {}, "ability": {"services": ""}},
+        {"said": {}, "ability": {"services": "0123s", "roles": ""}},
+        {"said": {}, "ability": {"services": "", "roles": "0123456789z"}},
+        {"prove": {"unit": "V", "number": 1}},
+        {"proof": {"unit": "V", "number": -1, "services": []}},
+    ],
+    ids=str,
+)
+def test_a_malformed_message_is_refused(fields):
+    with pytest.raises(ValueError, match=r"data\["):
+        wire.decode(json.dumps(fields).encode())
