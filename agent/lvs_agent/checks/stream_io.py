@@ -34,10 +34,11 @@ MAX_CHUNKS = 16
 
 _CHUNK_SIZE = 16384
 _KIND = socket.SOCK_STREAM | socket.SOCK_NONBLOCK
-_READ_EVENTS = select.EPOLLIN | select.EPOLLRDHUP | select.EPOLLET
+_EPOLLRDHUP = 0x2000  # PyPy, which can run tools/simulate, lacks the name
+_READ_EVENTS = select.EPOLLIN | _EPOLLRDHUP | select.EPOLLET
 _EVENTS = _READ_EVENTS | select.EPOLLOUT
 _ERROR_EVENTS = select.EPOLLERR | select.EPOLLHUP
-_CLOSE_EVENTS = select.EPOLLRDHUP | _ERROR_EVENTS
+_CLOSE_EVENTS = _EPOLLRDHUP | _ERROR_EVENTS
 _READABLE = select.EPOLLIN | _CLOSE_EVENTS
 
 
@@ -144,7 +145,7 @@ class StreamTask(Task[StreamCheckT_co]):
             if (
                 outcome is None
                 and len(data) < _CHUNK_SIZE
-                and bits & (select.EPOLLRDHUP | _ERROR_EVENTS) == select.EPOLLRDHUP
+                and bits & (_EPOLLRDHUP | _ERROR_EVENTS) == _EPOLLRDHUP
             ):
                 # The peer had closed before this read, so the data is complete.
                 outcome = conversation.ended()
