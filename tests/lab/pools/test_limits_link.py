@@ -138,7 +138,7 @@ def test_tombstones(times):
 @edge_and_beyond
 def test_records_of_another_director(times):
     passed_on, stream = [], mock.Mock()
-    receiver = ledgers.Ledgers(mock.Mock(), passed_on.append)
+    receiver = ledgers.Ledgers(mock.Mock(now=time.monotonic), passed_on.append)
     receiver.on_own(ledger.Ledger({}))
     with trying(Row("link", "drains and weights of another director"), times):
         for start in range(0, 100_000 * times, 250):
