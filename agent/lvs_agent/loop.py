@@ -139,6 +139,8 @@ class Loop:
         """afterwards(work): call `work()` once at the end of this iteration, for work that is cheaper in batches."""
         self._timer = _timerfd_create()
         self._armed = _NEVER
+        self._has_expired = False
+        """The timerfd is readable. Setting it ends that too, which usually saves the read."""
         self._running = False
         self._handlers: dict[int, Callable[[], None]] = {}
         self._signals: tuple[socket.socket, socket.socket] | None = None
@@ -205,12 +207,14 @@ class Loop:
             earliest < self._armed
         ):  # one that is set too early costs one wake-up, setting it anew a system call each time
             self._arm(earliest)
+        if self._has_expired:
+            self._drain_timer()
         events = self._epoll.poll(timeout, MAX_EVENTS)
         polled_at = self.now()
         self._forgotten.clear()
         for fd, bits in events:
             if fd == self._timer:
-                self._drain_timer()
+                self._armed, self._has_expired = _NEVER, True
             elif fd not in self._forgotten:
                 self._ready[fd](bits)
         self._serve_due(polled_at)
@@ -245,14 +249,14 @@ class Loop:
             self._wheel.serve(polled_at, self.now)
 
     def _arm(self, when: float) -> None:
-        self._armed = when
+        self._armed, self._has_expired = when, False
         nanoseconds = max(1, int(when * 1e9))
         spec = _Itimerspec(0, 0, nanoseconds // 1_000_000_000, nanoseconds % 1_000_000_000)
         if _LIBC.timerfd_settime(self._timer, _TFD_TIMER_ABSTIME, ctypes.byref(spec), None) != 0:
             raise OSError(ctypes.get_errno(), "timerfd_settime")
 
     def _drain_timer(self) -> None:
-        self._armed = _NEVER
+        self._has_expired = False
         try:
             os.read(self._timer, 8)
         except BlockingIOError:

@@ -4,6 +4,7 @@ minor_changes:
     keepalived's lines such as ``Entering MASTER STATE``, and SIGHUP skips the mistakes that a start skips.
   - lvs-agent - each of several agents on a host has directories of its own, named after its network namespace, ``instance`` and pid
     file. Commands reach the agent of their namespace, or the one that ``--agent`` names. Stored state of a single agent stays where it is.
+  - lvs-agent - a configuration without scripts starts no helper process, and an idle agent makes fewer system calls.
 bugfixes:
   - lvs-agent - a starting agent no longer removes the IPVS services of another, or is refused for a pid file with the same base name.
     Its run directory is removed when it stops.

@@ -24,6 +24,7 @@ from ..ipvs.netlink_io import Ipvs
 from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
+from ..plan import script_helper
 from ..system import open_files_io
 from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, TIMEOUTS, Checker
 from .examiner import Examiner
@@ -91,7 +92,7 @@ def run(
     gc.disable()
     loop = Loop()
     # It forks before the plan is made: later it would keep the old copy of each page that this process then changes.
-    scripts = Scripts(insecure)
+    scripts = Scripts(insecure, on_demand=not script_helper.is_needed_by_checker(document))
     checker = Checker(loop, document, scripts, planned)
     checker.history = History(memory_io.open_memory(channel.handover_path, f"checker{memory_io.HISTORY_SUFFIX}"))
     names = NameFilter(lambda: checker.plan.services)
@@ -108,6 +109,8 @@ def run(
     def reload(document: model.Document) -> None:
         gc.disable()
         checker.send_event = send_event if has_snmp(document) else None
+        if not scripts.pid and script_helper.is_needed_by_checker(document):
+            scripts.launch()
         names.former = checker.plan.services
         checker.reload(document)
         names.former = {}

@@ -57,6 +57,8 @@ def apply_delta(before: Document | None, change: DocumentDelta) -> Document:
 
 _LENGTH = struct.Struct("!I")
 _CHUNK_SIZE = 1 << 20
+_READ_SIZE = 1 << 16
+"""Python allocates this for each read. malloc(3) would map and unmap 128 KiB or more."""
 _SEND_BUFFER = 8 << 20
 _SO_SNDBUFFORCE = 32
 
@@ -76,6 +78,7 @@ class Channel:
         self._early: list[Message] = []
         self._loop: Loop | None = None
         self._on_ready: Callable[[int], None] = lambda _events: None
+        self._watched_events = 0
         self.handover_path = ""
         """The handover file, by which the next parent finds the child."""
         self.alive = False
@@ -108,17 +111,21 @@ class Channel:
         self._update_watch()
 
     def _update_watch(self) -> None:
-        if self._loop is not None and self.fileno() >= 0:
-            self._loop.watch(self.fileno(), select.EPOLLIN | (select.EPOLLOUT if self._outbox else 0), self._on_ready)
+        events = select.EPOLLIN | (select.EPOLLOUT if self._outbox else 0)
+        if self._loop is not None and self.fileno() >= 0 and events != self._watched_events:
+            self._loop.watch(self.fileno(), events, self._on_ready)
+            self._watched_events = events
 
     def receive(self) -> list[Message]:
         """All complete messages that have arrived. Raises EOFError if the peer has closed the connection."""
         try:
             while True:
-                part = self._socket.recv(_CHUNK_SIZE)
+                part = self._socket.recv(_READ_SIZE)
                 if not part:
                     raise EOFError
                 self._inbox += part
+                if len(part) < _READ_SIZE:
+                    break  # that was all; the end of the connection is a further event
         except BlockingIOError:
             pass
         except ConnectionError:
@@ -187,7 +194,7 @@ class Channel:
                 return
             hand(messages)
 
-        self._loop, self._on_ready = loop, ready
+        self._loop, self._on_ready, self._watched_events = loop, ready, 0
         self._update_watch()
         if self._early:
             loop.wake(("early messages", self.fileno()), loop.now(), hand_early)

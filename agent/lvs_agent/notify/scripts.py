@@ -37,12 +37,13 @@ class PendingScript:
 class Scripts:
     """The owner's side. Create it before taking a real-time priority, which the forked helper would inherit."""
 
-    def __init__(self, forbidden: Forbidden, *, late: bool = False) -> None:
+    def __init__(self, forbidden: Forbidden, *, late: bool = False, on_demand: bool = False) -> None:
         """forbidden: returns why root must not run a program, or None; for jobs with `secure`.
 
-        late: do not start the helper before `launch`; jobs wait until then.
+        late: do not start the helper before `launch`; jobs wait until then. on_demand: start it at `launch`, or at the
+        first job if that comes first.
         """
-        self._forbidden = forbidden
+        self._forbidden, self._on_demand = forbidden, on_demand
         self._waiting: deque[tuple[bytes, bool]] = deque()  # and whether its result is awaited
         self._dropped = 0
         self.pid = 0
@@ -58,7 +59,7 @@ class Scripts:
         self._pinged = False
         self._unread: deque[bytes] = deque(maxlen=MAX_WAITING)  # notifications sent after the unanswered ping
         self._open_sockets()
-        if not late:
+        if not late and not on_demand:
             self.launch()
 
     def _open_sockets(self) -> None:
@@ -66,7 +67,9 @@ class Scripts:
         self._socket.setblocking(False)
 
     def launch(self) -> None:
-        """Fork the helper."""
+        """Fork the helper, unless it runs."""
+        if self.pid:
+            return
         helper_socket = self._helper_socket
         self.pid = os.fork()
         if self.pid == 0:
@@ -89,6 +92,7 @@ class Scripts:
         self._socket.close()
         with contextlib.suppress(OSError):
             os.waitpid(self.pid, os.WNOHANG)
+        self.pid = 0
         self._open_sockets()
         self.launch()
 
@@ -115,6 +119,8 @@ class Scripts:
 
     def start(self, job: Job) -> None:
         """Queue a job; never blocks. Jobs whose result is awaited are never dropped: there is at most one of each."""
+        if self._on_demand:
+            self.launch()
         data = pickle.dumps(job)
         if len(data) > MAX_MESSAGE_SIZE and job.mail is not None:
             log.error("a mail of %d bytes is not sent: %d are the most", len(data), MAX_MESSAGE_SIZE)
@@ -193,10 +199,13 @@ class Scripts:
             for data in (*(each for each, _awaited in self._waiting), FAREWELL):
                 self._socket.send(data)
         self._socket.close()
+        if self._on_demand:
+            self._helper_socket.close()
 
     def wait(self) -> None:
         """After `close`, wait until the helper and its scripts have ended."""
-        processes_io.wait_for_end(self.pid, STOP_GRACE + 3.0)
+        if self.pid:
+            processes_io.wait_for_end(self.pid, STOP_GRACE + 3.0)
 
 
 def _close_all_but(spared_fd: int) -> None:

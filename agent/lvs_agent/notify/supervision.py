@@ -55,6 +55,8 @@ class Supervision:
         for awaited in scripts.awaited.values():
             awaited.seconds_left -= SAMPLE_INTERVAL  # not by the clock: a pause of the host is no fault of a script
         self._on_overdue(sorted({each.program for each in scripts.awaited.values() if each.seconds_left <= -GRACE}))
+        if not scripts.pid:
+            return
         scripts.ping()
         if self._pongs != scripts.pongs:
             self._silence, self._pongs = Silence(), scripts.pongs

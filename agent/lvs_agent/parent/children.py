@@ -14,12 +14,10 @@ from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
-from ..checker_process import child as checker_child
 from ..ipc import direct_io
 from ..ipc import messages as m
 from ..plan import monitoring as plan_dbus
 from ..plan import monitoring as plan_snmp
-from ..plan import peers as plan_peers
 from ..plan.parent import VRRP_PARTS
 from .child import ChildKind
 
@@ -35,6 +33,8 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
     """The agent's child processes. planned: gives the latest plan of the virtual servers."""
 
     def checker(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
+        from ..checker_process import child as checker_child  # noqa: PLC0415 - see _import_checker
+
         return checker_child.run(channel, document, resume, planned(), partial(_has_snmp, options=options))
 
     def snmp(channel: Channel, document: model.Document, _resume: Mapping[str, str]) -> int:
@@ -91,7 +91,15 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.TrackedChecks,
     )
     return (
-        ChildKind("checker", checker, _has_virtual_servers, to_checker, fills_table=True, in_keepalived=True),
+        ChildKind(
+            "checker",
+            checker,
+            _has_virtual_servers,
+            to_checker,
+            fills_table=True,
+            in_keepalived=True,
+            prepare=_import_checker,
+        ),
         ChildKind("bfd", _bfd, _has_bfd_alone, in_keepalived=True),
         ChildKind("tracker", _tracker, _has_track_checks, (m.Quorums,)),
         ChildKind("peers", peers, _has_peers, to_peers, stop_message=m.HandedOver(), prepare=prepare_peers),
@@ -112,6 +120,11 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
 
 
 # -- main functions ------------------------------------------------------------------
+
+
+def _import_checker() -> None:
+    """Not at the top: a file without virtual servers needs less memory."""
+    from ..checker_process import child  # noqa: F401, PLC0415
 
 
 def _import_vrrp() -> None:
@@ -170,7 +183,11 @@ def _has_track_checks(document: model.Document, options: Options) -> bool:
 
 
 def _has_peers(document: model.Document, options: Options) -> bool:
-    return options.vrrp and plan_peers.is_configured(document)
+    if not options.vrrp or not effective.global_defs(document).peers:
+        return False
+    from ..plan import peers as plan_peers  # noqa: PLC0415 - seldom wanted
+
+    return plan_peers.is_configured(document)
 
 
 def _has_segment_watch(document: model.Document, _options: Options) -> bool:

@@ -140,8 +140,8 @@ class Parent:
                 "startup_script", self.settings.startup, self.settings.startup_limit, self.options.scripts_umask
             )
         self.timetable.configure(self.settings)
-        gc.freeze()  # so that the garbage collector writes to no pages that the children share
         self._apply_roles()
+        gc.freeze()  # so that the garbage collector writes to no pages that the children share
         gc.enable()
         settings_io.save_config(self.config.document, 0)
         self.handover.end_idle()

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import functools
 import gc
 import logging
 import os
@@ -23,11 +24,10 @@ from ..config import trial_plans as planning
 from ..config.load import Config, SupportCache, Unreadable, load
 from ..control import agents, unix
 from ..ipc import handover_file
-from ..monitoring import traffic, traffic_io
 from ..paths import find_weights_journal
 from ..plan import parent as life
 from ..plan import process as plan_process
-from ..plan import runnable, table_diff
+from ..plan import runnable
 from ..system import namespaces_io, surroundings_io
 from ..system.signal_numbers import REQUESTS
 from . import children, directories_io, settings_io
@@ -45,6 +45,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
     from ..loop import Loop
+    from ..monitoring.traffic_io import Statistics
     from ..plan import checks as plan_checks
 
 log = logging.getLogger("lvs-agent")
@@ -187,21 +188,28 @@ class _Planner:
 
 def _callbacks(daemon_options: Options, planner: _Planner) -> Callbacks:
     """The functions of other packages that the parent calls."""
-    statistics = traffic_io.Statistics()
+
+    @functools.cache
+    def open_statistics() -> Statistics:
+        from ..monitoring.traffic_io import Statistics  # noqa: PLC0415 - only virtual servers need it
+
+        return Statistics()
 
     def services() -> Mapping[str, plan_checks.Service]:
         return planner.last.services if planner.last is not None else {}
 
     def add(document: model.Document, status: Status) -> str:
         if status.get("checker"):
-            traffic.add(status, services(), statistics.read_counters(document.net_namespace_ipvs))
+            from ..monitoring import traffic  # noqa: PLC0415 - as above
+
+            traffic.add(status, services(), open_statistics().read_counters(document.net_namespace_ipvs))
         return effective.global_defs(document).cluster or ""
 
     return Callbacks(
         kinds=children.kinds(daemon_options, lambda: planner.last),
         sweep=_release,
         watch_successors=_watch_successors,
-        places=table_diff.places,
+        places=_list_places,
         services=services,
         add_traffic=add,
         socket_group=_socket_group,
@@ -275,6 +283,12 @@ def _watch_successors(
     from ..vrrp_process.leftovers_io import SuccessorWatch  # noqa: PLC0415 - see children.py
 
     return SuccessorWatch(loop, plan_vrrp.plan(document), on_released).close
+
+
+def _list_places(document: model.Document) -> Sequence[object]:
+    from ..plan import table_diff  # noqa: PLC0415 - see children.py
+
+    return table_diff.places(document)
 
 
 def _socket_group(document: model.Document) -> str | None:

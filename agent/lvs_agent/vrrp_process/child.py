@@ -24,7 +24,7 @@ from ..ipc.child_loop import follow_parent, freeze_heap
 from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
-from ..plan import runnable
+from ..plan import runnable, script_helper
 from ..plan import shares as plan_shares
 from ..plan import tracking as plan_tracking
 from ..plan import vrrp as plan_vrrp
@@ -60,7 +60,7 @@ def run(
     plan = make_plan(document)
     left_out = _list_left_out(document)
     loop = Loop()
-    scripts = Scripts(insecure)
+    scripts = Scripts(insecure, on_demand=not script_helper.is_needed_by_vrrp(plan))
     if plan.process.name:
         rename(plan.process.name)
 
@@ -70,7 +70,10 @@ def run(
             shared.request_update()
 
     def reload(document: model.Document) -> None:
-        routers.reload(make_plan(document))
+        new_plan = make_plan(document)
+        if script_helper.is_needed_by_vrrp(new_plan):
+            scripts.launch()
+        routers.reload(new_plan)
         left_out[:] = _list_left_out(document)
         shared.configure(plan_shares.plan(document))
 

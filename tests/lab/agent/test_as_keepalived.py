@@ -179,3 +179,17 @@ def test_the_page_outlasts_the_library_of_its_python(routers) -> None:
     for path in ("/", "/status.json", "/metrics"):
         router.run("curl", "--fail", "--silent", "--show-error", f"http://127.0.0.1:9650{path}")
     assert "python-replaced" in router.run(*AGENT, "doctor", "--json", check=False)
+
+
+def test_a_reload_starts_the_helper_for_the_first_script(command, routers) -> None:
+    router = routers[2]
+    router.run(command, *router.words)
+    assert wait(lambda: router.has("10.0.0.103"), 30) is not None, router.log.read_text()
+    vrrp = json.loads(router.run(*AGENT, "status", "--json"))["processes"]["vrrp"]["pid"]
+    helpers = Path(f"/proc/{vrrp}/task/{vrrp}/children")
+    assert helpers.read_text() == ""
+    router.conf.write_text(format_router(103, f'notify_stop "/usr/bin/touch {router.directory}/stopped" root'))
+    os.kill(router.read_pid(), signal.SIGHUP)
+    assert wait(helpers.read_text, 20) is not None
+    router.end()
+    assert (router.directory / "stopped").exists()

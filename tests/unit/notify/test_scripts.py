@@ -58,6 +58,19 @@ def test_what_is_started_before_the_helper_waits_for_it() -> None:
     os.waitpid(scripts.pid, 0)
 
 
+def test_a_helper_on_demand_starts_with_the_first_job() -> None:
+    unused, scripts = Scripts(insecure, on_demand=True), Scripts(insecure, on_demand=True)
+    unused.close()
+    unused.wait()
+    assert (unused.pid, scripts.pid) == (0, 0)
+    scripts.start(Job(("/bin/true",), ident="first"))
+    helper = scripts.pid
+    scripts.launch()
+    assert (results(scripts, 1), scripts.pid) == ([("first", 0)], helper)
+    scripts.close()
+    os.waitpid(helper, 0)
+
+
 def test_a_late_script_is_ended_with_its_children(scripts: Scripts) -> None:
     scripts.start(Job(("/bin/sh", "-c", "sleep 60 & wait"), timeout=0.05, ident="late"))
     assert results(scripts, 1) == [("late", TIMED_OUT)]
