@@ -34,6 +34,7 @@ def main(directory: str, *namespaces: str) -> None:
     common.register_process_monitor_opts(cfg.CONF)
     cfg.CONF([], project="neutron", default_config_files=[])
     cfg.CONF.set_override("root_helper", "env", "AGENT")
+    cfg.CONF.set_override("external_pids", directory)
     cfg.CONF.set_override("check_child_processes_interval", 0, "AGENT")
     privileged.default.set_client_mode(False)  # this process is root, and needs no privsep daemon
     monitor = external_process.ProcessMonitor(cfg.CONF, "router")
