@@ -14,7 +14,6 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
-import glob
 import logging
 import os
 from collections.abc import Iterator
@@ -32,6 +31,8 @@ log = logging.getLogger("lvs-agent")
 
 OWNER = "owner"
 SERVICE_UNIT = f"/etc/systemd/system/{surroundings_io.SERVICE}"
+_EARLIER_STATE = ("drains.json", "weights.json")
+"""What versions without OWNER have stored."""
 _DISPOSABLE = frozenset({agents.LOCK, agents.RECORD, "status.json"})
 """The files of a run directory that the next start does not need."""
 
@@ -125,7 +126,7 @@ def _choose_state_directory(name: str, identity: Identity, *, has_top: bool, is_
 
 def _has_left_state(identity: Identity) -> bool:
     """Whether an earlier version has stored state for its only agent, and nothing shows that this was another one."""
-    if all(_read_text(path) in ("", "[]", "{}") for path in glob.glob(f"{glob.escape(AGENT_STATE)}/*.json")):
+    if all(_read_text(os.path.join(AGENT_STATE, name)) in ("", "[]") for name in _EARLIER_STATE):
         return False
     last = engines.read_lock(agents.locate_top())
     if last is None:

@@ -159,6 +159,12 @@ def test_a_new_agent_does_not_get_the_state_of_the_earlier_service(machine, has_
     assert not {machine.run, machine.state} & set(machine.start(A))
 
 
+def test_other_files_in_the_state_directory_are_no_earlier_state(machine) -> None:
+    machine.state.mkdir()
+    (machine.state / "standby-0a1b2c3d.json").write_text('{"VI_1": 1}')
+    assert machine.start(A)[1] != machine.state
+
+
 def test_an_earlier_second_agent_keeps_its_directory(machine) -> None:
     (machine.run / "keepalived").mkdir(parents=True)
     (machine.run / "keepalived/lock").write_text("\0".join(B))
