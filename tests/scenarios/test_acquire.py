@@ -101,6 +101,12 @@ def test_a_failure_is_critical_and_tried_again_with_backoff_by_a_lone_master():
     assert (cloud.serves(36), d1.list_codes(), d1.list_priorities()) == ("d1", [], [200])
 
 
+def test_a_hanging_command_is_critical_at_its_timeout():
+    cloud, d1 = start(faults=("hang",))
+    cloud.run(34)
+    assert d1.list_codes() == ["acquire-failed"]
+
+
 @pytest.mark.parametrize("before", ["", LINK], ids=["alone", "linked"])
 @pytest.mark.parametrize("lines", [COMMANDS, NOPREEMPT, ONLY_ACQUIRE])
 @pytest.mark.parametrize(("fault", "seconds"), [("denied", 15), ("hang", 195), ("lost", 225)])

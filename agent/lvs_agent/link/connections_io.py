@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-ROUNDS = (0.0, 0.55, 1.1, 1.65, 2.2, 2.75, 3.3, 4.5, 6.0, 10.0, 20.0, 30.0)
+ROUNDS = (*(0.55 * number for number in range(7)), *range(4, 31))
 """Seconds at which the clients are tickled: there may be no new master yet. Linux answers one in 0.5 s at most."""
 BURST, BURST_PAUSE = 50, 0.001
 """Packets that are sent together, and the seconds after them."""
@@ -91,7 +91,7 @@ def _list_addresses() -> set[bytes]:
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as channel:
         for body in _ask(channel, _RTM_GETADDR, netlink.DUMP, bytes(_IFADDRMSG_SIZE)):
             attributes = netlink.attributes(body[_IFADDRMSG_SIZE:])
-            addresses.add(bytes(attributes.get(_IFA_LOCAL) or attributes.get(_IFA_ADDRESS, b"")))
+            addresses.add(bytes(attributes.get(_IFA_LOCAL) or attributes.get(_IFA_ADDRESS) or b""))
     return addresses
 
 

@@ -341,9 +341,15 @@ class Acquisitions:
             elif acquisition.failures and acquisition.is_verified:
                 text = f"({name}) cannot tell whether its VIPs still lead here ({errors}); it stays MASTER"
                 yield make_finding("acquire-unverified", name, text)
-            elif acquisition.failures or is_demoted:
+            elif acquisition.failures or is_demoted or _has_failed_acquire(subject):
                 text = f"({name}) is MASTER and has not acquired its VIPs ({errors}); it tries again"
                 yield make_finding("acquire-failed", name, text + (", and yields to any other" if is_demoted else ""))
+
+
+def _has_failed_acquire(subject: _Subject) -> bool:
+    """Whether `acquire` has failed and `verify`, which may hang as well, still runs."""
+    acquisition = subject.acquisition
+    return acquisition.state is machine.State.VERIFYING and not acquisition.is_verified and "acquire" in subject.errors
 
 
 def _join_errors(subject: _Subject) -> str:

@@ -108,12 +108,12 @@ def test_waiting_clients_behind_a_firewall_are_reset_and_no_others(sessions, mov
 def test_clients_are_reset_by_a_master_that_comes_later(sessions):
     hosts = sessions.hosts
     start(hosts)
-    client, _server = sessions.open(VIP)
+    clients = [sessions.open(VIP)[0] for _number in range(400)]  # more than the kernel lists in one datagram
     hosts.d1.batch("link set eth1 down")
-    assert wait(lambda: "resets 1 connections" in hosts.d1.log(), 5) is not None
+    assert wait(lambda: "resets 400 connections" in hosts.d1.log(), 5) is not None
     hosts.d2.serve(write_file(100))
-    assert wait(lambda: select.select([client], [], [], 0)[0], 10) is not None
-    assert await_end(client) == "ConnectionResetError"
+    assert wait(lambda: len(select.select(clients, [], [], 0)[0]) == len(clients), 10) is not None
+    assert {await_end(client) for client in clients} == {"ConnectionResetError"}
 
 
 @pytest.mark.netns(limit=120)
