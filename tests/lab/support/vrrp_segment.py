@@ -11,7 +11,7 @@ import socket
 import subprocess
 from collections.abc import Iterator
 
-from netns import Host, bridge, plug, wait
+from netns import Host, bridge, plug, private_state, wait
 from speaker import Speaker
 
 VIP = "10.0.0.100"
@@ -96,7 +96,8 @@ def cable(director: Director, *words: str) -> None:
 def segment() -> Iterator[Segment]:
     hosts = Segment()
     try:
-        yield hosts
+        with private_state():
+            yield hosts
     finally:
         for each in (hosts.d1, hosts.d2):
             print(f"--- {each.name}\n{each.log()[-4000:]}")
