@@ -51,7 +51,7 @@ def test_a_returning_director_takes_over_only_when_its_checker_has_applied_the_d
     wait(cluster)
     cluster.boot("d1")
     d1 = cluster.machines["d1"]
-    d1.checker.loop.stopped = True
+    d1.pools.loop.stopped = True
     wait(cluster)
     assert (d1.router.state, d1.peers.handover.waits) == (State.BACKUP, ("the drains and weights of d2",))
     d1.start_checker()

@@ -36,7 +36,7 @@ def unsynced_files():
         yield
 
 
-class Checker:
+class Pools:
     """The parts of the agent's Checker that the ledger uses."""
 
     def __init__(self, loop, clock, folder, servers=SERVERS):
@@ -66,18 +66,18 @@ class LedgerMachine(Machine):
 
     def __init__(self, world, name):
         super().__init__(world, name)
-        self.checker = self.keeper = self._own_ledger = None
+        self.pools = self.keeper = self._own_ledger = None
         self._clock_error = 1e6 + world.random.uniform(-86400, 86400)
         self.at_takeover = None
         """What was in force when it last became master."""
 
     def start_checker(self, servers=SERVERS):
         """Start the process, or replace it."""
-        if self.checker:
-            self.checker.loop.alive = False
+        if self.pools:
+            self.pools.loop.alive = False
         folder = self.world.folder / self.name
-        self.checker = Checker(self._make_process(), lambda: self.world.now + self._clock_error, folder, servers)
-        self.keeper = LedgerKeeper(self.checker, self.send)
+        self.pools = Pools(self._make_process(), lambda: self.world.now + self._clock_error, folder, servers)
+        self.keeper = LedgerKeeper(self.pools, self.send)
         self.keeper.open()
 
     def start_peers(self):
@@ -91,7 +91,7 @@ class LedgerMachine(Machine):
 
     def send(self, message):
         if isinstance(message, messages.VrrpStates) and self.router.state is State.MASTER:
-            self.at_takeover = self.checker.read_settings()
+            self.at_takeover = self.pools.read_settings()
         super().send(message)
 
     def _relay(self, message):
@@ -100,7 +100,7 @@ class LedgerMachine(Machine):
             self._own_ledger = message
             peers.loop.soon(lambda: peers.on_ledger(message.ledger))
         elif isinstance(message, messages.PeerLedger):
-            self.checker.loop.soon(lambda: keeper.on_peer_ledger(message))
+            self.pools.loop.soon(lambda: keeper.on_peer_ledger(message))
         else:
             super()._relay(message)
 
@@ -117,7 +117,7 @@ class LedgerCluster(Cluster):
         machine.start_vrrp()
 
     def kill(self, name):
-        self.machines[name].checker.loop.alive = False
+        self.machines[name].pools.loop.alive = False
         super().kill(name)
 
     def reinstall(self, name):
@@ -126,4 +126,4 @@ class LedgerCluster(Cluster):
         self.boot(name)
 
     def read_settings(self):
-        return {name: machine.checker.read_settings() for name, machine in self.machines.items()}
+        return {name: machine.pools.read_settings() for name, machine in self.machines.items()}
