@@ -281,3 +281,12 @@ def test_a_director_as_the_gateway_of_a_direct_server(method, gateway, routes, s
     cluster.director("d1")["sysctls"] = {f"net/ipv4/conf/{name}": value for name, value in sysctls.items()}
     cluster.path("r1").update(gateway=gateway, routes=routes)
     assert judge(cluster)[1] == problems
+
+
+def test_the_names_of_the_file_need_no_report_of_the_host():
+    text = service(extra="snmp_name shop").replace(".12 80 {\n", ".12 80 {\nsnmp_name big\n")
+    cluster = Cluster(router() + text)
+    assert judge_cluster(cluster.survey(without=["r2"])).lines[2].endswith("OK on r1; path not checked on big")
+    del cluster.director("d1")["table"][WEB]["192.0.2.12:80"]
+    line = judge_cluster(cluster.survey(without=["r2"])).lines[2]
+    assert line.startswith(f"shop {WEB} (DR): 1 of 2 servers up; down: big (")

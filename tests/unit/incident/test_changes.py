@@ -223,3 +223,16 @@ def test_the_agent_logs_addresses(old, new, caplog):
         (events.VRRP_ADDRESSES, "VI_1", old),
         (events.VRRP_ADDRESSES_CHANGED, "VI_1", new, old),
     ]
+
+
+def test_servers_are_named_and_a_rename_does_not_split_an_outage():
+    host = Host().log(100, events.SERVER_DOWN.add_names("shop", "old"), LOGGED_SERVER, LOGGED_SERVICE)
+    host.log(400, events.SERVER_UP.add_names("shop", "<r1>"), LOGGED_SERVER, LOGGED_SERVICE)
+    incident = build_report(d1=host)
+    assert [(one["server"], one["ended"]) for one in incident["outages"]] == [(SERVER, "up")]
+    assert incident["names"] == {SERVER: "<r1>", SERVICE: "shop"}
+    assert incident["events"][0]["what"] == f"old {SERVER} of shop {SERVICE} is down"
+    assert f"real servers that were down: <r1> {SERVER}" in incident["summary"]
+    html = page.page(incident)
+    assert f"<td>&lt;r1&gt; {SERVER}</td>" in html
+    assert "<r1>" not in html
