@@ -260,7 +260,5 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
     if is_drained(server, drained):
         word = ("drained", "doubt") if server["alive"] else ("down, drained", "bad")
     details = ["; ".join(notes + waiting) or "no check", describe_transitions(server), describe_last_failure(server)]
-    since = describe_time_in_state(server)
-    if since and word[0] not in ("up", "down"):  # the time is not that of the drain
-        since = f"{'up' if server['alive'] else 'down'} {since}"
+    since = describe_time_in_state(server, word[0])
     return [server.get("label", ""), server["name"], word, since, weight, "; ".join(filter(None, details))]

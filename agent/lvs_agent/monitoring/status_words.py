@@ -27,9 +27,12 @@ def describe_balancing(service: Pool) -> str:
     return f"{service.get('method', '')} {service.get('scheduler', '')}".strip()
 
 
-def describe_time_in_state(server: Server) -> str:
-    """How long a server has been up or down. Empty for an earlier agent."""
-    return f"for {duration(max(1, server['since_seconds']))}" if "since_seconds" in server else ""
+def describe_time_in_state(server: Server, word: str) -> str:
+    """How long a server has been up or down; empty for an earlier agent. word: the state beside it, maybe `drained`."""
+    if "since_seconds" not in server:
+        return ""
+    state, text = "up" if server["alive"] else "down", f"for {duration(max(1, server['since_seconds']))}"
+    return text if word == state else f"{state} {text}"
 
 
 def describe_transitions(server: Server) -> str:

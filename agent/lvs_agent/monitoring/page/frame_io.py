@@ -77,6 +77,6 @@ def respond(view: View, query: str, age: float) -> Response:
 def _render_filter(query: str) -> Html:
     field = Html(
         f'<input type="search" name="q" id="filter" value="{escape(query)}" aria-label="Filter the servers"'
-        ' placeholder="Filter: address, state, result" autocomplete="off">'
+        ' placeholder="Filter: name, address, state" autocomplete="off">'
     )
     return tag("form", field, role="search")

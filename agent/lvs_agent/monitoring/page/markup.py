@@ -24,10 +24,11 @@ class Html(NamedTuple):
 
 
 class State(NamedTuple):
-    """A state in words, and its kind: BAD, DOUBT, QUIET or GOOD."""
+    """A state in words, and its kind: BAD, DOUBT, QUIET or GOOD. notes: lines that a table shows below it."""
 
     word: str
     kind: str
+    notes: tuple[str, ...] = ()
 
 
 def escape(part: object) -> str:
@@ -68,7 +69,7 @@ def table(columns: Sequence[tuple[str, str]], rows: Iterable[tuple[State, Sequen
     body = (
         tag(
             "tr",
-            tag("td", badge(state), class_="state"),
+            tag("td", badge(state), *(tag("div", note(line)) for line in state.notes), class_="state"),
             *(tag("td", cell, class_=style, data_label=label) for (label, style), cell in zip(columns, cells)),
             class_=state.kind,
         )

@@ -30,7 +30,6 @@ MAX_SERVICES, MAX_SERVERS = 50, 300
 """The most on one page; the filter finds the others."""
 _COLUMNS = (
     ("Server", "name"),
-    ("History", "history"),
     ("Weight", "number"),
     ("Active", "number"),
     ("Inactive", "number"),
@@ -155,7 +154,7 @@ def _tally(states: Sequence[State], noun: str) -> str:
 
 def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[Server]) -> Html:
     status = service.status
-    rows = [(server.state, _list_cells(server.status)) for server in shown]
+    rows = [(_add_history(server), _list_cells(server.status)) for server in shown]
     sorry = status["sorry_server"]
     if sorry:
         state = State("serves", BAD) if sorry["in"] else State("waits", QUIET)
@@ -189,15 +188,12 @@ def _list_cells(server: status_types.Server) -> list[object]:
     name = join([server.get("label", server["name"]), *(tag("div", note(mark)) for mark in marks)])
     if failure := describe_last_failure(server):
         checks = join([checks, tag("div", note(failure))])
-    return [name, _describe_history(server), _describe_weight(server), *numbers, *rates, checks]
+    return [name, _describe_weight(server), *numbers, *rates, checks]
 
 
-def _describe_history(server: status_types.Server) -> Html:
-    since, transitions = describe_time_in_state(server), describe_transitions(server)
-    parts: list[object] = [f"{'up' if server['alive'] else 'down'} {since}"] if since else []
-    if transitions:
-        parts.append(tag("div", note(transitions)))
-    return join(parts)
+def _add_history(server: Server) -> State:
+    notes = (describe_time_in_state(server.status, server.state.word), describe_transitions(server.status))
+    return server.state._replace(notes=tuple(filter(None, notes)))
 
 
 def _describe_weight(server: status_types.Server) -> Html:
