@@ -26,7 +26,8 @@ def link() -> pathlib.Path:
 
 
 collections = link()
-wheels = [wheel for name in ("jeepney", "h2", "hpack", "hyperframe") for wheel in ROOT.glob(f"agent/{name}-*.whl")]
+libraries = ("jeepney", "h2", "hpack", "hyperframe", "dnspython")
+wheels = [wheel for name in libraries for wheel in ROOT.glob(f"agent/{name}-*.whl")]
 for folder in (collections, ROOT / "agent", ROOT / "tools", *wheels):
     if str(folder) not in sys.path:
         sys.path.insert(0, str(folder))

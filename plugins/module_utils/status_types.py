@@ -221,6 +221,29 @@ SorryServer = TypedDict("SorryServer", {"name": str, "in": bool})
 BackupPool = TypedDict("BackupPool", {"in": bool, "threshold": int})
 
 
+class DrainingServer(TypedDict):
+    """A server that DNS no longer lists. connections: None until they are counted."""
+
+    name: str
+    connections: int | None
+
+
+class DnsPool(TypedDict):
+    """The dns_pool of a virtual server.
+
+    error: why the last response was incomplete or not used. age: seconds since the last complete one, if this process
+    has had one. servers: the names of the listed servers. kept: those that are no longer listed, and still needed.
+    """
+
+    name: str
+    type: str
+    error: str
+    age: float | None
+    servers: list[str]
+    kept: list[str]
+    draining: list[DrainingServer]
+
+
 class _Pool(TypedDict):
     name: str
     quorum: int
@@ -241,6 +264,7 @@ class Pool(_Pool, total=False):
     """NAT, DR or TUN, or several joined by `+`."""
     scheduler: str
     backup_pool: BackupPool
+    dns_pool: DnsPool
     key: str
     """The ServiceKey as text; that of the first member for a group."""
     suspended: bool

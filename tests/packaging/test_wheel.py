@@ -126,4 +126,4 @@ def test_a_command_that_needs_linux_says_so(environment):
 def test_ansible_in_the_same_environment_finds_no_part_of_a_collection(environment):
     (installed,) = environment.glob("venv/lib/*/site-packages")
     packages = {path.name for path in installed.iterdir() if path.suffix != ".dist-info"}
-    assert packages == {"lvs_agent", "pyroute2", "jeepney", "voluptuous", "h2", "hpack", "hyperframe"}
+    assert packages == {"lvs_agent", "pyroute2", "jeepney", "voluptuous", "h2", "hpack", "hyperframe", "dns"}

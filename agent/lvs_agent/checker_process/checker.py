@@ -46,7 +46,8 @@ from ..system.watched_files_io import initialise, read
 from . import snmp_events
 from . import status as checker_status
 from .adoption import Adoption
-from .drains import Drains, IsRestored
+from .dns_pools import DnsPools
+from .drains import FALLBACK_SCHEDULERS, Drains, IsRestored
 from .history import Failure, History
 from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
@@ -65,6 +66,7 @@ if TYPE_CHECKING:
     from ..checks import scheduler
     from ..checks.outcome import AgentAnswer, Outcome
     from ..control.requests import DrainWords
+    from ..dns_pool.members import Observation
     from ..ipc.events import StateEvent
     from ..ipvs.table import Entry, Table
     from ..loop import Loop
@@ -72,6 +74,7 @@ if TYPE_CHECKING:
     from ..plan.checkers import CheckKey
     from ..pool.idle import Packets
     from .announcements_io import Announcements
+    from .dns_members import FollowedPool
     from .ha_suspend import Presence
 
 log = logging.getLogger("checker")
@@ -110,8 +113,11 @@ class Checker:
         """Passes changes on to SNMP; None while SNMP is off."""
         self.on_verdicts: Callable[[Iterable[str]], None] = lambda _names: None
         """Called with the virtual servers whose pools have got new verdicts."""
+        self.on_replanned: Callable[[], None] = lambda: None
+        """Called when DNS has changed the plan."""
         self.drains = Drains(loop, time.time, self._on_drains_changed)
         self.weights = RuntimeWeights(self._on_weights_changed)
+        self.dns = DnsPools(loop, lambda: self.drains.clock(), self._observe_members, self._on_members_reviewed)  # noqa: PLW0108
         self.loads = Loads()
         self._load_changed: set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
@@ -148,6 +154,7 @@ class Checker:
     def open_journals(self, drains: str) -> None:
         """Load the drains from this file, and the weights that are kept beside it."""
         self.drains.open(drains)
+        self.dns.folder = os.path.dirname(drains)
         self.methods.open(os.path.dirname(drains))
         self.weights.open(find_weights_journal(drains))
 
@@ -180,6 +187,9 @@ class Checker:
         self.timeouts.configure(resume.get(TIMEOUTS, ""))
         load_module()
         current = self.table.dump()
+        self.dns.configure(self.document, lambda: current)
+        if self.dns.pools:
+            self._plan_services()
         if effective.global_defs(self.document).lvs_flush and current is not None:
             self.table.to_remove |= set(current)
         previous_keys = {ServiceKey(*key) for key in json.loads(resume.get("services", "[]"))}
@@ -247,25 +257,60 @@ class Checker:
         before = self.plan
         self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self._set_process()
-        self.plan = plan_checks.plan(document, default_user(document), before)
-        self.notices.configure_services(self.plan.services.values())
-        self.methods.update(self.plan)
-        self._apply_requests()
+        self.dns.configure(document, self.table.dump)
+        self._plan_services()
         for line in checker_status.describe_removals(before.services, self.plan.services):
             log.info(*line)
-        self.loads.configure(self.plan.services, before.services)
-        changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
         self._initialise_files(is_start=False)
-        self._reload_pools(before.services, changed)
-        old_keys = {key for service in before.services.values() for key in service.keys}
-        self.table.to_remove |= old_keys - self._own_keys()
-        self._foreign -= self.table.to_remove
+        changed = self._continue_from(before)
         if len(changed) <= len(self.states) // 10:  # comparing the whole table takes much longer
             self._sync_services(changed)
         self._sync_table()
         self._resume_slow_starts()
         self._sync_settings(self.sync, self.timeouts)
         self._announce()
+
+    def _plan_services(self) -> None:
+        """Plan the document with the servers from DNS and the requests of operators."""
+        self.plan = plan_checks.plan(self.dns.expand(self.document), default_user(self.document), self.plan)
+        self.notices.configure_services(self.plan.services.values())
+        self._apply_requests()
+
+    def _continue_from(self, before: plan_checks.Plan) -> list[str]:
+        """Carry the pools and checks of an earlier plan over to the present one; return the pools that differ."""
+        self.methods.update(self.plan)
+        self.loads.configure(self.plan.services, before.services)
+        changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
+        self._reload_pools(before.services, changed)
+        old_keys = {key for service in before.services.values() for key in service.keys}
+        self.table.to_remove |= old_keys - self._own_keys()
+        self._foreign -= self.table.to_remove
+        return changed
+
+    def _observe_members(self, name: str, pool: FollowedPool) -> Observation:
+        if name in self._verdicts:  # else a check would have a result that its pool does not know
+            self._apply_verdicts()
+        service = self.plan.services[name]
+        if pool.has_draining:
+            pool.count_connections(self.table.read_stats({place.key for place in service.services}))
+        return pool.observe(service, self.states[name], self.drains.find_drained(service), self._has_result)
+
+    def _on_members_reviewed(self, changed: list[str]) -> None:
+        """Apply the changed members of DNS pools, and keep the order on which sh and mh depend."""
+        if changed:
+            self._apply_verdicts()
+            before, old_keys = self.plan, self._own_keys()
+            self._plan_services()
+            self._sync_services([*dict.fromkeys([*changed, *self._continue_from(before)])])
+            if self._own_keys() != old_keys:  # the private services of data_path
+                self._sync_table()
+            self._resume_slow_starts()
+            self._announce()
+            self.on_replanned()
+        pools = (self.plan.services[name] for name in self.dns.pools)
+        hashed = [service for service in pools if service.block.lvs_sched in FALLBACK_SCHEDULERS]
+        if hashed:
+            self.table.restore_order(entry for service in hashed for entry in self._client_entries(service))
 
     def _reload_pools(self, before: Mapping[str, plan_checks.Service], changed: Sequence[str]) -> None:
         """Continue the changed pools. Removals are reported first: a new pool's scripts may manage the same address."""
@@ -365,6 +410,7 @@ class Checker:
             self._memory.keep(name, self._recorder.record_pool(service, self.states[name])._replace(stopped=True))
         self._memory.save()
         self.runner.stop()
+        self.dns.close()
         if self.presence is not None:
             self.presence.close()
         for name, service in self.plan.services.items():
@@ -521,6 +567,7 @@ class Checker:
             histories=self.history.services,
             count_rise=lambda key: self.plan.checks[key][0].rise,
             find_drained=self.drains.find_drained,
+            dns_pools=self.dns.status(),
             suspended=self.presence.suspended if self.presence else (),
         )
 
@@ -615,7 +662,7 @@ class Checker:
     def settled(self) -> bool:
         """Whether every check that is not suspended has a result."""
         suspended = self.runner.context.suspended
-        return all(
+        return self.dns.is_settled() and all(
             state.has_run or (suspended is not None and suspended(key)) for key, state, _last in self.runner.results()
         )
 
@@ -695,7 +742,8 @@ class Checker:
 
     def _client_entries(self, service: plan_checks.Service) -> Iterator[Entry]:
         entries = plan_checks.client_entries(service, self.states[service.name], self.weights_time)
-        return self.drains.apply(entries, [place.key for place in service.services] if service.has_group_mark else ())
+        group_keys = [place.key for place in service.services] if service.has_group_mark else ()
+        return self.drains.apply(self.dns.complete_entries(service.name, entries), group_keys)
 
     def _sync_table(self, current: Table | None = None) -> int:
         """Bring the kernel's table in line with the pools; return the number of changes."""

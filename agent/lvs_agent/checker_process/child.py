@@ -9,6 +9,7 @@ import gc
 import json
 import logging
 from collections.abc import Mapping
+from functools import partial
 from typing import (
     TYPE_CHECKING,
     Callable,
@@ -76,6 +77,11 @@ def _handle_request(checker: Checker, keeper: LedgerKeeper, request: messages.Re
     return checker.announce(*request.words)
 
 
+def _report_plan(checker: Checker, examiner: Examiner, channel: Channel) -> None:
+    examiner.configure()
+    channel.send(messages.States(checker.handover()))
+
+
 def run(
     channel: Channel,
     document: model.Document,
@@ -101,6 +107,7 @@ def run(
     keeper = LedgerKeeper(checker, channel.send)
     examiner = Examiner(checker, channel.send, find_blocked_servers)
     checker.on_verdicts = examiner.update
+    checker.on_replanned = partial(_report_plan, checker, examiner, channel)
     left_out = list_left_out(document, checker.document)
 
     def send_event(event: StateEvent) -> None:
@@ -135,6 +142,7 @@ def run(
         problems=lambda: [
             *list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
             *checker.methods.list_problems(),
+            *checker.dns.list_problems(),
             *list_missing_rules(checker.document),
             *list_lost_settings(checker.document, services=checker.plan.services.values()),
             *list_stuck_clients(checker.document, checker.plan.services, checker.states),

@@ -64,7 +64,7 @@ def assess(pool: Pool, state: State, read: Callable[[Server], Sign], is_drained:
     working = sum(_weigh(pool, state, server, is_drained) for server, sign in signs if sign >= Sign.UP)
     if working >= needed and is_open:
         return Health.UNCHECKED
-    if all(sign >= Sign.UP for _server, sign in signs):
+    if all(sign >= Sign.UP for _server, sign in signs) and _could_serve(pool, pool.servers):  # DNS may list too few
         return Health.DRAINED
     if not _could_serve(pool, (server for server, sign in signs if sign > Sign.DOWN)):
         is_blocked = not _could_serve(pool, (server for server, sign in signs if sign is not Sign.BLOCKED))

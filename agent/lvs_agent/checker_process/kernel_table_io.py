@@ -5,21 +5,26 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Container, Iterable
+from socket import IPPROTO_UDP
 from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..ipvs.diff import Verb, diff, diff_hash_weights, with_hash_weights
 from ..ipvs.netlink_io import Ipvs
+from ..ipvs.order import diff_order
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
     from ..ipvs.diff import Change
+    from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Entry, ServiceKey, Table
 
 log = logging.getLogger("checker")
 
 RECONCILE_INTERVAL = 10.0
 """Seconds between two comparisons with the kernel's table when no verdict changes."""
+EXPIRE_SYSCTL = "/proc/sys/net/ipv4/vs/expire_nodest_conn"
 
 
 class KernelTable:
@@ -53,6 +58,29 @@ class KernelTable:
                 changes += diff_hash_weights(before, desired[key])
         self._hashed.update({key: entry for key, entry in desired.items() if entry.service.scheduler == "mh"})
         return self.apply(tuple(with_hash_weights(changes)))
+
+    def restore_order(self, entries: Iterable[Entry]) -> None:
+        """Give the destinations of these services the wanted order, as far as that cannot end a connection."""
+        wanted = {entry.service.key: entry for entry in entries}
+        for key, current in (self.dump(list(wanted)) or {}).items():
+            changes = diff_order(current, wanted[key])
+            if changes and (key.protocol == IPPROTO_UDP or not self._expires_connections()):
+                self.apply(tuple(with_hash_weights(changes)))
+
+    def _expires_connections(self) -> bool:
+        try:
+            with inside(self._namespace()), open(EXPIRE_SYSCTL, encoding="ascii") as file:
+                return file.read().strip() != "0"
+        except OSError:
+            return True
+
+    def read_stats(self, keys: Container[ServiceKey]) -> tuple[ServiceStats, ...] | None:
+        """The counters of these services; None if the table cannot be accessed."""
+        try:
+            return None if self.ipvs is None else self.ipvs.stats(keys)
+        except OSError as error:
+            self.close_after_error(error)
+            return None
 
     def apply(self, changes: tuple[Change, ...]) -> int:
         """Send these changes; return how many the kernel accepted. A refusal is logged once."""

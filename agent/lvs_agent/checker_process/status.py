@@ -22,7 +22,7 @@ from ..pool import events as pool_events
 from ..pool import state as pool_state
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost, Pool
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost, DnsPool, Pool
 
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
@@ -48,6 +48,7 @@ def report(
     count_rise: Callable[[CheckKey], int] = lambda _key: 1,
     find_drained: Callable[[Service], Mapping[str, bool]] = lambda _service: {},
     suspended: Collection[str] = (),
+    dns_pools: Mapping[str, DnsPool] = MappingProxyType({}),
 ) -> str:
     """The JSON of status_types.Checker.
 
@@ -71,6 +72,7 @@ def report(
             histories={key: _history(each, now) for key, each in histories.get(service.name, {}).items()},
             drained=find_drained(service),
             is_suspended=service.name in suspended,
+            dns_pool=dns_pools.get(service.name),
         )
         for service, state in pools
     )
@@ -91,6 +93,7 @@ def _service(
     histories: Mapping[str, str],
     drained: Mapping[str, bool],
     is_suspended: bool,
+    dns_pool: DnsPool | None,
 ) -> str:
     pool = service.pool
     weights = {entry.server: entry.weight for entry in pool_state.table_entries(pool, state, now) if not entry.sorry}
@@ -133,6 +136,8 @@ def _service(
     head["method"] = "+".join(sorted(_METHODS[method] for method in methods))
     if service.label:
         head["label"] = service.label
+    if dns_pool is not None:
+        head["dns_pool"] = dns_pool
     if is_suspended:
         head["suspended"] = True
     block = service.block

@@ -39,6 +39,6 @@ def note_default_interval(config: Config, read_text: Callable[[str], str]) -> li
 def _has_default_interval(service: model.VirtualServer) -> bool:
     if service.delay_loop is not None:
         return False
-    servers = [server for server in service.all_servers if server.delay_loop is None]
+    servers = [server for server in service.server_blocks if server.delay_loop is None]
     checks = (check for server in servers for check in server.checks if isinstance(check, model.Check))
     return any(check.delay_loop is None for check in checks)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.health import (
     director_checks,
     director_io,
+    dns_servers,
     engine_state,
     expectations,
     facts_io,
@@ -73,6 +74,8 @@ def examine_host(config: Config, socket_path: str) -> list[Finding]:
         raise host_io.ProbeError(
             f"the file has a namespace: run `ip netns exec {expected['namespace']} lvs-agent doctor`"
         )
+    if any("dns_pool" in service for service in expected["services"]):
+        expected = dns_servers.add_servers(expected, dns_servers.read_servers(expected, _ask_status(socket_path)))
     facts = facts_io.collect_facts(expected, host_io.read_links())
     findings = director_checks.check_director(expected, facts)
     findings += director_checks.check_service_addresses(expected, facts.links, host_io.read_local_networks())

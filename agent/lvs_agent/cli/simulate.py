@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 from typing import NamedTuple
 
+from ..checker_process.dns_journal import add_stored_servers
 from ..network import format_host, parse_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
@@ -56,7 +57,7 @@ def main(arguments: list[str]) -> int:
         print_findings(config, "text")
         return ERRORS
     print_skipped(config.findings)
-    services = list(plan_checks.plan(config.document).services.values())
+    services = list(plan_checks.plan(add_stored_servers(config.document)).services.values())
     if options.only is not None:
         services = _select_services(services, options.only)
     if options.only is not None and not services:
@@ -69,6 +70,14 @@ def main(arguments: list[str]) -> int:
     except ValueError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return ERRORS
+    for service in services:
+        if service.block.dns_pool and not service.real_servers:
+            name = service.block.dns_pool.name
+            text = f"{service.name} is left out: no agent on this host has stored servers of {name}"
+            print(f"lvs-agent: {text}; run this as root on a director", file=sys.stderr)
+    if services and not any(service.real_servers for service in services):
+        return ERRORS
+    services = [service for service in services if service.real_servers]
     changes = [
         changed for changed in (simulated.change(service, events) for service in services) if changed is not None
     ]

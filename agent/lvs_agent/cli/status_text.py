@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
         Announced,
         Checker,
+        DnsPool,
         Drain,
         Group,
         Instance,
@@ -235,8 +236,18 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
     if sorry is not None:
         word = ("serves", "bad") if sorry["in"] else ("waits", "quiet")
         rows.append(["", sorry["name"], word, "", "", "sorry server"])
+    for server in service["dns_pool"]["draining"] if "dns_pool" in service else ():
+        count = "" if server["connections"] is None else f"; {server['connections']} connections left"
+        rows.append(["", server["name"], ("draining", "quiet"), "", "weight 0", f"no longer in DNS{count}"])
     used = [any(column) for column in zip(*rows)]  # names are optional, and an earlier agent has no history
     yield from screen.table([list(itertools.compress(row, used)) for row in rows])
+    if "dns_pool" in service:
+        yield f"  {_describe_lookup(service['dns_pool'])}"
+
+
+def _describe_lookup(pool: DnsPool) -> str:
+    age = "no complete response yet" if pool["age"] is None else f"last complete response {duration(pool['age'])} ago"
+    return f"{len(pool['servers'])} from DNS, {pool['type']} {pool['name']}: {age}"
 
 
 def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:

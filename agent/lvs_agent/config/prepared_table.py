@@ -121,6 +121,7 @@ def _depends_on_more(document: model.Document, planned: Plan, inputs: Mapping[st
         NEVER in inputs.values()
         or document.net_namespace
         or document.net_namespace_ipvs
+        or any(block.dns_pool for block in document.virtual_servers)
         or document.track_files  # a FILE_CHECK may fail from the start
         or (glob is not None and glob.startup_script)  # it runs first
         # with alpha, a MISC_CHECK counts as failed, unless its script cannot run on this host

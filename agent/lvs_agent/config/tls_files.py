@@ -35,7 +35,7 @@ def check_tls_files(document: model.Document, path: str) -> list[conf.Finding]:
 
 def _list_used_files(document: model.Document) -> Iterator[tuple[str, model.Ssl]]:
     """List the files that are loaded together, each with the block and keyword that name them."""
-    checks = [check for block in document.virtual_servers for server in block.all_servers for check in server.checks]
+    checks = [check for block in document.virtual_servers for server in block.server_blocks for check in server.checks]
     for tracked in track_check.list_tracked_checks(document):
         checks += tracked.checks
     files = document.ssl

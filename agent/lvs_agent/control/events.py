@@ -126,6 +126,8 @@ TABLE_REPAIRED = _event(
     "the kernel's table was not as it should be: %d changes repair it",
     "changes",
 )
+DNS_LOOKUP = _event("dns-lookup", "a3554af0fbfd4979aa9479f8571ca8bc", "%s for %s: %s", "dns_name virtual_server text")
+DNS_SERVER = _event("dns-server", "3ab16d772ea040f9a4354de0238ae04b", "%s of %s %s", "real_server virtual_server what")
 TABLE_REFUSED = _event("table-refused", "46d1d9af3dd440f3951bc8cc9eddb5e7", "the kernel refuses %s", "change")
 DRAIN = _event("drain", "539bc950fc1a4092aac307276f67594e", "%s: %s, as asked", "real_server what")
 WEIGHT_REQUEST = _event("weight-request", "7b1e6c0d94a24f5c8e3f2a6d51c0b987", "%s: %s, as asked", "real_server what")

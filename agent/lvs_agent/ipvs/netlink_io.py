@@ -11,7 +11,7 @@ from __future__ import annotations
 import errno
 import logging
 import os
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from lvs_agent.ipvs import connections, decode, genl, wire
@@ -55,12 +55,14 @@ class Ipvs(IpvsSocket):
             table[service.key] = Entry(service, tuple(reversed(destinations)))
         return table
 
-    def stats(self) -> tuple[ServiceStats, ...]:
-        """The whole table with connections and counters; destinations are in the order of their creation."""
+    def stats(self, keys: Container[ServiceKey] | None = None) -> tuple[ServiceStats, ...]:
+        """The table, or these services, with all counters; destinations are in the order of their creation."""
         services = [decode.service_stats(body) for body in self._dump(genl.payload(Command.GET_SERVICE))]
         full = []
         for entry in services:
             key = entry.service.key
+            if keys is not None and key not in keys:
+                continue
             rows = [decode.destination_stats(body, key.family) for body in self._destinations(key)]
             full.append(ServiceStats(entry.service, entry.counters, tuple(reversed(rows))))
         return tuple(full)

@@ -64,6 +64,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
 
     to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums, m.PeerLedger, m.Examine)
     to_peers = (
+        m.Journal,
         m.MastershipRequests,
         m.VrrpStates,
         m.Settled,

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import logging
+import os
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ..config.revision_io import read_revision
@@ -15,6 +17,7 @@ from ..loop import Loop
 from ..plan import peers as plan_peers
 from . import planned_stop, status
 from .directors import Directors, Host
+from .dns_servers import StoredServers
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -35,6 +38,7 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
     first = plan_peers.plan(document)
     directors = Directors(loop, channel.send, line, Host.open(loop), first)
 
+    stored = StoredServers(loop, lambda quiet: directors.configure(replace(directors.cluster.plan, quiet=quiet)))
     stops: list[messages.Stop] = []
     releases: list[messages.Released] = []
 
@@ -46,6 +50,7 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
         if plan.key_error and plan_peers.is_configured(document):  # else the link has just been removed from the file
             log.error("no link to other directors: %s", plan.key_error)
         directors.configure(plan)
+        stored.configure(document)
         due = loop.now() + KEY_RETRY_INTERVAL if plan.key_error or plan_peers.has_key_file(document) else None
         loop.wake("key", due, lambda _now: retry(document))
 
@@ -71,6 +76,7 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
         handlers={
             messages.Stop: on_stop,
             messages.Released: releases.append,
+            messages.Journal: lambda message: stored.open(os.path.dirname(message.path)),
             messages.Impaired: lambda message: directors.sharing.on_impaired(message.reason),
             messages.LoadedFile: lambda message: follow_revision(message.sha256),
             messages.VrrpStates: lambda message: directors.on_states(message.states),

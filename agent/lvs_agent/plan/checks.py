@@ -123,7 +123,7 @@ def plan(
     marks: set[int] = set()
     by_name: dict[str, list[model.VirtualServer]] = {}
     for number, block in zip(service_numbers(document), document.virtual_servers):
-        if block.real_servers:
+        if block.real_servers or block.dns_pool:
             by_name.setdefault(service_name(block, number), []).append(block)
     for name, blocks in by_name.items():
         previous = reusable.get(name) if len(blocks) == 1 else None
@@ -320,8 +320,12 @@ def _service(
             paths += private
             marks.update(entry.service.key.fwmark for entry in private)
         alpha = frozenset([key for key, (schedule, _check) in own.items() if schedule.alpha]) or pool_state.NO_CHECKS
-        servers.append(pool_state.Server(key, weight, shared.inhibit, frozenset(own), alpha, backup=shared.backup))
-    if not servers or not services:
+        servers.append(
+            pool_state.Server(
+                key, weight, shared.inhibit, frozenset(own), alpha, backup=shared.backup, joining=shared.joining
+            )
+        )
+    if not (servers or block.dns_pool) or not services:
         return None
     sorry = _sorry(block, destinations)
     quorum, hysteresis = effective.quorum(block)
@@ -336,7 +340,7 @@ def _service(
         block.floor if isinstance(block.floor, int) else 0,
         block.slow_start or 0.0,
         next(filter(None, map(_load_settings, blocks)), None),
-        (block.failover_threshold or 100) if servers[-1].backup else None,
+        (block.failover_threshold or 100) if servers and servers[-1].backup else None,
         floor_percent=int(block.floor[:-1]) if isinstance(block.floor, str) else 0,
     )
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
@@ -398,7 +402,7 @@ def unsupported(document: model.Document, path: str) -> list[Finding]:
     findings: list[Finding] = []
     for block in document.virtual_servers:
         valid_block = None
-        for real_server in block.all_servers:
+        for real_server in block.server_blocks:
             settings = real_server.settings()
             if settings == valid_block:
                 continue

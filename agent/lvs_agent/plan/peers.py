@@ -92,8 +92,8 @@ def plan(document: model.Document) -> Plan:
         min(ports, default=PORT),
         key,
         _digest(services),
-        bool(services.checks),
-        _quiet(document, services),
+        bool(services.checks) or any(block.dns_pool for block in document.virtual_servers),
+        plan_filter(document, services),
         effective.sync_daemon(document) is not None and bool(document.virtual_servers),
         tuple(tuple(str(ip_address(each)) for each in node) for node in glob.ping_nodes),
         document.net_namespace_ipvs,
@@ -105,7 +105,8 @@ def plan(document: model.Document) -> Plan:
     )
 
 
-def _quiet(document: model.Document, services: Services) -> TakeoverFilter:
+def plan_filter(document: model.Document, services: Services) -> TakeoverFilter:
+    """Return the packets to drop during a switch."""
     held = [
         item.address
         for one in document.vrrp_instances

@@ -11,14 +11,17 @@ import itertools
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from .services import forwarding
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-
     from ..checks.scheduler import Schedule
+
+
+class JoiningServer(model.RealServer):
+    """A server from DNS that has never passed its checks."""
 
 
 class SharedSettings:
@@ -29,6 +32,7 @@ class SharedSettings:
     ) -> None:
         """first: the first virtual_server block of the service. block: the one that contains the server."""
         self.backup = backup
+        self.joining = isinstance(server, JoiningServer)
         self.port = effective.real_server_port(first, server)
         self.destination: dict[str, Any] = {
             "upper": server.uthreshold or 0,

@@ -122,7 +122,7 @@ def _flags(block: model.VirtualServer, key: ipvs.ServiceKey) -> int:
 
 def _has_fallback(block: model.VirtualServer) -> bool:
     """Whether sh or mh passes the clients of a server with weight 0 to another one, instead of refusing them."""
-    if block.flag_1 or block.backup_real_servers:  # the servers of the idle pool can be in the table with weight 0
+    if block.flag_1 or block.backup_real_servers or block.dns_pool:  # idle and draining servers have weight 0
         return True
     return bool(block.sh_fallback if block.lvs_sched == "sh" else block.mh_fallback)
 

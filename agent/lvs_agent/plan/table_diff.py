@@ -4,16 +4,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import astuple, dataclass
 from typing import TYPE_CHECKING, Any
 
-from ..ipvs.diff import Change, diff
+from ..ipvs.diff import Change, Verb, diff
 from ..ipvs.netlink_io import Ipvs
 from ..ipvs.table import ServiceKey
 from ..network import parse_server
 from ..pool import state
 from . import checks as plan_checks
+from . import dns_pools
 from .requested import with_weights
 
 if TYPE_CHECKING:
@@ -66,6 +67,12 @@ def list_changes(
     plan of the document, if the caller has one. weights: those that the running agent has from `lvs-agent weight`.
     """
     overrides = {parse_server(row["server"]): row["weight"] for row in weights}
+    adopted_members = {
+        name: dns_pools.adopt_members(document, block, pool, current, 0.0)
+        for name, block, pool in dns_pools.list_pools(document)
+    }
+    if adopted_members:  # what DNS will say is unknown, so its servers stay as the kernel has them
+        planned = plan_checks.plan(dns_pools.expand(document, adopted_members))
     planned = with_weights(planned or plan_checks.plan(document), overrides)
     states: dict[str, state.State] = {}
     for name, service in planned.services.items():
@@ -78,7 +85,21 @@ def list_changes(
         states[name], _effects = state.initial_state(service.pool, failed, had_quorum=had_quorum)
     desired_table = plan_checks.build_table(planned, states)
     owned = {key: entry for key, entry in current.items() if key in desired_table or key in running.services}
-    return list(diff(owned, desired_table))
+    from_dns: set[tuple[ServiceKey, str]] = set()
+    for name in adopted_members.keys() & planned.services.keys():
+        addresses = {member.server.address for member in adopted_members[name]}
+        from_dns |= {(key, address) for key in planned.services[name].keys for address in addresses}
+    return [change for change in diff(owned, desired_table) if not _removes(change, from_dns)]
+
+
+def _removes(change: Change, servers: Collection[tuple[ServiceKey, str]]) -> bool:
+    """Whether a change removes one of these addresses from its service."""
+    destination = change.destination
+    return (
+        change.verb is Verb.DEL_DEST
+        and destination is not None
+        and (change.service.key, destination.address) in servers
+    )
 
 
 def changes(

@@ -110,9 +110,16 @@ def _find_needed_routers(
     for name, service in services.items():
         if not service.has_group_mark and any(place.key.fwmark for place in service.services):
             needs[name] = (used | spare) or frozenset(instances)
-        elif needs[name] and any(server.forward is Forward.MASQ for server in service.destinations.values()):
+        elif needs[name] and _has_nat(service):
             needs[name] |= spare
     return needs
+
+
+def _has_nat(service: Service) -> bool:
+    pool = service.block.dns_pool
+    if pool is not None and effective.forwarding(service.block, pool).method == "NAT":
+        return True
+    return any(server.forward is Forward.MASQ for server in service.destinations.values())
 
 
 def _follows_program(instance: model.VrrpInstance) -> bool:

@@ -56,7 +56,8 @@ NO_CHECKS: frozenset[Hashable] = frozenset()
 class Server:
     """A server of the pool. inhibit: weight 0 instead of removal when down. alpha_checks: checks that count as failed
     until they succeed. override: the weight that an operator has set at run time (overrides.py). drained:
-    only set in a pool with backup servers; the drains themselves are applied to the finished table.
+    only set in a pool with backup servers; the drains themselves are applied to the finished table. joining: it comes
+    from DNS and has never been up, so while it is down it has not failed.
     """
 
     key: Hashable
@@ -67,6 +68,7 @@ class Server:
     override: int | None = None
     backup: bool = False
     drained: bool = False
+    joining: bool = False
 
     @property
     def full_weight(self) -> int:
@@ -98,7 +100,7 @@ class Pool:
         """The floor for the present number of primary servers. A percentage is rounded up."""
         if not self.floor_percent:
             return self.floor
-        return math.ceil(self.floor_percent * sum(not server.backup for server in self.servers) / 100)
+        return math.ceil(self.floor_percent * sum(not (each.backup or each.joining) for each in self.servers) / 100)
 
     @cached_property
     def by_key(self) -> Mapping[Hashable, Server]:
@@ -261,6 +263,7 @@ def _choose_successors(
     primaries = [server.key for server in pool.servers if not server.backup]
     missing = pool.floor_count - len(held) - sum(server_states[key].up for key in primaries)
     failed = [key for key in primaries if key in old.server_states and not server_states[key].up and key not in held]
+    failed = [key for key in failed if not pool.by_key[key].joining]
     return tuple(failed[: max(0, min(left, missing))])
 
 
@@ -460,6 +463,8 @@ def _choose_servers(
     standings: dict[bool, list[backup.Standing]] = {False: [], True: []}
     for server in pool.servers:
         server_state, load = state.server_states[server.key], state.loads.get(server.key)
+        if server.joining and not server_state.up:
+            continue
         is_available = server_state.table_weight(server) > 0 and not server.drained and not (load and load.drain)
         standings[server.backup].append(backup.Standing(server_state.up, is_available))
     threshold = pool.failover_threshold or 100

@@ -38,6 +38,7 @@ from ..checks.scheduler import Schedule
 from ..checks.stream_io import StreamTask
 from ..loop import Loop
 from ..plan import checks as plan_checks
+from ..plan.dns_pools import expand_with_samples
 from .faulty_servers_io import LOOPBACK, Answer, Stubs
 
 if TYPE_CHECKING:
@@ -148,7 +149,7 @@ def _kind(check: Check) -> int:
 
 def _distinct_checks(document: model.Document) -> Iterator[Proof]:
     proofs: dict[Check, Proof] = {}
-    for key in plan_checks.plan(document, default_user(document)).checks:
+    for key in plan_checks.plan(expand_with_samples(document), default_user(document)).checks:
         for check in _by_url(key.check):
             proof = proofs.setdefault(_without_endpoint(check), Proof(check))
             if (key.server, key.service) not in proof.servers:

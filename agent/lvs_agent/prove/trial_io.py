@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
 
+from ..checker_process.dns_journal import add_stored_servers
 from ..checker_process.notices import default_user
 from ..checks.protocols.misc import MiscCheck
 from ..network import format_endpoint
@@ -35,7 +36,7 @@ def main() -> None:
     request = json.load(sys.stdin)
     documents = [read_file(request["path"], ask_machine=False, text=request[age]).served for age in ("old", "new")]
     documents = [runnable.without_unrunnable_scripts(document, lambda *_words: None) for document in documents]
-    old, new = (plan_checks.plan(document, default_user(document)) for document in documents)
+    old, new = (plan_checks.plan(add_stored_servers(document), default_user(document)) for document in documents)
     checks = changed_checks.select(old, new, has_new_scripts=request["has_new_scripts"])
     for key in list(checks):
         awaited = new.services[key.service].suspend_addresses

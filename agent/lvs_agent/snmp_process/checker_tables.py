@@ -14,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..ipvs.table import F_SCHED1, F_SCHED2, F_SCHED3
 from ..monitoring.keepalived_text import last_address, script_command, script_path, weight
 from ..monitoring.traffic import of_server, of_service
+from ..plan.dns_pools import find_server
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Reading, Rows, nested, numbered, scalar
 from .snapshot import KEEPALIVED, family, pack_address
@@ -355,7 +356,7 @@ def virtual_servers(snapshot: Snapshot) -> list[Virtual]:
 
 def real_servers(virtual: Virtual) -> list[Real]:
     """The real servers, with the sorry server first."""
-    servers = [Real(virtual, virtual.service.real_servers.get(now["name"]), now) for now in virtual.status["servers"]]
+    servers = [Real(virtual, find_server(virtual.service, now["name"]), now) for now in virtual.status["servers"]]
     sorry = virtual.status["sorry_server"]
     if not sorry:
         return servers

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipc.events import AdvertRefused, GroupMoved, InstanceMoved, QuorumMoved, ServerMoved, StateEvent
+from ..plan.dns_pools import find_server
 from ..snmp.agentx import Binding, Kind, Oid, Value
 from . import checker_tables, rfc_tables, vrrp_tables
 from .snapshot import KEEPALIVED, family, pack_address, state
@@ -129,7 +130,7 @@ def _checker(event: ServerMoved | QuorumMoved, snapshot: Snapshot) -> list[Notif
     block = service.block
     bindings = [_trap_binding((*checker_tables.ROOT, 5, 0, 1 if isinstance(event, ServerMoved) else 2))]
     if isinstance(event, ServerMoved):
-        server = service.real_servers.get(event.server)
+        server = find_server(service, event.server)
         if server is None:
             return []
         port = effective.real_server_port(block, server)

@@ -64,6 +64,7 @@ def name_by_content(document: model.Document | None, engine: str | None) -> str:
     services = [
         (one.address, one.port, one.fwmark, one.group, one.lvs_sched, one.persistence_timeout)
         + tuple((server.address, server.port, server.weight) for server in one.all_servers)
+        + ((one.dns_pool.name,) if one.dns_pool else ())
         for one in document.virtual_servers
     ]
     routers = [(one.values["virtual_router_id"], one.addresses) for one in list_routers(document)]

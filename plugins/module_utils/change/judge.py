@@ -90,6 +90,7 @@ class ExpectedState:
     removed: the servers that only the previous configuration has.
     replaces: for a new service, the one whose place it takes. That is among the probes too.
     accepted: the value of lvs_accept_regressions.
+    from_dns: the services with a dns_pool, whose servers may come and go during a change; each with its sorry server.
     was_confirmed: the revision has run before, so it may return with the problems that the agent listed then.
     """
 
@@ -107,6 +108,7 @@ class ExpectedState:
     accepted: tuple[str, ...] = ()
     replaces: Mapping[ServiceKey, ServiceKey] = field(default_factory=dict)
     was_confirmed: bool = False
+    from_dns: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> ExpectedState:
@@ -123,6 +125,7 @@ class ExpectedState:
             removed={ServiceKey.parse(name): frozenset(servers) for name, servers in data.get("removed", {}).items()},
             replaces={ServiceKey.parse(new): ServiceKey.parse(old) for new, old in data.get("replaces", {}).items()},
             was_confirmed=bool(data.get("was_confirmed")),
+            from_dns={ServiceKey.parse(name): frozenset(sorry) for name, sorry in data.get("from_dns", {}).items()},
             accepted=tuple(data.get("accepted", ())),
             pools={ServiceKey.parse(name): pool for name, pool in data.get("pools", {}).items()},
         )
@@ -141,6 +144,7 @@ class ExpectedState:
             "removed": {str(key): sorted(servers) for key, servers in self.removed.items()},
             "replaces": {str(new): str(old) for new, old in self.replaces.items()},
             "was_confirmed": self.was_confirmed,
+            "from_dns": {str(key): sorted(sorry) for key, sorry in self.from_dns.items()},
             "accepted": list(self.accepted),
             "pools": {str(key): pool for key, pool in self.pools.items()},
         }
@@ -293,6 +297,11 @@ def _find_lost_servers(
     """Compare the servers of one service. The name of a server does not accept the loss of the whole service."""
     servers = expected.servers[service]
     failing = after.failing.get(service, {})
+    may_leave = NOBODY
+    if service in expected.from_dns:
+        in_table = before.up.get(service, NOBODY) | after.up.get(service, NOBODY)
+        from_dns = in_table - servers - expected.from_dns[service]
+        servers, may_leave = servers | from_dns, from_dns.difference(failing)
     had = before.up.get(service, NOBODY) & servers
     have = (after.up.get(service, NOBODY) & servers).difference(failing)
     waiting = after.waiting.get(expected.pools.get(service, ""), NOBODY).difference(failing)
@@ -304,7 +313,7 @@ def _find_lost_servers(
         return
     lost = frozenset(
         server
-        for server in had - have
+        for server in had - have - may_leave
         if not _is_waiting(server, waiting) and not acceptance.is_accepted([server], expected.accepted)
     )
     if lost:

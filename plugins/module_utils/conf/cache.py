@@ -154,7 +154,7 @@ class _Pieces:
             for server in servers:
                 for rule in SERVER_RULES:
                     rule(context, server)
-                check_real_servers(context, server, server.all_servers)
+                check_real_servers(context, server, server.server_blocks)
             piece.findings_by_place[()] = _self_contained(context.findings, context.left_out)
         self.servers.update(map(id, servers))
         self.findings += [shift_finding(finding, lines) for finding in piece.findings_by_place[()]]
@@ -203,6 +203,8 @@ class _Pieces:
             if findings is None:
                 context = RuleContext(model.Document(), lambda block, piece=piece: [_part(piece, block, 0)])  # type: ignore[misc]
                 reals = (*piece.values.get("real_servers", ()), *piece.values.get("backup_real_servers", ()))
+                if "dns_pool" in piece.values:
+                    reals = (*reals, piece.values["dns_pool"])
                 check_real_servers(context, server, reals)
                 piece.findings_by_place.clear()
                 findings = piece.findings_by_place[around] = _self_contained(context.findings, context.left_out)

@@ -22,7 +22,7 @@ _GREETING_CHECKS = (model.FtpCheck, model.ImapCheck, model.PopCheck, model.NntpC
 def choose_check(document: model.Document, server: model.VirtualServer, port: int) -> ClientCheck | None:
     """Return a check that all real servers pass on the clients' port, or None. port: that of the service."""
     common: list[ClientCheck] | None = None
-    for real in server.all_servers:
+    for real in server.server_blocks:
         usable = []
         for check in real.checks:
             if not isinstance(check, model.Check) or not _checks_client_port(server, real, check, port):

@@ -23,6 +23,7 @@ from ..service_key import format_destination
 from . import (
     admission,
     director_checks,
+    dns_servers,
     engine_state,
     facts_io,
     host_io,
@@ -69,8 +70,10 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     engine = next((_ENGINES[name] for name in facts_io.list_engines() if name in _ENGINES), "")
     new = set(virtual) - set(configured)
     neighbours, links, holds, table = _await_election(expected, options.peers, new, wait=options.wait and bool(engine))
-    facts = facts_io.collect_facts(expected, links)
     status = _read_status(wait=options.wait) if engine == "agent" else None
+    from_dns = dns_servers.read_servers(expected, status)
+    expected = dns_servers.add_servers(expected, from_dns)
+    facts = facts_io.collect_facts(expected, links)
     instances, of_engine = _read_engine(engine, expected, status)
     of_host = director_checks.check_director(expected, facts)
     findings = list(engine_state.adapt_to_verdict(engine_state.drop_confirmed(of_engine, of_host), status))
@@ -103,6 +106,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "sysctls": facts.sysctls,
         "admissions": admission.describe_director(facts.firewall or (), expected, options.ports, options.probed),
         "running": facts_io.read_running(expected, options.path, links) if engine else {},
+        "dns_servers": from_dns,
         "findings": findings,
     }
 

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ..conf import model
 from ..conf.model import effective, track_check
 from ..service_key import ServiceKey
 from . import client_checks
-from .records import MASQUERADE, Address, Requirements, Router, Server, Service, name_service
+from .records import MASQUERADE, Address, DnsPool, Requirements, Router, Server, Service, name_service
 
 
 def derive(document: model.Document) -> Requirements:
@@ -85,6 +86,7 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
     targets = [(one.address, one.port, one.fwmark, one.family) for one in members if one.prefixlen is None]
     if server.group is None:
         targets = [(server.find_address(), server.port, server.fwmark, server.ip_family)]
+    first_key = ""
     for address, port, fwmark, declared_family in targets:
         servers = list(_derive_servers(server, port or 0))
         protocol = (server.ports_protocol if fwmark else effective.protocol(server)) or ""
@@ -97,7 +99,8 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
             key = ServiceKey.for_mark(fwmark, family)
         else:
             key = ServiceKey.for_endpoint(protocol or "UDP", normalised, port or 0)
-        yield {
+        first_key = first_key or str(key)
+        service: Service = {
             "name": name_service(key),
             "label": server.snmp_name or "",
             "address": normalised,
@@ -112,8 +115,24 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
             "client_check": client_checks.choose_check(document, server, port or 0),
             "weights": _list_weights(server),
             "is_persistent": bool(effective.persistence_timeout(server)),
-            "limits_connections": any(real.uthreshold for real in server.all_servers),
+            "limits_connections": any(real.uthreshold for real in server.server_blocks),
         }
+        if server.dns_pool is not None:
+            service["dns_pool"] = _derive_pool(server, server.dns_pool, port or 0, first_key)
+        yield service
+
+
+def _derive_pool(server: model.VirtualServer, pool: model.DnsPool, service_port: int, key: str) -> DnsPool:
+    template = _derive_server(pool.address, pool.port, effective.forwarding(server, pool), service_port)
+    template["check_port"] = _find_check_port(server, pool)
+    checks_own_port = _find_check_port(server, replace(pool, port=1)) != _find_check_port(server, replace(pool, port=2))
+    return {
+        "key": key,
+        "name": pool.name,
+        "networks": list(pool.networks),
+        "server": template,
+        "checks_own_port": checks_own_port,
+    }
 
 
 def _list_weights(server: model.VirtualServer) -> list[int]:
@@ -196,7 +215,7 @@ def _list_sources(document: model.Document) -> dict[str, str]:
             named[instance.mcast_src_ip] = f"mcast_src_ip of vrrp_instance {instance.name}"
             named[instance.unicast_src_ip] = f"unicast_src_ip of vrrp_instance {instance.name}"
     for server in document.virtual_servers:
-        for real in server.all_servers:
+        for real in server.server_blocks:
             named.update({getattr(check, "bindto", None): f"bindto for {real.address}" for check in real.checks})
     if effective.global_defs(document).dynamic_interfaces:
         return {}

@@ -76,7 +76,25 @@ class ClientCheck(TypedDict, total=False):
     timeout: float
 
 
-class Service(TypedDict):
+class DnsPool(TypedDict):
+    """Where more servers of a service come from.
+
+    key: that of its virtual server in the agent's status. name: the DNS name. server: what each is like, with the
+    first address of the networks. checks_own_port: its check_port is its port.
+    """
+
+    key: str
+    name: str
+    networks: list[str]
+    server: Server
+    checks_own_port: bool
+
+
+class _WithDnsPool(TypedDict, total=False):
+    dns_pool: DnsPool
+
+
+class Service(_WithDnsPool):
     """A virtual service, named as in the kernel's table. A firewall mark has no port, and an address and a protocol
     only with ports: the first and last of each range. suspended: with ha_suspend, only the holder runs its checks.
     snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's.
@@ -174,7 +192,12 @@ class RunningService(TypedDict):
     is_removed: bool
 
 
-class DirectorReport(TypedDict):
+class _WithDnsServers(TypedDict, total=False):
+    dns_servers: dict[str, list[Server]]
+    """The servers that the agent has from DNS, by service."""
+
+
+class DirectorReport(_WithDnsServers):
     """The state of a director.
 
     digest: that of its present file. configured: the virtual addresses that this file has. local: networks that it

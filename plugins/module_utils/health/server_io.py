@@ -10,7 +10,7 @@ import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from . import admission, host_io, server_checks
+from . import admission, dns_servers, host_io, server_checks
 from .director_checks import RP_FILTER
 from .records import format_endpoint, list_addresses
 
@@ -28,7 +28,17 @@ def examine_server(clusters: Mapping[str, Description]) -> Report:
         user = (host_io.run("id", "-un") or f"user {os.geteuid()}").strip()
         return {"user": user, "root": False, "links": {}, "director": None, "paths": {}}
     links = host_io.read_links()
+    clusters = {name: _join_dns_pools(description, links) for name, description in clusters.items()}
     return {"user": "root", "root": True, "links": links, "director": None, "paths": examine_paths(clusters, links)}
+
+
+def _join_dns_pools(description: Description, links: dict[str, Link]) -> Description:
+    """Add this host to the DNS pools that would accept it. The verdict uses its paths only if a director lists it."""
+    directors = {
+        host: dns_servers.add_servers(expected, dns_servers.guess_servers(expected, list_addresses(links)))
+        for host, expected in description["directors"].items()
+    }
+    return {**description, "directors": directors}
 
 
 def examine_paths(clusters: Mapping[str, Description], links: dict[str, Link]) -> dict[str, list[Path]]:

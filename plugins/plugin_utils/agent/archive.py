@@ -20,7 +20,7 @@ import zipfile
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.wheels import WHEELS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.wheels import DNSPYTHON, WHEELS
 
 ROOT = pathlib.Path(__file__).absolute().parents[3]
 LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
@@ -124,7 +124,7 @@ def _library(wheel: pathlib.Path) -> dict[str, bytes]:
     if not wheel.is_file():
         raise ArchiveError(f"{wheel} is missing: this installation of the collection lvs.cluster is not whole")
     files: dict[str, bytes] = {}
-    package = wheel.name.partition("-")[0]
+    package = "dns" if wheel.name == DNSPYTHON else wheel.name.partition("-")[0]
     with zipfile.ZipFile(wheel) as opened:
         for name in opened.namelist():
             folder, _slash, rest = name.partition("/")

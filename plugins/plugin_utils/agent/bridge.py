@@ -39,11 +39,13 @@ from lvs_agent.checks.protocols import dns, sip, udp
 from lvs_agent.checks.protocols.misc import MiscCheck
 from lvs_agent.config.load import unsupported
 from lvs_agent.convert import conversion, names
+from lvs_agent.dns_pool.records import LOOKUP_TIMEOUT
 from lvs_agent.ipvs import restore
 from lvs_agent.ipvs.diff import Verb
-from lvs_agent.plan import changed_checks, checks, devices, table_diff, vrrp
+from lvs_agent.plan import changed_checks, checks, devices, dns_pools, table_diff, vrrp
 
 __all__ = [
+    "LOOKUP_TIMEOUT",
     "Endpoint",
     "MiscCheck",
     "Verb",
@@ -52,6 +54,7 @@ __all__ = [
     "conversion",
     "devices",
     "dns",
+    "dns_pools",
     "names",
     "restore",
     "sip",

@@ -100,7 +100,7 @@ def kernel_diff(
 def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]) -> bool:
     """Whether a server has active connections and gets no clients under `new`. counts: as for `kernel_diff`."""
     busy = {name for name, (active, _inactive) in counts.items() if active}
-    if busy and any(server.backup_real_servers for server in new.virtual_servers):
+    if busy and any(server.backup_real_servers or server.dns_pool for server in new.virtual_servers):
         return True  # which of two pools gets clients follows from the table
     servers = build_expected_state(new, "").servers if busy else {}
     return bool(busy - {format_destination(key, server) for key, names in servers.items() for server in names})

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
+    from lvs_agent.plan.checks import Plan
+
 MAX_WATCHED_SERVICES = 50
 """The largest number of watched service addresses that no virtual router has. Each costs ARP requests on the
 segment."""
@@ -63,9 +65,19 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
         for service in services
         for place in service.services
     }
+    from_dns = {
+        place.key: frozenset(
+            format_endpoint(*bridge.checks.destination_in(service, place.key, name).key)
+            for name in service.destinations
+            if name.startswith("sorry ")
+        )
+        for service in services
+        if service.block.dns_pool
+        for place in service.services
+    }
     probes = {
         key: any(one.forward for one in service.destinations.values())  # 0 is NAT
-        for service in services
+        for service in (_plan_with_samples(new).services.values() if from_dns else services)
         for key in (place.key for place in service.services)
         if key.protocol == socket.IPPROTO_TCP and key.port
     }
@@ -78,8 +90,14 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
         tuple(key for key, direct in probes.items() if not (announced and direct))[:20],
         slowest or 1.0,
         tuple(key for key, direct in probes.items() if direct),
-        pools={key: service.name for service in services if service.block.backup_real_servers for key in service.keys},
+        pools={key: service.name for service in services if service.block.may_have_backups for key in service.keys},
+        from_dns=from_dns,
     )
+
+
+def _plan_with_samples(document: model.Document) -> Plan:
+    """Plan a file with one server for each dns_pool, which has the method and the checks of all."""
+    return bridge.checks.plan(bridge.dns_pools.expand_with_samples(document))
 
 
 def list_removed_servers(old: ExpectedState, new: ExpectedState) -> dict[ServiceKey, frozenset[str]]:
@@ -111,14 +129,14 @@ def add_replacements(expected: ExpectedState, previous: ExpectedState, new: mode
 
 def _starts_down(server: model.VirtualServer) -> bool:
     blocks = [server, *server.all_servers, *(check for real in server.all_servers for check in real.checks)]
-    return bool(server.ha_suspend) or any(getattr(block, "alpha", False) for block in blocks)
+    return bool(server.ha_suspend or server.dns_pool) or any(getattr(block, "alpha", False) for block in blocks)
 
 
 def has_checks_to_try(old: model.Document | None, new: model.Document, *, others: bool) -> bool:
     """Return whether the guard may find new or changed checks. others: scripts or settings change too."""
     if old is None:
         return False
-    return bool(bridge.changed_checks.select(bridge.checks.plan(old), bridge.checks.plan(new), has_new_scripts=others))
+    return bool(bridge.changed_checks.select(_plan_with_samples(old), _plan_with_samples(new), has_new_scripts=others))
 
 
 def changes_only_services(old: model.Document | None, new: model.Document) -> bool:
@@ -138,7 +156,7 @@ def watch_time(
     scripts or settings of the host change too, so tracked scripts and checks get the time to fail.
     A changed check that the guard tries by itself needs no warning. Any other gets the time for its retries.
     """
-    before = None if old is None else bridge.checks.plan(old)
+    before = None if old is None else _plan_with_samples(old)
     old_checks = {} if before is None or restarts else before.checks
     needs = [3 * build_expected_state(new, "").advert_int + 2 if new.vrrp_instances else 0.0, MIN_WATCH_TIME]
     if not restarts and not others and changes_only_services(old, new):
@@ -151,8 +169,11 @@ def watch_time(
         needs += [
             _failure_time(block) + 1.0 for block in track_check.list_tracked_checks(new) if block not in unchanged
         ]
+        pools = [server.dns_pool for server in old.virtual_servers]
+        if any(server.dns_pool and server.dns_pool not in pools for server in new.virtual_servers):
+            needs.append(bridge.LOOKUP_TIMEOUT + MIN_WATCH_TIME)
     longest = 0.0
-    for key, (schedule, check) in bridge.checks.plan(new).checks.items():
+    for key, (schedule, check) in _plan_with_samples(new).checks.items():
         is_new = old_checks.get(key) != (schedule, check) or (others and isinstance(check, bridge.MiscCheck))
         if before is None or key.service not in before.services or not is_new:
             continue

@@ -203,7 +203,8 @@ def _memberships(
     if not addresses:
         raise ValueError(describe_unknown_address(host))
     result: list[Membership] = []
-    for name, directors, served in clusters:
+    for name, directors, document in clusters:
+        served = real_server_plan.without_dns_pools(document) if host in directors else document
         marks = inventory.marks(directors[0])
         for error in real_server_findings.errors(served, addresses, marks):
             raise ValueError(f"{host}: {error}")
@@ -259,9 +260,10 @@ def _local_nodes(
     """Errors about directors that are also real servers. As a backup, such a director must not forward again what the
     master has sent to it."""
     for host in local_nodes(documents, inventory) if len(directors) > 1 else ():
-        if all(server.snat for server, _own in real_server_plan.uses_of(documents[host], inventory.addresses(host))):
+        document = real_server_plan.without_dns_pools(documents[host])
+        if all(server.snat for server, _own in real_server_plan.uses_of(document, inventory.addresses(host))):
             continue  # the master sends to its own address, where no virtual service is
-        methods = {one["lvs_method"] for one in real_server_plan.services(documents[host], inventory.addresses(host))}
+        methods = {one["lvs_method"] for one in real_server_plan.services(document, inventory.addresses(host))}
         daemon = effective.sync_daemon(documents[host])
         if "NAT" in methods:
             yield (
@@ -286,5 +288,8 @@ def warn_of_unused_hosts(documents: Mapping[str, model.Document], inventory: Inv
     """Warnings about hosts in the real servers' group that no service uses."""
     used = set().union(*(real_server_plan.addresses_of(document) for document in documents.values()))
     for host in inventory.groups.get(inventory.real_servers_group, ()):
-        if is_derived(host, inventory) and not set(inventory.addresses(host)) & used:
+        addresses = inventory.addresses(host) if is_derived(host, inventory) else None
+        if addresses is None or used.intersection(addresses):
+            continue
+        if not any(real_server_plan.uses_of(document, addresses) for document in documents.values()):
             yield f"{host}: warning[unused-real-server]: no service has this host's address as a real server"

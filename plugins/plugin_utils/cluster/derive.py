@@ -37,6 +37,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WAR
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors, habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import (
     CHECKS,
+    give_checks_to_pool,
     inherit_checks,
     is_address,
     place,
@@ -204,6 +205,7 @@ class _Deriving:
         for word in ("real_server", "real_servers", "backup_real_server", "backup_real_servers"):
             if word in service:
                 service[word] = self._real_servers(service, service[word], f"{path}.{word}", checks)
+        self.places.update(give_checks_to_pool(service, checks, path))
         return service
 
     def _real_servers(self, service: Block, items: Any, path: str, checks: Block) -> Any:

@@ -83,6 +83,7 @@ def check(
         replaced = keepalived_only.find_replacements(text, file, config_id)
         by_level["error"] += track_scripts.list_refusals(reading.document, replaced.instances, file)
         by_level["error"] += _refuse_backup_pools(reading.document, file)
+        by_level["error"] += _refuse_dns_pools(reading.document, file)
         by_level["error"] += takeover_actions.list_refusals(reading.document, replaced.notifying, file)
         by_level["error"] += agent_checks.list_refusals(reading.document, replaced.servers, file)
         by_level["warning"] += agent_checks.list_warnings(reading.document, file)
@@ -128,7 +129,7 @@ def needs(document: model.Document) -> Needs:
     if effective.global_defs(document).announce_table is not None:
         sysctls.update(ANNOUNCED)
     for virtual_server in document.virtual_servers:
-        if virtual_server.backup_real_servers and keeps_persistent_clients(virtual_server, document):
+        if virtual_server.may_have_backups and keeps_persistent_clients(virtual_server, document):
             sysctls[QUIESCENT_SYSCTL] = "1"
     return Needs(sorted(modules), sysctls)
 
@@ -144,9 +145,21 @@ def _refuse_backup_pools(document: model.Document, file: str) -> list[str]:
     ]
 
 
+def _refuse_dns_pools(document: model.Document, file: str) -> list[str]:
+    """An error for each dns_pool, which keepalived would skip."""
+    return [
+        f"{file}: error[agent-only]: keepalived takes no servers from DNS, so virtual_server {lvs_rules.name(server)}"
+        f" would get none of {server.dns_pool.name}\n"
+        "  help: use director_engine: agent, or list the servers in real_servers"
+        for server in document.virtual_servers
+        if server.dns_pool
+    ]
+
+
 def keeps_udp_clients(virtual_server: model.VirtualServer) -> bool:
     """Whether a service binds UDP clients to one of several servers."""
     has_choice = len(virtual_server.all_servers) + (virtual_server.sorry_server is not None) > 1
+    has_choice = has_choice or virtual_server.dns_pool is not None
     return effective.protocol(virtual_server) == "UDP" and not virtual_server.ops and has_choice
 
 
@@ -175,7 +188,7 @@ def masters(documents: Mapping[str, model.Document]) -> list[str]:
 def methods(virtual_server: model.VirtualServer) -> set[str]:
     """The forwarding methods of the real servers and the sorry server of this virtual server."""
     default = virtual_server.lvs_method
-    each = [server.lvs_method or default for server in virtual_server.all_servers]
+    each = [server.lvs_method or default for server in virtual_server.server_blocks]
     if virtual_server.sorry_server:
         each.append(virtual_server.sorry_server_lvs_method or default)
     return {forwarding.method if forwarding else "NAT" for forwarding in each}

@@ -34,9 +34,9 @@ class Destination(NamedTuple):
     forwarding: model.Forwarding
 
 
-def destinations(server: model.VirtualServer) -> Iterator[Destination]:
-    """The real servers, the backup servers and the sorry server."""
-    for real in server.all_servers:
+def destinations(server: model.VirtualServer, *, with_dns: bool = True) -> Iterator[Destination]:
+    """The real servers, the backup servers and the sorry server. with_dns: and one that stands for the dns_pool."""
+    for real in server.server_blocks if with_dns else server.all_servers:
         yield Destination(real.address, effective.real_server_port(server, real), effective.forwarding(server, real))
     if server.sorry_server is not None:
         port = effective.sorry_server_port(server)

@@ -121,12 +121,19 @@ def _services(document: model.Document, marks: Sequence[Mark]) -> dict[str, list
     for server in document.virtual_servers:
         service, servers = endpoints.of_service(document, server, marks), list(endpoints.destinations(server))
         is_direct = any(one.forwarding.method != "NAT" for one in servers)
-        behind = [one for one in servers if one.forwarding.method == "NAT" and not _is_loopback(one.address)]
+        static = endpoints.destinations(server, with_dns=False)
+        behind = [one for one in static if one.forwarding.method == "NAT" and not _is_loopback(one.address)]
+        pool = server.dns_pool
+        if pool is not None and effective.forwarding(server, pool).method != "NAT":
+            pool = None
         by_method["direct"] += service if is_direct else []
-        by_method["nat"] += service if behind or not is_direct else []
+        by_method["nat"] += service if behind or pool or not is_direct else []
         for protocol, port in dict.fromkeys((one.protocol, one.port) for one in service):
             by_method["nat_servers"] += [Endpoint(one.address, protocol, str(one.port or port)) for one in behind]
-        for real in server.all_servers:
+            if pool is not None:
+                ports = "1-65535" if pool.record_type == "SRV" else str(pool.port or port)
+                by_method["nat_servers"] += [Endpoint(network, protocol, ports) for network in pool.networks]
+        for real in server.server_blocks:
             for check in real.checks:
                 if isinstance(check, model.ConnectOptions) and check.data_path:
                     address, number = effective.check_target(server, real, check)
@@ -185,7 +192,7 @@ def _check_ports(document: model.Document) -> list[int]:
         {
             effective.check_target(server, real, one)[1]
             for server in document.virtual_servers
-            for real in server.all_servers
+            for real in server.server_blocks
             for one in real.checks
             if isinstance(one, model.NetworkCheck) and one.ip_protocol == "tcp" and not one.agent
         }

@@ -67,7 +67,7 @@ def _sticky_udp(document: model.Document, sysctls: Mapping[str, object]) -> Iter
     name = director_needs.EXPIRE_SYSCTL
     expires = str({**director_needs.needs(document).sysctls, **sysctls}.get(name)) == "1"
     for server in filter(director_needs.keeps_udp_clients, document.virtual_servers):
-        if not expires or any(effective.inhibit_on_failure(server, real) for real in server.all_servers):
+        if not expires or any(effective.inhibit_on_failure(server, real) for real in server.server_blocks):
             yield (
                 f"{server.address or server.group} {server.port or ''}: warning[udp-clients-stay]: clients that keep"
                 " their port stay with a server that has failed, as long as they send\n"
@@ -119,7 +119,7 @@ def _unknown_servers(document: model.Document, inventory: Inventory) -> Iterator
     }
     unknown: dict[str, dict[str, None]] = {}
     for server in (one for one in document.virtual_servers if not one.snat):
-        for address, _port, forwarding in endpoints.destinations(server):
+        for address, _port, forwarding in endpoints.destinations(server, with_dns=False):
             if (
                 real_server_plan.normalise(address) not in inventory_addresses
                 and not ipaddress.ip_address(address).is_loopback

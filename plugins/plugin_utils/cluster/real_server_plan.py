@@ -12,6 +12,7 @@ from __future__ import annotations
 import functools
 import ipaddress
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -46,19 +47,39 @@ def services(document: model.Document, addresses: Collection[str], marks: Sequen
 
 
 def uses_of(document: model.Document, addresses: Collection[str]) -> list[Use]:
-    """Each place where a virtual server sends to one of these addresses."""
+    """Each place where a virtual server sends to one of these addresses, or would if DNS listed it."""
     own_addresses = {normalise(address) for address in addresses}
-    return [
-        (server, destination)
-        for server in document.virtual_servers
-        for destination in endpoints.destinations(server)
-        if normalise(destination.address) in own_addresses
-    ]
+    uses = []
+    for server in document.virtual_servers:
+        for destination in endpoints.destinations(server, with_dns=False):
+            if normalise(destination.address) in own_addresses:
+                uses.append((server, destination))
+        pool = server.dns_pool
+        if pool is not None:
+            port, forwarding = effective.real_server_port(server, pool), effective.forwarding(server, pool)
+            for address in sorted(own_addresses):
+                if _is_within(address, pool.networks):
+                    uses.append((server, endpoints.Destination(address, port, forwarding)))
+    return uses
+
+
+def _is_within(address: str, networks: Sequence[str]) -> bool:
+    try:
+        return any(ipaddress.ip_address(address) in ipaddress.ip_network(network) for network in networks)
+    except ValueError:  # a host name
+        return False
+
+
+def without_dns_pools(document: model.Document) -> model.Document:
+    """The document as it concerns a director, whose address in a pool's network does not make it a server."""
+    servers = (replace(server, dns_pool=None) if server.dns_pool else server for server in document.virtual_servers)
+    return replace(document, virtual_servers=tuple(servers))
 
 
 def addresses_of(document: model.Document) -> set[str]:
-    """The addresses of all real servers and sorry servers."""
-    return {normalise(one.address) for server in document.virtual_servers for one in endpoints.destinations(server)}
+    """The addresses of all real servers and sorry servers in the file."""
+    servers = document.virtual_servers
+    return {normalise(one.address) for server in servers for one in endpoints.destinations(server, with_dns=False)}
 
 
 def virtual_addresses(
@@ -96,11 +117,12 @@ def ports(document: model.Document, addresses: Collection[str], marks: Sequence[
                 distinct[endpoints.Endpoint(own, endpoint.protocol, str(port or endpoint.port)), own, True] = None
             else:
                 distinct[endpoint, own, True] = None
-        for real in server.all_servers:
-            for check in real.checks if real.address == own else ():
+        for real in server.server_blocks:
+            is_own = _is_within(own, real.networks) if isinstance(real, model.DnsPool) else real.address == own
+            for check in real.checks if is_own else ():
                 if isinstance(check, model.ConnectOptions) and not isinstance(check, model.PingCheck):
                     address, number = effective.check_target(server, real, check)
-                    if normalise(address) == normalise(own):
+                    if normalise(address) in (normalise(own), normalise(real.address)):
                         distinct[
                             endpoints.Endpoint(own, endpoints.check_protocol(server, check), str(number or "")),
                             own,

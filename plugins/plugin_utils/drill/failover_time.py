@@ -101,7 +101,7 @@ def _check_times(document: model.Document, address: str) -> Iterator[float]:
         own = service.find_address()
         if not own or not _same_address(own, address):
             continue
-        for server in service.all_servers:
+        for server in service.server_blocks:
             # A real server is removed as soon as one of its checks fails, so the fastest check counts.
             times = [
                 _longest_time(effective.timing(service, server, check))

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
+from ansible_collections.lvs.cluster.plugins.module_utils.health import dns_servers, expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Finding, list_addresses
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
@@ -76,6 +76,9 @@ class Survey:
         self.digests = description.get("digests", {})
         examined = {host: reports[host]["director"] for host in self.expected if host in reports}
         self.directors: dict[str, DirectorReport] = {host: report for host, report in examined.items() if report}
+        for report in self.directors.values():
+            from_dns = report.get("dns_servers", {})
+            self.expected = {host: dns_servers.add_servers(own, from_dns) for host, own in self.expected.items()}
         self.missing = [host for host in self.expected if host not in self.directors]
         self.measurements: dict[str, list[tuple[str, Measurement]]] = {}
         self.probe_errors: dict[str, str] = {}

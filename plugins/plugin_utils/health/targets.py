@@ -113,6 +113,10 @@ def _list_endpoints(service: Service, marks: Sequence[Mark]) -> list[tuple[str, 
 
 
 def _make_target(cluster: str, key: ServiceKey, request: Request, service: Service | None) -> Target:
+    servers = list(service["servers"]) if service else []
+    pool = service.get("dns_pool") if service else None
+    if pool:  # only the directors know its servers
+        servers.append(pool["server"])
     return {
         "cluster": cluster,
         "service": service["name"] if service else str(key),
@@ -120,8 +124,8 @@ def _make_target(cluster: str, key: ServiceKey, request: Request, service: Servi
         "address": key.address,
         "port": key.port,
         "interface": "",
-        "servers": [server["address"] for server in service["servers"]] if service else [],
-        "count": _count_requests(service["weights"] if service else []),
+        "servers": [server["address"] for server in servers],
+        "count": MAX_REQUESTS if pool else _count_requests(service["weights"] if service else []),
         "parallel": 1 if service and service["limits_connections"] else MAX_PARALLEL,
         "request": request,
     }

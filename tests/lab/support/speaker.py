@@ -12,7 +12,8 @@ from pathlib import Path
 from netns import Host
 
 ROOT = Path(__file__).parents[3]
-WHEELS = ":".join(str(next(ROOT.glob(f"agent/{name}-*.whl"))) for name in ("jeepney", "h2", "hpack", "hyperframe"))
+_LIBRARIES = ("jeepney", "h2", "hpack", "hyperframe", "dnspython")
+WHEELS = ":".join(str(next(ROOT.glob(f"agent/{name}-*.whl"))) for name in _LIBRARIES)
 ENVIRONMENT = f"PYTHONPATH={ROOT / 'agent'}:{ROOT / '.ansible' / 'collections'}:{WHEELS}"
 """For `env`, before a Python that is to run this checkout's agent."""
 ENGINES = ("lvs-agent", "keepalived")

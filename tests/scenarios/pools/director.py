@@ -99,6 +99,9 @@ class Director:
     def document(self):
         return cases.read_document(self.features, self.edits)
 
+    def plan_checks(self):
+        return _plan_checks(self.features, self.edits)
+
     # what is seen
 
     def read_servers(self):
@@ -157,13 +160,15 @@ class Director:
 
     def _start_checker(self, loop):
         report = self.checker.handover() if self.checker else {}
-        checker = self.checker = checker_module.Checker(
-            loop, self.document, host.Scripts(loop), _plan_checks(self.features, self.edits)
-        )
+        checker = self.checker = checker_module.Checker(loop, self.document, host.Scripts(loop), self.plan_checks())
         checker.table.ipvs, checker.drains.clock = self.ipvs, loop.now
         checker.drains.drains, checker.weights.overrides = self.drains, self.overrides
         checker.history = History(self._open_memory("history"))
+        self.prepare_checker(checker)
         checker.start(report, self._open_memory("checker"))
+
+    def prepare_checker(self, checker):
+        """For subclasses: called before a checker starts."""
 
     def _start_tracker(self, loop):
         carried = {name: state == "up" for name, state in self._reports.get("tracker", {}).items()}

@@ -51,6 +51,7 @@ def checker(last, failed=False):
             counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), access_error=""
         ),
         presence=None,
+        dns=SimpleNamespace(status=dict),
         history=History(),
         drains=SimpleNamespace(status=list, find_drained=lambda _service: {}),
         weights=SimpleNamespace(overrides={}),

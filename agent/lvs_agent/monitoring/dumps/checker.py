@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, TypeVar
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
+from ...plan.dns_pools import find_server
 from ..keepalived_text import last_address, weight
 from ..status_parts import read_services, read_trackers
 
@@ -144,7 +145,7 @@ def _virtual(document: model.Document, service: Service, now: status_types.Servi
         f"   quorum_state_up = {int(now['quorum_up'])}",
     ]
     for server in now["servers"]:
-        real = service.real_servers.get(server["name"])
+        real = find_server(service, server["name"])
         if real is not None:
             lines += _real(document, block, real, server)
     return lines

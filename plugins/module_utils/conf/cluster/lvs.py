@@ -13,7 +13,7 @@ from ...network import SYNC_GROUP, SYNC_PORT
 from ..model import effective
 
 if TYPE_CHECKING:
-    from ..model import LvsSyncDaemon, RealServer, VirtualServer, VrrpInstance
+    from ..model import DnsPool, LvsSyncDaemon, RealServer, VirtualServer, VrrpInstance
     from .context import Cluster, Director
 
 
@@ -41,12 +41,18 @@ def _shape(server: VirtualServer) -> dict[str, object]:
             (real.address, effective.real_server_port(server, real), effective.weight(server, real))
             for real in server.backup_real_servers
         },
+        "dns_pool": _describe_pool(server.dns_pool) if server.dns_pool else None,
         "snat": bool(server.snat),
         "snat_address": server.snat_address,
         "ports": server.list_port_ranges(),
         "ports_address": server.ports_address,
         "ports_protocol": server.ports_protocol,
     }
+
+
+def _describe_pool(pool: DnsPool) -> tuple[object, ...]:
+    """What decides the servers of a dns_pool. Each director may ask its own DNS server."""
+    return pool.name, pool.record_type, set(pool.networks), pool.port, pool.weight, pool.max_servers
 
 
 def _reals(server: VirtualServer) -> dict[tuple[str, int], int]:
@@ -168,7 +174,9 @@ def nat_has_a_gateway(cluster: Cluster) -> None:
         for at, server in enumerate(director.document.virtual_servers):
             address = server.find_address()
             holder = None if server.snat else _holder(director, address)
-            real = next((one for one in server.all_servers if effective.forwarding(server, one).method == "NAT"), None)
+            real = next(
+                (one for one in server.server_blocks if effective.forwarding(server, one).method == "NAT"), None
+            )
             if holder is None or real is None or _gateway(director, holder, services, real.address):
                 continue
             message = (

@@ -95,7 +95,7 @@ def _expand_service(service: Block, groups: Mapping[str, Block], path: str) -> d
     service.update(habits.with_port_apart(service))
     checks = {keyword: service.pop(keyword) for keyword in CHECKS if keyword in service}
     port = service.get("port") or groups.get(str(service.get("group")), {}).get("port")
-    places = {}
+    places = give_checks_to_pool(service, checks, path)
     for key in _SERVER_KEYS:
         items = service.get(key)
         if not isinstance(items, (str, dict, list)) or habits.truth(items) is False:
@@ -111,6 +111,15 @@ def _expand_service(service: Block, groups: Mapping[str, Block], path: str) -> d
                 server = inherit_checks(server, checks)
             service[key].append(server)
     return places
+
+
+def give_checks_to_pool(service: Block, checks: Block, path: str) -> dict[str, str]:
+    """Let the dns_pool of a service inherit its checks, as a real server does. Returns the places."""
+    pool = service.get("dns_pool")
+    if not isinstance(pool, dict):
+        return {}
+    service["dns_pool"] = inherit_checks(pool, checks)
+    return {f"{path}.dns_pool.{keyword}": f"{path}.{keyword}" for keyword in checks if keyword not in pool}
 
 
 def _expand_server(item: object, service_port: object, path: str) -> object:

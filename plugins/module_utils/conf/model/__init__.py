@@ -59,7 +59,7 @@ from .check import (
 )
 from .document import Document
 from .global_defs import GlobalDefs
-from .lvs import SCHEDULERS, RealServer, VirtualServer, VirtualServerGroup
+from .lvs import SCHEDULERS, DnsPool, RealServer, VirtualServer, VirtualServerGroup
 from .own_check import (
     OWN_CHECKS,
     FtpCheck,
@@ -95,6 +95,7 @@ __all__ = [
     "Check",
     "ConnectOptions",
     "DnsCheck",
+    "DnsPool",
     "Document",
     "Encap",
     "Fifo",

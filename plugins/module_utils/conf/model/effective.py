@@ -298,9 +298,11 @@ def virtual_server_smtp_alert(document: model.Document, virtual_server: model.Vi
 
 def quorum(virtual_server: model.VirtualServer) -> tuple[int, int]:
     """(quorum, hysteresis). The quorum is at most the sum of the weights, and the hysteresis is smaller than the
-    quorum."""
+    quorum. A dns_pool has no sum that could limit it."""
     total = sum(weight(virtual_server, item) for item in virtual_server.real_servers)
-    threshold = min(virtual_server.quorum or 1, total)
+    threshold = virtual_server.quorum or 1
+    if virtual_server.dns_pool is None:
+        threshold = min(threshold, total)
     return threshold, max(0, min(virtual_server.hysteresis or 0, threshold - 1))
 
 
@@ -418,11 +420,18 @@ def script_programs(document: model.Document) -> dict[str, str]:
     return {name: path for name, path in programs.items() if path.startswith("/")}
 
 
+def is_ipv6(server: model.VirtualServer) -> bool | None:
+    """Return whether a virtual server has IPv6; None if it states no family."""
+    if server.address is not None:
+        return ":" in server.address
+    return None if server.ip_family is None else server.ip_family == "inet6"
+
+
 def mark_family(server: model.VirtualServer) -> int:
     """Return 4 or 6 for a firewall mark: ip_family, else that of the servers without TUN, else that of all servers."""
     if server.ip_family is not None:
         return 6 if server.ip_family == "inet6" else 4
-    members = [(forwarding(server, real).method, real.address) for real in server.all_servers]
+    members = [(forwarding(server, real).method, real.address) for real in server.server_blocks]
     if server.sorry_server is not None:
         members.append((sorry_forwarding(server).method, server.sorry_server.address))
     for method, address in members:

@@ -3,14 +3,16 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # ruff: noqa: TC001 - key() declares a keyword and returns a dataclass field; annotations are for readers
 
-"""virtual_server, real_server, backup_real_server, sorry_server and virtual_server_group."""
+"""virtual_server, real_server, backup_real_server, dns_pool, sorry_server and virtual_server_group."""
 
 from __future__ import annotations
 
-from ..kinds.blocks import Blocks, Checks
+from typing import TYPE_CHECKING, ClassVar
+
+from ..kinds.blocks import Block, Blocks, Checks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.ipvs_lines import Scheduler
-from ..kinds.lines import AddressPortLine, ForwardingLine, ScriptLine
+from ..kinds.lines import AddressPortLine, ForwardingLine, NetworkLine, ScriptLine
 from ..kinds.scalars import Address, Choice, Flag, GranularityLine, Int, IntOrPercent, OnOff, Ports, Seconds, Word
 from ..kinds.values import AddressPort, Forwarding, GroupMember, Script
 from .check import Check
@@ -56,6 +58,52 @@ class RealServer(Declared):
         These are equal for most servers of a virtual server, so what follows from them need not be computed again.
         """
         return {**vars(self), "address": ":" in self.address, "weight": None, "snmp_name": None}
+
+
+@declared
+class DnsPool(RealServer):
+    """dns_pool NAME { ... }: where servers come from, and the keywords of real_server for each of them."""
+
+    name: str = ""
+    networks: tuple[str, ...] = key(
+        NetworkLine(), "network in which addresses are accepted", word="network", many=True, required=True
+    )
+    type: str | None = key(
+        Choice(("A", "AAAA", "SRV"), fold=True),
+        "record type; SRV if the name begins with an underscore, else that of the networks",
+    )
+    port: int | None = key(Int(1, 65535), "port of the servers of A and AAAA records; that of the service if not set")
+    nameservers: tuple[AddressPort, ...] = key(
+        AddressPortLine(), "DNS server to ask instead of those of /etc/resolv.conf", word="nameserver", many=True
+    )
+    interval: float | None = key(Seconds(0.1, 3600), "time between two lookups, whatever the TTL", default=5.0)
+    max_servers: int | None = key(Int(1, 2000), "a response with more servers is refused", default=256)
+    drain_timeout: float | None = key(
+        Seconds(0, 86400), "longest time for which a removed server keeps its connections", default=300.0
+    )
+    if not TYPE_CHECKING:  # these fields of a real server are about a single one, so they are no fields here
+        snmp_name: ClassVar[None] = None
+        notify_up: ClassVar[None] = None
+        notify_down: ClassVar[None] = None
+        address: ClassVar[str]
+
+        @property
+        def address(self) -> str:
+            """The first address of its networks. It stands for its servers where only their family matters."""
+            return self.networks[0].partition("/")[0] if self.networks else "0.0.0.0"
+
+    @property
+    def record_type(self) -> str:
+        """A, AAAA or SRV."""
+        if self.type is not None:
+            return self.type
+        if self.name.startswith("_"):
+            return "SRV"
+        return "AAAA" if ":" in self.address else "A"
+
+    def settings(self) -> dict[str, object]:
+        """As for a real server, and never equal to those of one."""
+        return {**vars(self), "address": ":" in self.address}
 
 
 @declared
@@ -161,11 +209,22 @@ class VirtualServer(Declared):
         many=True,
         agent=True,
     )
+    dns_pool: DnsPool | None = key(Block(DnsPool), "more servers, from the records of a DNS name", agent=True)
 
     @property
     def all_servers(self) -> tuple[RealServer, ...]:
         """The real servers, then the backup servers."""
         return self.real_servers + self.backup_real_servers
+
+    @property
+    def server_blocks(self) -> tuple[RealServer, ...]:
+        """All blocks with settings and checks of servers: `all_servers`, then the dns_pool."""
+        return self.all_servers if self.dns_pool is None else (*self.all_servers, self.dns_pool)
+
+    @property
+    def may_have_backups(self) -> bool:
+        """Whether it has backup servers, or SRV records that can name some."""
+        return bool(self.backup_real_servers) or (self.dns_pool is not None and self.dns_pool.record_type == "SRV")
 
     def find_address(self) -> str | None:
         """The one address of the service: its own, or that of its `ports`."""
@@ -190,4 +249,4 @@ class VirtualServerGroup(Declared):
     members: tuple[GroupMember, ...] = ()
 
 
-__all__ = ["SCHEDULERS", "Check", "RealServer", "VirtualServer", "VirtualServerGroup"]
+__all__ = ["SCHEDULERS", "Check", "DnsPool", "RealServer", "VirtualServer", "VirtualServerGroup"]

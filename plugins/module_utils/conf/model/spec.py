@@ -99,7 +99,8 @@ def _around() -> dict[type, tuple[tuple[str, type], ...]]:
             if entry.mode == BLOCK:
                 first_words.setdefault(entry.kind.block, word)
         for inner, word in first_words.items():
-            outer.setdefault(inner, {})[name] = block
+            if block is not model.DnsPool:  # real_server stands for it too
+                outer.setdefault(inner, {})[name] = block
             if (word, inner) not in seen:
                 todo.append((word, inner))
     return {block: tuple(names.items()) for block, names in outer.items()}
@@ -114,14 +115,14 @@ def home(word: str, block: type) -> str:
                 return f"in {name}" if name else "at the top of the file"
         level = [one for _name, around in level for one in _around().get(around, ())]
     for name, entry in spec(block).words.items():
-        if entry.mode == BLOCK and word in spec(entry.kind.block).words:
+        if entry.mode == BLOCK and entry.kind.block is not model.DnsPool and word in spec(entry.kind.block).words:
             return f"in {name}"
     names = homes()[word]
     return " or ".join(f"in {name}" if name else "at the top of the file" for name in names[:2])
 
 
 def _walk(block: type, name: str, by_word: dict[str, list[str]], seen: set[type]) -> None:
-    if block in seen:
+    if block in seen or block is model.DnsPool:  # a stray `port` or `interval` is rarely meant for that
         return
     seen.add(block)
     for word, entry in spec(block).words.items():

@@ -55,7 +55,8 @@ def virtual_servers(document: Document, words: tuple[str, ...]) -> list[VirtualS
         head = (words[0] if words[0] in ("fwmark", "group") else str(ip_address(words[0])), *words[1:])
     except ValueError:
         return []
-    return [each for each in document.virtual_servers if each.real_servers and head_words(each) == head]
+    served = (each for each in document.virtual_servers if each.real_servers or each.dns_pool)
+    return [each for each in served if head_words(each) == head]
 
 
 def head_words(server: VirtualServer) -> tuple[str, ...]:

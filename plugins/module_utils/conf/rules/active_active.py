@@ -64,7 +64,7 @@ def shared_addresses_have_no_nat(context: RuleContext) -> None:
     for server in document.virtual_servers:
         if not shared & ({server.find_address()} | groups.get(server.group or "", set())):
             continue
-        methods = {effective.forwarding(server, real).method for real in server.all_servers}
+        methods = {effective.forwarding(server, real).method for real in server.server_blocks}
         if "NAT" in methods:
             message = "all directors serve this address, and with NAT the answers would pass only one of them"
             context.error("shared-with-nat", message, server, "lvs_method", help_text="lvs_method DR or TUN")

@@ -65,7 +65,7 @@ def _no_data_path(server: model.VirtualServer, real: model.RealServer, check: mo
 
 def checks_have_a_port(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
     """A group and a firewall mark have no port that their checks could use."""
-    if server.port or real.port:
+    if server.port or real.port or (isinstance(real, model.DnsPool) and real.record_type == "SRV"):
         return
     for check in real.checks:
         if not isinstance(check, model.NetworkCheck) or isinstance(check, (model.PingCheck, model.SmtpCheck)):
@@ -172,6 +172,8 @@ def udp_replies_are_possible(context: RuleContext, _server: model.VirtualServer,
 
 def alpha_has_a_check(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
     """With alpha, a server is down until a check succeeds. Without checks it stays down."""
+    if isinstance(real, model.DnsPool):
+        return  # it has a finding of its own
     if not real.checks and (real.alpha or (real.alpha is None and server.alpha)):
         message = f"alpha keeps {real.address} down until a check succeeds, and it has none"
         context.warning("alpha-without-check", message, real)

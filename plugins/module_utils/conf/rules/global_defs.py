@@ -88,7 +88,7 @@ def scripts(document: model.Document) -> Iterator[tuple[Declared, str, model.Scr
         yield virtual, "quorum_down", virtual.quorum_down
         yield virtual, "failover_up", virtual.failover_up
         yield virtual, "failover_down", virtual.failover_down
-        for real in virtual.all_servers:
+        for real in virtual.server_blocks:
             if real.notify_up is not None or real.notify_down is not None:
                 yield real, "notify_up", real.notify_up
                 yield real, "notify_down", real.notify_down

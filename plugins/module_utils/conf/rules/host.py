@@ -76,7 +76,7 @@ def sources_exist(context: RuleContext) -> None:
         for instance in document.vrrp_instances
         for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
     }
-    checks = (check for server in document.virtual_servers for real in server.all_servers for check in real.checks)
+    checks = (check for server in document.virtual_servers for real in server.server_blocks for check in real.checks)
     words: list[tuple[Declared, str]] = [(instance, "unicast_src_ip") for instance in document.vrrp_instances]
     words += [(instance, "mcast_src_ip") for instance in document.vrrp_instances]
     reported: set[str] = set()

@@ -4,7 +4,9 @@
 
 """Rules for virtual_server and real_server: protocol, forwarding, ports, quorum and schedulers.
 
-The rules for health checks are in checks.py.
+The rules for health checks are in checks.py, those for dns_pool in dns_pool.py.
+
+Long because it is a list of independent rules about the same two blocks.
 """
 
 from __future__ import annotations
@@ -16,6 +18,7 @@ from .. import model
 from ..model import effective
 from .checks import REAL_RULES as CHECK_RULES
 from .context import first_of_name
+from .dns_pool import RULES as DNS_POOL_RULES
 
 if TYPE_CHECKING:
     from ..kinds.fields import Declared
@@ -49,11 +52,11 @@ def servers_are_explicit(context: RuleContext, server: model.VirtualServer) -> N
 
 
 def _needs_method(server: model.VirtualServer) -> bool:
-    return not server.all_servers or any(real.lvs_method is None for real in server.all_servers)
+    return not server.server_blocks or any(real.lvs_method is None for real in server.server_blocks)
 
 
 def _protocol(context: RuleContext, server: model.VirtualServer) -> None:
-    checks = [check for real in server.all_servers for check in real.checks]
+    checks = [check for real in server.server_blocks for check in real.checks]
     for check in checks:
         if isinstance(check, model.NetworkCheck) and check.ip_protocol == "tcp":
             message = f"virtual_server {name(server)} names no protocol: keepalived makes it UDP, under {check.keyword}"
@@ -65,9 +68,10 @@ def _protocol(context: RuleContext, server: model.VirtualServer) -> None:
 
 def servers_have_servers(context: RuleContext, server: model.VirtualServer) -> None:
     """keepalived removes a virtual server without real servers, and the second of two equal real servers."""
-    if not server.real_servers and _has_invalid_servers(context, server):
+    is_empty = not server.real_servers and server.dns_pool is None
+    if is_empty and _has_invalid_servers(context, server):
         context.leave_out(server)
-    elif not server.real_servers:
+    elif is_empty:
         message = f"virtual_server {name(server)} has no real servers: keepalived removes it"
         context.tolerated("no-real-servers", message, server)
     seen: dict[object, model.RealServer] = {}
@@ -86,7 +90,8 @@ def servers_have_servers(context: RuleContext, server: model.VirtualServer) -> N
 def _check_weights(context: RuleContext, server: model.VirtualServer) -> None:
     if server.weight == 0:
         context.warning("useless-option", "keepalived takes no weight 0 here: it is 1", server, "weight")
-    if server.real_servers and all(effective.weight(server, real) == 0 for real in server.real_servers):
+    primaries = (*server.real_servers, server.dns_pool) if server.dns_pool else server.real_servers
+    if primaries and all(effective.weight(server, real) == 0 for real in primaries):
         context.warning("all-weights-zero", f"no real server of {name(server)} has a weight", server)
     weights = {effective.weight(server, real) for real in server.real_servers} - {0}
     if server.lvs_sched in _UNWEIGHTED and len(weights) > 1 and server.quorum is None:
@@ -98,7 +103,7 @@ def _check_weights(context: RuleContext, server: model.VirtualServer) -> None:
 
 def _has_invalid_servers(context: RuleContext, server: model.VirtualServer) -> bool:
     """Whether there is a real server with a mistake in its first line, which has its own finding."""
-    return not context.lacks(server, "real_servers", filled=False)
+    return not all(context.lacks(server, word, filled=False) for word in ("real_servers", "dns_pool"))
 
 
 def services_are_distinct(context: RuleContext) -> None:
@@ -109,7 +114,8 @@ def services_are_distinct(context: RuleContext) -> None:
         if identity in seen:
             message = f"virtual_server {name(server)} is there already"
             help_text = f"line {context.line(seen[identity])}"
-            context.warning("duplicate-service", message, server, help_text=help_text)
+            report = context.error if server.dns_pool else context.warning  # only the first block can have one
+            report("duplicate-service", message, server, help_text=help_text)
         seen.setdefault(identity, server)
     members: dict[object, str] = {}
     for group in context.document.virtual_server_groups:
@@ -149,7 +155,7 @@ def ports_of_groups_can_be_reached(context: RuleContext) -> None:
         if server.group not in ports:
             continue
         targets: list[tuple[int | None, str, Declared, str]] = [
-            (real.port, effective.forwarding(server, real).method, real, "") for real in server.all_servers
+            (real.port, effective.forwarding(server, real).method, real, "") for real in server.server_blocks
         ]
         if server.sorry_server is not None:
             targets.append(
@@ -165,8 +171,8 @@ def ports_of_groups_can_be_reached(context: RuleContext) -> None:
 
 def families_of_servers_match(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
     """A real server must be of the same address family as the service, except with TUN."""
-    version6 = _is_ipv6(server)
-    if version6 is None or (":" in real.address) == version6:
+    version6 = effective.is_ipv6(server)
+    if version6 is None or (":" in real.address) == version6 or isinstance(real, model.DnsPool):
         return
     if effective.forwarding(server, real).method != "TUN":
         message = f"{real.address} is of another family than its virtual server: keepalived skips it"
@@ -175,7 +181,7 @@ def families_of_servers_match(context: RuleContext, server: model.VirtualServer,
 
 def families_match(context: RuleContext, server: model.VirtualServer) -> None:
     """The sorry server and the granularity must be of the same address family as the service, except with TUN."""
-    version6 = _is_ipv6(server)
+    version6 = effective.is_ipv6(server)
     if version6 is None:
         return
     sorry = server.sorry_server
@@ -192,19 +198,13 @@ def families_match(context: RuleContext, server: model.VirtualServer) -> None:
         context.tolerated("family-mismatch", message, server, "ip_family")
 
 
-def _is_ipv6(server: model.VirtualServer) -> bool | None:
-    if server.address is not None:
-        return ":" in server.address
-    return None if server.ip_family is None else server.ip_family == "inet6"
-
-
 def quorum_can_be_reached(context: RuleContext, server: model.VirtualServer) -> None:
     """The quorum must not exceed the sum of the weights, and the hysteresis must be smaller than the quorum."""
     quorum = server.quorum or 1
     total = 0
     if server.quorum is not None:
         total = sum(effective.weight(server, real) for real in server.real_servers)
-    if server.quorum is not None and server.real_servers and quorum > total:
+    if server.quorum is not None and server.real_servers and server.dns_pool is None and quorum > total:
         message = f"all weights together are {total}: a quorum of {quorum} is never reached"
         context.warning("quorum-out-of-reach", message, server, "quorum", help_text=f"at most {total}")
     elif server.hysteresis is not None and server.hysteresis >= quorum:
@@ -245,7 +245,7 @@ def sorry_words_need_a_sorry_server(context: RuleContext, server: model.VirtualS
 
 def backup_servers_fit(context: RuleContext, server: model.VirtualServer) -> None:
     """A server is in one pool only, and the words of the backup pool need a backup server."""
-    if not server.backup_real_servers:
+    if not server.may_have_backups:
         for word in ("failover_threshold", "failover_up", "failover_down"):
             if getattr(server, word) is not None and context.lacks(server, "backup_real_servers", filled=False):
                 context.warning("useless-option", f"{word} without backup_real_server is ignored", server, word, word=0)
@@ -315,7 +315,7 @@ def thresholds_fit(context: RuleContext, _server: model.VirtualServer, real: mod
 
 def servers_are_not_the_service(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
     """A real server must not have the address of the virtual server."""
-    if real.address == server.address:
+    if real.address == server.address and not isinstance(real, model.DnsPool):
         message = f"{real.address} is the virtual server itself: packets would go round"
         context.warning("server-is-service", message, real)
 
@@ -353,6 +353,7 @@ SERVER_RULES = (
     backup_servers_fit,
     persistence_makes_sense,
     scheduler_words_fit,
+    *DNS_POOL_RULES,
 )
 
 
@@ -363,7 +364,7 @@ def check_virtual_servers(context: RuleContext) -> None:
             continue
         for rule in SERVER_RULES:
             rule(context, server)
-        check_real_servers(context, server, server.all_servers)
+        check_real_servers(context, server, server.server_blocks)
 
 
 def addresses_are_no_sources(context: RuleContext) -> None:
@@ -373,7 +374,7 @@ def addresses_are_no_sources(context: RuleContext) -> None:
         server.find_address()
         for server in context.document.virtual_servers
         if ":" in (server.find_address() or "")
-        for real in server.all_servers
+        for real in server.server_blocks
         if effective.forwarding(server, real).method != "NAT"
     }
     for instance in context.document.vrrp_instances if on_servers else ():

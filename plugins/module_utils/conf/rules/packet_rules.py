@@ -84,7 +84,7 @@ def _list_claims(context: RuleContext, server: model.VirtualServer) -> list[Clai
 
 
 def _list_marks(context: RuleContext, server: model.VirtualServer) -> list[tuple[int | None, str]]:
-    is_ipv6 = any(":" in real.address for real in server.all_servers[:1])
+    is_ipv6 = any(":" in real.address for real in server.server_blocks[:1])
     family = server.ip_family or ("inet6" if is_ipv6 else "inet")
     return [(server.fwmark, family), *((one.fwmark, one.family or family) for one in _list_members(context, server))]
 
@@ -115,7 +115,7 @@ def snat_can_work(context: RuleContext) -> None:
 
 def _find_source_obstacle(context: RuleContext, server: model.VirtualServer) -> str:
     source, document = _normalise(server.snat_address or ""), context.document
-    if any((":" in real.address) != (":" in source) for real in server.all_servers):
+    if any((":" in real.address) != (":" in source) for real in server.server_blocks):
         return "they have another address family"
     holders = {
         _normalise(item.address): instance.name
@@ -140,7 +140,7 @@ def _list_addresses(context: RuleContext, server: model.VirtualServer) -> list[s
 
 
 def _list_methods(server: model.VirtualServer) -> set[str]:
-    methods = {effective.forwarding(server, real).method for real in server.all_servers}
+    methods = {effective.forwarding(server, real).method for real in server.server_blocks}
     return methods | ({effective.sorry_forwarding(server).method} if server.sorry_server else set())
 
 

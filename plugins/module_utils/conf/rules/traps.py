@@ -115,9 +115,11 @@ def hashed_clients_find_a_server(context: RuleContext) -> None:
         if server.lvs_sched not in _HASHING:
             continue
         has_fallback = server.sh_fallback if server.lvs_sched == "sh" else server.mh_fallback
-        if not has_fallback and not server.backup_real_servers:  # with those, the agent sets the flag
+        if (
+            not has_fallback and not server.backup_real_servers and not server.dns_pool
+        ):  # with those, the agent sets the flag
             _refused(context, server)
-        for real in server.all_servers:
+        for real in server.server_blocks:
             for check in real.checks:
                 if isinstance(check, model.MiscCheck) and check.misc_dynamic:
                     message = f"each change of a weight moves clients to other servers under {server.lvs_sched}"
@@ -127,7 +129,7 @@ def hashed_clients_find_a_server(context: RuleContext) -> None:
 
 def _refused(context: RuleContext, server: model.VirtualServer) -> None:
     flag = f"{server.lvs_sched}-fallback"
-    for real in server.all_servers:
+    for real in server.server_blocks:
         empty = effective.weight(server, real) == 0
         if empty or (real.checks and effective.inhibit_on_failure(server, real)):
             when = "has weight 0" if empty else "fails and stays with weight 0"
@@ -139,7 +141,7 @@ def _refused(context: RuleContext, server: model.VirtualServer) -> None:
 def agents_move_weights_that_can_move(context: RuleContext) -> None:
     """A load agent must not change the weights of a hash scheduler, and it cannot reduce a weight of 1."""
     for server in context.document.virtual_servers:
-        with_agent = [real for real in server.all_servers if real.agent_check or server.agent_check]
+        with_agent = [real for real in server.server_blocks if real.agent_check or server.agent_check]
         block = server if server.agent_check or not with_agent else with_agent[0]
         if not with_agent:
             continue
@@ -158,7 +160,11 @@ def clients_of_udp_can_leave(context: RuleContext) -> None:
     if read_sysctl is None or read_sysctl("net/ipv4/vs/expire_nodest_conn") != "0":
         return
     for server in context.document.virtual_servers:
-        if effective.protocol(server) == "UDP" and not server.ops and len(server.all_servers) > 1:
+        if (
+            effective.protocol(server) == "UDP"
+            and not server.ops
+            and (len(server.all_servers) > 1 or server.dns_pool is not None)
+        ):
             message = "clients that keep their port stay with a server that is gone, as long as they send"
             help_text = "sysctl net.ipv4.vs.expire_nodest_conn=1 (director_sysctls), or ops"
             context.warning("udp-clients-stay", message, server, help_text=help_text)
@@ -169,8 +175,10 @@ def keeps_persistent_clients(server: model.VirtualServer, document: model.Docume
     """Whether a failed server stays in the table and keeps its persistent clients, although another could serve."""
     if not effective.persistence_timeout(server, document.virtual_server_groups):
         return False
-    has_other = len(server.all_servers) > 1 or server.sorry_server is not None
-    return has_other and any(real.checks and effective.inhibit_on_failure(server, real) for real in server.all_servers)
+    has_other = (len(server.all_servers) > 1 or server.dns_pool is not None) or server.sorry_server is not None
+    return has_other and any(
+        real.checks and effective.inhibit_on_failure(server, real) for real in server.server_blocks
+    )
 
 
 def persistent_clients_can_leave(context: RuleContext) -> None:

@@ -1,0 +1,72 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the members of all DNS pools in a file beside the drains, so that they survive the process and a reboot."""
+
+from __future__ import annotations
+
+import logging
+import os
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, NamedTuple
+
+from ..dns_pool.members import Members, dump_member, parse_member, reconfigure
+from ..memory import match_predecessors
+from ..paths import AGENT_STATE
+from ..plan import dns_pools as plan_pools
+from . import drain_file
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+log = logging.getLogger("checker")
+
+FILE_NAME = "dns-pools.json"
+
+
+class StoredPool(NamedTuple):
+    """name: the DNS name."""
+
+    name: str
+    members: Members
+
+
+def read_pools(folder: str) -> dict[str, StoredPool]:
+    """Return the pools by the name of their virtual server. A damaged file is logged, and counts as empty."""
+    path = os.path.join(folder, FILE_NAME)
+    try:
+        return {
+            str(row["service"]): StoredPool(str(row["name"]), tuple(map(parse_member, row["servers"])))
+            for row in drain_file.read(path)
+        }
+    except (OSError, ValueError, TypeError, LookupError, OverflowError, RecursionError) as error:
+        log.error("the stored servers from DNS in %s are not used: %s", path, error)
+        return {}
+
+
+def write_pools(folder: str, pools: Mapping[str, StoredPool]) -> None:
+    """Replace the file. Raises OSError."""
+    rows = [
+        {"service": service, "name": pool.name, "servers": list(map(dump_member, pool.members))}
+        for service, pool in pools.items()
+    ]
+    drain_file.write(os.path.join(folder, FILE_NAME), rows)
+
+
+def continue_pools(document: model.Document, before: Mapping[str, StoredPool], now: float) -> dict[str, Members]:
+    """Return the members of each pool of a document that continues one: of the same service, else of the same name."""
+    pools = {service: (block, pool) for service, block, pool in plan_pools.list_pools(document)}
+    predecessors = match_predecessors(
+        {service: pool.name for service, pool in before.items()},
+        {service: pool.name for service, (_block, pool) in pools.items()},
+    )
+    return {
+        service: reconfigure(plan_pools.plan_source(document, *pools[service]), before[former].members, now)
+        for service, former in predecessors.items()
+    }
+
+
+def add_stored_servers(document: model.Document, folder: str = AGENT_STATE) -> model.Document:
+    """Return the document with the servers that the agent on this host last had from DNS. For commands."""
+    if all(block.dns_pool is None for block in document.virtual_servers):
+        return document
+    return plan_pools.expand(document, continue_pools(document, read_pools(folder), 0.0))

@@ -1,0 +1,77 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Adds the servers of DNS pools to what a file expects, so that they are judged like its own; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from .server_checks import is_within
+
+if TYPE_CHECKING:
+    from ..status_types import Service as ReportedService
+    from ..status_types import Status
+    from .records import DnsPool, Requirements, Server, Service
+
+
+def read_servers(expected: Requirements, status: Status | None) -> dict[str, list[Server]]:
+    """Return by service the servers that the agent has from DNS. Draining ones get no clients, and are left out."""
+    checker = status.get("checker") if status else None
+    reported = [row for row in checker.get("services", ()) if "dns_pool" in row] if checker else []
+    by_key = {row.get("key"): row for row in reported}
+    by_name = {row["dns_pool"]["name"]: row for row in reported}
+    servers = {}
+    for service in expected["services"]:
+        pool = service.get("dns_pool")
+        if pool is not None and (row := by_key.get(pool["key"]) or by_name.get(pool["name"])):
+            servers[service["name"]] = _convert_servers(pool, row)
+    return servers
+
+
+def _convert_servers(pool: DnsPool, reported: ReportedService) -> list[Server]:
+    names = {*reported["dns_pool"]["servers"], *reported["dns_pool"]["kept"]}
+    servers = []
+    for row in reported["servers"]:
+        if row["name"] in names:
+            address, _protocol, port = row["name"].rsplit(":", 2)
+            server = pool["server"].copy()
+            server["address"], server["backup"] = address.strip("[]"), row.get("backup", False)
+            if server["method"] == "NAT" and int(port):
+                server["port"] = int(port)
+                if pool["checks_own_port"]:
+                    server["check_port"] = int(port)
+            servers.append(server)
+    return servers
+
+
+def guess_servers(expected: Requirements, addresses: Iterable[str]) -> dict[str, list[Server]]:
+    """Return by service the servers that a host with these addresses would be if DNS listed it."""
+    servers: dict[str, list[Server]] = {}
+    for address in addresses:
+        for service in expected["services"]:
+            pool = service.get("dns_pool")
+            if pool is not None and is_within(address, pool["networks"]):
+                servers.setdefault(service["name"], []).append({**pool["server"], "address": address})
+    return servers
+
+
+def add_servers(expected: Requirements, servers: Mapping[str, Sequence[Server]]) -> Requirements:
+    """Return the requirements with these servers, which are by service. Of two equal ones the first counts."""
+    if not servers:
+        return expected
+    return {
+        **expected,
+        "services": [_add(service, servers.get(service["name"], ())) for service in expected["services"]],
+    }
+
+
+def _add(service: Service, servers: Sequence[Server]) -> Service:
+    known = {(server["address"], server["port"]) for server in service["servers"] if not server["sorry"]}
+    added = []
+    for server in servers:
+        if (server["address"], server["port"]) not in known:
+            known.add((server["address"], server["port"]))
+            added.append(server)
+    return {**service, "servers": [*service["servers"], *added]}

@@ -1,0 +1,182 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A director with a dns_pool: the agent's Checker, with models of the DNS server, the disk and clients' connections."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import json
+from unittest import mock
+
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+
+from lvs_agent.checker_process import dns_journal, dns_pools
+from lvs_agent.checker_process.kernel_table_io import KernelTable
+from lvs_agent.dns_pool.records import Record, Response
+from lvs_agent.ipvs.stats import Counters, DestinationStats, ServiceStats
+
+from . import host
+from .cases import INTERVAL, VIP
+from .director import Director, simulated_host
+
+ADDRESSES = tuple(f"10.0.0.{number}" for number in (1, 2, 3, 10, 20, 100))
+STATIC, SORRY, OUTSIDE = ADDRESSES[2], "10.0.0.9", "10.9.9.9"
+LOOKUP_INTERVAL, DRAIN_TIMEOUT, MAX_SERVERS = 2, 600, 5
+SERVICE_LINES = {
+    "quorum": "quorum 20",
+    "sorry_server": f"sorry_server {SORRY} 80",
+    "floor": "@lvs_agent floor 1",
+    "floor%": "@lvs_agent floor 50%",
+    "inhibit_on_failure": "inhibit_on_failure",
+    "persistence_timeout": "persistence_timeout 300",
+    "rise": "@lvs_agent rise 2",
+    "slow_start": "@lvs_agent slow_start 4",
+    "alpha": "alpha",
+    "failover_threshold": "@lvs_agent failover_threshold 50",
+}
+FEATURES = (*SERVICE_LINES, "SRV", "mh", "sh", "static", "data_path", "HTTP_GET")
+
+
+@functools.lru_cache(maxsize=256)
+def read_document(features, edits):
+    """edits: `other` changes nothing for the pool; the other names say what they change."""
+    check = ["HTTP_GET {", "url {", "path /", "}"] if "HTTP_GET" in features else ["TCP_CHECK {"]
+    check += [f"connect_timeout {2 if 'check' in edits else 3}", *["@lvs_agent data_path"] * ("data_path" in features)]
+    check.append("}")
+    pool = [f"dns_pool {'other' if 'name' in edits else 'web'}.example {{", *check, "weight 10"]
+    pool += [f"network 10.0.0.0/{28 if 'network' in edits else 24}", f"type {'SRV' if 'SRV' in features else 'A'}"]
+    pool += [f"interval {LOOKUP_INTERVAL}", f"drain_timeout {DRAIN_TIMEOUT}", f"max_servers {MAX_SERVERS}", "}"]
+    scheduler = next((name for name in ("mh", "sh") if name in features), "wrr")
+    lines = [f"global_defs {{\nrouter_id {'b' if 'other' in edits else 'a'}\n}}"]
+    lines += [f"virtual_server {VIP} {81 if 'port' in edits else 80} {{", "protocol TCP", f"lvs_sched {scheduler}"]
+    lines += [f"lvs_method {'DR' if 'data_path' in features else 'NAT'}", f"delay_loop {INTERVAL}", "retry 1"]
+    lines += [line for feature, line in SERVICE_LINES.items() if feature in features]
+    if ("static" in features) is not ("static" in edits):
+        lines += [f"real_server {STATIC} 80 {{", "weight 10", *check, "}"]
+    if "pool" not in edits:
+        lines += [f"@lvs_agent {line.removeprefix('@lvs_agent ')}" for line in pool]
+    reading = conf.read("\n".join([*lines, "}\n"]), "keepalived.conf")
+    assert not reading.errors, reading.findings
+    return reading.document
+
+
+class Lookups:
+    """Gives the director's present response a moment later."""
+
+    close = staticmethod(host.ignore)
+
+    def __init__(self, loop, on_response):
+        self._loop, self._on_response = loop, on_response
+
+    def start(self, query):
+        director = self._loop.director
+        self._loop.wake(query, self._loop.now() + 0.05, lambda _now: self._on_response(query, director.response))
+
+
+class Disk:
+    """The journal's file functions. The folder of each director is the director itself."""
+
+    def __init__(self):
+        self.files = {}
+
+    def read(self, path):
+        return json.loads(self.files.get(path, "[]"))
+
+    def write(self, path, rows):
+        if self.files.get("full"):
+            raise OSError(28, "No space left on device")
+        self.files[path] = json.dumps(rows)
+
+
+@contextlib.contextmanager
+def simulated_dns_host():
+    """As simulated_host. Yields the disk."""
+    disk = Disk()
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(simulated_host())
+        stack.enter_context(mock.patch.object(dns_pools, "Lookups", Lookups))
+        stack.enter_context(mock.patch.object(dns_journal, "drain_file", disk))
+        stack.enter_context(mock.patch.object(KernelTable, "_expires_connections", return_value=False))
+        yield disk
+
+
+class Ipvs(host.Ipvs):
+    """connections: the addresses that have one."""
+
+    def __init__(self, on_change):
+        super().__init__(on_change)
+        self.connections = set()
+
+    def stats(self, keys):
+        return tuple(
+            ServiceStats(
+                entry.service,
+                Counters(),
+                tuple(
+                    DestinationStats(each, int(each.address in self.connections), 0, 0, Counters())
+                    for each in entry.destinations
+                ),
+            )
+            for entry in self.dump(keys).values()
+        )
+
+
+class DnsDirector(Director):
+    """passed: the addresses that have passed a check. cut: those that left the table with a connection."""
+
+    def __init__(self, features, folder):
+        super().__init__(features)
+        self.ipvs, self.folder = Ipvs(self._on_table_changed), folder
+        self.response = Response(error="timeout")
+        self.passed, self.cut, self.unchecked, self.outages = set(), [], [], 0
+
+    @property
+    def document(self):
+        return read_document(self.features, self.edits)
+
+    def plan_checks(self):
+        return None
+
+    def prepare_checker(self, checker):
+        checker.dns.folder = self.folder
+
+    def probe(self, subject):
+        fault = super().probe(subject)
+        if not fault:
+            self.passed.add(subject)
+        return fault
+
+    def _on_table_changed(self):
+        had_server = bool(self.list_serving())
+        super()._on_table_changed()
+        self.cut += self.ipvs.connections - self.weights.keys()
+        self.ipvs.connections &= self.weights.keys()
+        self.unchecked += set(self.list_serving()) - self.passed - {STATIC}
+        self.outages += had_server and not self.list_serving()
+
+    def list_serving(self):
+        """Return the addresses that get new clients, without the sorry server."""
+        return [address for address in (*ADDRESSES, OUTSIDE) if self.weights.get(address)]
+
+    def list_problems(self):
+        return [problem.code for problem in self.checker.dns.list_problems()]
+
+    def publish(self, *addresses, backups=(), failed=()):
+        """Let DNS list these servers."""
+        if "SRV" in self.features:
+            records = [Record(each, int(each in backups), 1, 80, f"host-{each}") for each in (*addresses, *backups)]
+        else:
+            records = [Record(address) for address in addresses]
+        self.response = Response(tuple(records), tuple(failed))
+
+    def connect(self):
+        """Open a connection to each server that gets clients."""
+        self.ipvs.connections |= set(self.list_serving())
+
+    def reboot(self):
+        self.ipvs, self.checker, self.memories, self.weights = Ipvs(self._on_table_changed), None, {}, {}
+        self.start()
+
+    def settle(self):
+        self.clock.advance(LOOKUP_INTERVAL + 4 * INTERVAL)

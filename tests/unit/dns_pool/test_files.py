@@ -1,0 +1,138 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""dns_pool in a file and in a cluster's configuration: findings, the roles, the guard and the verdict."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import from_mapping, shorthand
+from ansible_collections.lvs.cluster.plugins.module_utils.health import dns_servers, expectations
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, real_server_plan
+
+from lvs_agent.config import prepared_table
+from lvs_agent.plan import checks as plan_checks
+from lvs_agent.plan import dns_pools
+
+NETWORK, CHECK = "network 10.1.0.0/24", "TCP_CHECK {\n}"
+
+
+def write(*lines, name="web.example", method="NAT"):
+    pool = "\n".join([f"dns_pool {name} {{", *lines, "}"]).splitlines()
+    service = ["protocol TCP", "lvs_sched wrr", f"lvs_method {method}", "sorry_server 10.1.0.9 80"]
+    return "\n".join(["virtual_server 192.0.2.80 80 {", *service, *(f"@lvs_agent {line}" for line in pool), "}\n"])
+
+
+def read(*lines, **options):
+    return conf.read(write(*lines or (NETWORK, CHECK), **options), "file").document
+
+
+@pytest.mark.parametrize(
+    ("text", "codes"),
+    [
+        (write(NETWORK, CHECK), []),
+        (write("network fd00::/64", CHECK, method="TUN"), []),
+        (write(CHECK), ["missing-keyword"]),
+        (write(NETWORK), ["dns-pool-check"]),
+        (write(NETWORK, "TCP_CHECK {\nconnect_ip 10.1.0.1\n}"), ["dns-pool-check"]),
+        (write(NETWORK, CHECK, "MISC_CHECK {\nmisc_path /bin/true\n}"), ["dns-pool-check"]),
+        (write(NETWORK, CHECK, "notify_up /bin/true"), ["misplaced-keyword"]),
+        (write("network fd00::/64", CHECK), ["family-mismatch"]),
+        (write(NETWORK, "network fd00::/64", CHECK), ["family-mismatch"]),
+        (write(NETWORK, "type AAAA", CHECK), ["family-mismatch"]),
+        (write(NETWORK, CHECK, name="10.1.0.1"), ["bad-value"]),
+        (write(NETWORK, CHECK, name="web..example"), ["bad-value"]),
+        (write(NETWORK, CHECK, name="web.example:80"), ["bad-value"]),
+        (write(NETWORK, CHECK) * 2, ["duplicate-service"]),
+    ],
+)
+def test_mistakes_are_errors(text, codes):
+    assert [finding.code for finding in conf.read(text, "file").errors] == codes
+
+
+def test_in_yaml_the_pool_gets_the_check_of_its_service():
+    pool = {"name": "web.example", "networks": "10.1.0.0/24", "nameservers": ["127.0.0.1:8600"]}
+    service = {"address": "192.0.2.80", "port": 80, "dns_pool": pool, "TCP_CHECK": {}}
+    document, findings = from_mapping(
+        shorthand.expand_without_inventory({"virtual_servers": [service]}, None, "").config
+    )
+    assert not findings
+    assert (
+        document.virtual_servers[0].dns_pool
+        == read(NETWORK, "nameserver 127.0.0.1 8600", CHECK).virtual_servers[0].dns_pool
+    )
+
+
+def test_keepalived_as_the_engine_is_refused():
+    text = write(NETWORK, CHECK)
+    (error,) = director_needs.check(text, "file", "d1", "keepalived").errors
+    assert "takes no servers from DNS" in error
+    assert not director_needs.check(text, "file", "d1", "agent").errors
+
+
+def test_the_roles_prepare_directors_and_the_hosts_in_the_networks():
+    assert director_needs.needs(read()).sysctls["net.ipv4.ip_forward"] == "1"
+    direct = read(method="DR")
+    assert real_server_plan.services(direct, ["10.1.0.7"]) == [
+        {"lvs_method": "DR", "virtual_ipaddress": ["192.0.2.80"]}
+    ]
+    assert not real_server_plan.services(direct, ["10.2.0.7"])
+    assert not real_server_plan.services(real_server_plan.without_dns_pools(direct), ["10.1.0.7"])
+
+
+def test_a_start_sends_no_table_that_lacks_the_servers():
+    assert prepared_table.prepare(read(), plan_checks.plan(read()), {}) is None
+
+
+@pytest.mark.parametrize(
+    ("after", "failing", "codes"),
+    [
+        ({"10.1.0.3:80"}, {}, []),
+        (set(), {}, ["no-server"]),
+        ({"10.1.0.9:80"}, {}, ["no-server"]),
+        ({"10.1.0.1:80", "10.1.0.2:80"}, {"10.1.0.1:80": "404"}, ["server-lost"]),
+    ],
+)
+def test_the_guard_lets_servers_come_and_go_but_not_fail(after, failing, codes):
+    expected = judge.ExpectedState.of(guard.build_expected_state(read(), "agent").as_json())
+    (key,) = expected.servers
+    before = judge.View("agent", up={key: frozenset({"10.1.0.1:80", "10.1.0.2:80"})})
+    now = judge.View("agent", up={key: frozenset(after)}, failing={key: failing})
+    assert [complaint.code for complaint in judge.complaints(before, now, now, expected)] == codes
+
+
+def test_the_guard_waits_for_the_lookup_of_another_name_and_rejects_its_failure():
+    assert guard.watch_time(read(), read(name="typo.example"), restarts=False, limit=60)[0] > 5
+    assert guard.has_checks_to_try(read(), read(NETWORK, "TCP_CHECK {\nconnect_port 81\n}"), others=False)
+    after = judge.View("agent", problems=(make_finding("dns-failed", "web", "NXDOMAIN"),))
+    assert judge.complaints(judge.View("agent", problems=()), after, after, judge.ExpectedState("agent"))
+    assert not judge.complaints(after, after, after, judge.ExpectedState("agent"))
+
+
+def test_the_verdict_gets_the_servers_that_the_agent_has():
+    expected = expectations.derive(read(name="_web._tcp.example"))
+    rows = [{"name": "[10.1.0.1]:tcp:8080"}, {"name": "[10.1.0.2]:tcp:80", "backup": True}]
+    pool = {"name": "_web._tcp.example", "servers": [rows[0]["name"]], "kept": [rows[1]["name"]]}
+    status = {"checker": {"services": [{"servers": rows, "dns_pool": pool}]}}
+    (service,) = dns_servers.add_servers(expected, dns_servers.read_servers(expected, status))["services"]
+    assert [(row["address"], row["port"], row["check_port"], row["backup"]) for row in service["servers"][1:]] == [
+        ("10.1.0.1", 8080, 8080, False),
+        ("10.1.0.2", 80, 80, True),
+    ]
+
+
+def test_snmp_and_the_dumps_get_a_block_for_a_reported_server():
+    (service,) = plan_checks.plan(read()).services.values()
+    server = dns_pools.find_server(service, "[10.1.0.1]:tcp:8080")
+    assert (server.address, server.port, len(server.checks)) == ("10.1.0.1", 8080, 1)
+
+
+def test_the_checker_does_not_import_dnspython():
+    code = f"import sys; sys.path[:] = {sys.path!r}; import lvs_agent.checker_process.child; exit('dns' in sys.modules)"
+    subprocess.run([sys.executable, "-c", code], check=True)

@@ -1,0 +1,69 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Responses that dnsmasq does not give (tests/lab/pools/test_dns_pool.py has the others), and a helper that fails."""
+
+from __future__ import annotations
+
+import os
+import time
+
+import dns.message
+import dns.nameserver
+import pytest
+
+from lvs_agent.dns_pool import helper_io, lookup_io
+from lvs_agent.dns_pool.records import Query, Record, Response
+from lvs_agent.loop import Loop
+
+QUERY = Query("web.test", "A", 4, (("127.0.0.1", 53),))
+ADDRESS = ";ANSWER\nweb.test. 5 IN A 10.0.0.1"
+ALIAS = ";ANSWER\nweb.test. 5 IN CNAME other.test."
+
+
+@pytest.mark.parametrize(
+    ("zone", "expected"),
+    [
+        ({"web.test.": "rcode SERVFAIL"}, Response(error="SERVFAIL")),
+        ({"web.test.": f"flags QR TC\n{ADDRESS}"}, Response(error="the response is truncated even over TCP")),
+        ({"web.test.": ALIAS, "other.test.": ADDRESS.replace("web", "other")}, Response((Record("10.0.0.1"),))),
+        (
+            {"web.test.": ALIAS, "other.test.": ";ANSWER\nother.test. 5 IN CNAME web.test."},
+            Response(error="too many CNAME records in a row"),
+        ),
+    ],
+)
+def test_a_response(monkeypatch, zone, expected):
+    def respond(_server, request, **_options):
+        name = str(request.question[0].name)
+        head, _word, records = zone[name].partition(";ANSWER")
+        lines = [f"id {request.id}", "flags QR", head, ";QUESTION", f"{name} IN A", ";ANSWER", records]
+        return dns.message.from_text("\n".join(line.strip() for line in lines if line))
+
+    monkeypatch.setattr(dns.nameserver.Do53Nameserver, "query", respond)  # no packet is sent
+    assert lookup_io.look_up(QUERY) == expected
+
+
+@pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
+@pytest.mark.parametrize(("fault", "error"), [("exit", "has exited"), ("hang", "does not respond")])
+def test_a_helper_that_fails_is_reported_and_replaced(monkeypatch, fault, error):
+    many = Response(tuple(Record(f"10.0.{number >> 8}.{number & 255}") for number in range(20_000)))
+
+    def look_up(query):
+        if query.name == "exit":
+            os._exit(1)
+        if query.name == "hang":
+            time.sleep(60)
+        return many
+
+    monkeypatch.setattr(helper_io, "_look_up", look_up)
+    loop, responses = Loop(), []
+    lookups = helper_io.Lookups(loop, lambda _query, response: responses.append(response))
+    with monkeypatch.context() as patch:
+        patch.setattr(helper_io, "HELPER_TIMEOUT", 0.1 if fault == "hang" else 60)
+        lookups.start(QUERY._replace(name=fault))
+    assert loop.run_until(lambda: len(responses) == 1, 60)
+    lookups.start(QUERY)
+    assert loop.run_until(lambda: len(responses) == 2, 60)
+    lookups.close()
+    loop.close()
+    assert responses == [Response(error=f"the helper process {error}"), many]
