@@ -17,6 +17,7 @@ from neutron import privileged
 from neutron.agent.linux import external_process, keepalived
 from neutron.conf.agent import common
 from oslo_config import cfg
+from oslo_log import log
 
 
 def make_manager(directory: str, namespace: str, number: int, monitor) -> keepalived.KeepalivedManager:
@@ -30,6 +31,7 @@ def make_manager(directory: str, namespace: str, number: int, monitor) -> keepal
 
 
 def main(directory: str, *namespaces: str) -> None:
+    log.register_options(cfg.CONF)
     common.register_root_helper(cfg.CONF)
     common.register_process_monitor_opts(cfg.CONF)
     cfg.CONF([], project="neutron", default_config_files=[])
