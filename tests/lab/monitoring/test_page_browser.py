@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The status page in chromium, of two directors that forward real traffic. The tests run in order, on one cluster.
 
-For the pictures, of which docs/_static/status-page.png is `failing-1200.png`:
+For the pictures, of which `failing-1200.png` can renew docs/_static/status-page.png:
 
     tests/lab/uml/uml-run -t 900 -m 1500M -o FOLDER -- \\
         $PWD/.venv/bin/python -m pytest -q tests/lab/monitoring/test_page_browser.py
