@@ -80,6 +80,12 @@ parts:
     lane: alone
     setup: [promtool, trixie, chromium]
   neutron: {title: OpenStack Neutron drives the agent, paths: [tests/lab/neutron], lane: alone, setup: [neutron]}
+  patroni:
+    title: a floating IP that follows real Patroni
+    paths: [tests/lab/patroni]
+    lane: alone
+    setup: [patroni]
+    prints_measurements: true
   plays:
     title: every method and the manual's pages on whole hosts
     paths: [tests/lab/plays]
@@ -255,6 +261,7 @@ tiers:
   tests/lab/interop: all
   tests/lab/monitoring: all
   tests/lab/neutron: all
+  tests/lab/patroni: all
   tests/lab/plays: all
   tests/lab/pools: all
   tests/lab/safe: all
