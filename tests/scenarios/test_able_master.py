@@ -257,3 +257,15 @@ def test_standby_without_the_link_fails_when_an_impaired_director_gives_the_vip_
     assert "is impaired" in answer["error"]
     assert (site.list_answering(), site.routers["d1"].priority) == (["d1"], 180)
     assert not site.machines["d1"].is_requested("d1")
+
+
+def test_a_handover_to_a_director_that_is_just_returning_is_not_taken_back():
+    site = Site()
+    repair = faults.no_forwarding(site, "d1", "")
+    site.wait(3.0)
+    repair()
+    site.delay = 0.02
+    faults.dead_back_end(site, "d2", "")
+    site.wait(BOUND + 5.0)
+    assert site.list_masters() == ["d2", "d1"]
+    assert len(site.back_end.yielded_at["d2"]) == 1

@@ -179,7 +179,7 @@ def _continue_yielding(
     masters = [other for other in others.values() if ability.is_serving(unit, other)]
     lacking = (ability.find_lacking(unit, here, master) for master in masters)
     state = replace(state, causes=(state.causes & unit.services).union(*lacking))
-    delay = None if has_rival else _find_release_delay(state, unit, here, masters, is_linked=bool(others))
+    delay = None if has_rival else _find_release_delay(state, unit, here, masters, others)
     if delay is None:
         return replace(state, release_at=None)
     release_at = now + delay if state.release_at is None else min(state.release_at, now + delay)
@@ -189,7 +189,7 @@ def _continue_yielding(
 
 
 def _find_release_delay(
-    state: State, unit: Unit, here: Ability, masters: list[Ability], *, is_linked: bool
+    state: State, unit: Unit, here: Ability, masters: list[Ability], others: Mapping[str, Ability]
 ) -> float | None:
     """Return for how many seconds a director without a rival still yields; None: until something changes.
 
@@ -198,7 +198,9 @@ def _find_release_delay(
     if not state.causes:
         return 0.0
     if ability.is_serving(unit, here) and not masters:
-        return 0.0 if is_linked else HOLD_DOWN  # alone, it may be master only during a short partition
+        # It may be master only during a short partition, or until a returning director takes its offer.
+        failed = state.causes & here.failed
+        return 0.0 if others and all(failed <= other.failed for other in others.values()) else HOLD_DOWN
     if masters and all(_is_awaited(unit, here, master) for master in masters):
         return 0.0
     recovered = {service for service in state.causes if here.services.get(service) in ability.WORKING}
