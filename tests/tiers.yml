@@ -152,6 +152,7 @@ tiers:
 
   tests/scenarios: quick
   tests/scenarios/test_acquire.py: {test_if_all_fail_*: ci, test_a_broken_director_*: ci, test_after_random_faults_*: ci}
+  tests/scenarios/test_able_master.py: {"*": ci, test_a_master_that_cannot_serve_*: quick}
   tests/scenarios/test_cluster.py:
     "*": ci
     test_a_schedule_that_revealed_a_fault: quick
@@ -181,6 +182,7 @@ tiers:
 
   tests/lab: ci
   tests/lab/agent/test_control_socket.py: quick
+  tests/lab/agent/test_earlier_peer.py: all
   tests/lab/agent/test_fail_safe.py:
     test_a_stuck_vrrp_process_is_replaced_and_one_director_has_the_address: quick
     test_a_restart_with_a_changed_file_moves_nothing: quick
@@ -207,6 +209,7 @@ tiers:
 
   tests/lab/ipvs/test_connections_kept.py: {"*": all, test_nobody_is_lost: quick}
   tests/lab/ipvs/test_convert_table.py: all
+  tests/lab/ipvs/test_cut_back_end.py: all
   tests/lab/ipvs/test_forwarding_paths.py: {"*TUN*": all}
   tests/lab/ipvs/test_ipvs_commands.py: all
   tests/lab/ipvs/test_probe_examples.py: all
