@@ -155,7 +155,10 @@ def _tidy(stopped: str = "") -> None:
         # The lock also tells of an agent in another pid namespace.
         if record.namespace not in namespaces and not engines.is_locked(record.run_directory):
             _remove_directory(record.run_directory)
-    target = running[0].socket_path if len(running) == 1 and not agents.has_main_agent() else ""
+    target = ""
+    if len(running) == 1 and not agents.has_main_agent():
+        # Relative, for those who reach the directory through a mount or /proc/PID/root.
+        target = os.path.relpath(running[0].socket_path, agents.locate_top())
     if os.path.islink(unix.PATH) and os.readlink(unix.PATH) == target:
         return
     remove_link()

@@ -186,14 +186,20 @@ def test_a_run_directory_stays_only_while_it_is_of_use(machine) -> None:
 
 def test_the_default_socket_leads_to_an_agent_that_runs_alone(machine) -> None:
     first = machine.start(A)[0]
-    assert Path(os.readlink(unix.PATH)).parent == first
+    assert Path(unix.PATH).resolve().parent == first
     second = machine.start(B)[0]
     assert not os.path.lexists(unix.PATH)
     machine.stop(A)
-    assert Path(os.readlink(unix.PATH)).parent == second
+    assert Path(unix.PATH).resolve().parent == second
     machine.start(PLAIN)
     machine.stop(PLAIN)
     assert machine.reach(HOST) == machine.run, "a command for the stopped main agent must not reach another"
+
+
+def test_the_default_socket_is_found_through_another_mount(machine) -> None:
+    name = machine.start(A)[0].name
+    elsewhere = machine.run.rename(machine.run.with_name("mounted"))
+    assert (elsewhere / "control.sock").resolve().parent == elsewhere / name
 
 
 def test_a_command_reaches_the_agent_of_its_namespace_or_name(machine, capsys) -> None:
