@@ -23,6 +23,10 @@ if TYPE_CHECKING:
 class JoiningServer(model.RealServer):
     """A server from DNS that has never passed its checks."""
 
+    def settings(self) -> dict[str, object]:
+        """As for any server, but never equal to those of one that has passed."""
+        return {**super().settings(), "joining": True}
+
 
 class SharedSettings:
     """destination: keyword arguments for ipvs.table.Destination. schedules: filled by checkers.checks_of."""

@@ -38,6 +38,7 @@ def _convert_servers(pool: DnsPool, reported: ReportedService) -> list[Server]:
             address, _protocol, port = row["name"].rsplit(":", 2)
             server = pool["server"].copy()
             server["address"], server["backup"] = address.strip("[]"), row.get("backup", False)
+            server["label"] = row.get("label", "")
             if server["method"] == "NAT" and int(port):
                 server["port"] = int(port)
                 if pool["checks_own_port"]:

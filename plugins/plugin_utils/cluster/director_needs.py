@@ -108,7 +108,7 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
 
 def needs(document: model.Document) -> Needs:
     """The kernel modules and sysctls for the virtual servers: IPVS, schedulers, IP forwarding for NAT,
-    conn_reuse_mode for DR and TUN, expire_nodest_conn for UDP, and expire_quiescent_template for backup pools."""
+    conn_reuse_mode for DR and TUN, expire_nodest_conn for UDP, expire_quiescent_template for backup and DNS pools."""
     if not document.virtual_servers:
         return Needs([], {})
     modules = {"ip_vs"}
@@ -129,7 +129,8 @@ def needs(document: model.Document) -> Needs:
     if effective.global_defs(document).announce_table is not None:
         sysctls.update(ANNOUNCED)
     for virtual_server in document.virtual_servers:
-        if virtual_server.may_have_backups and keeps_persistent_clients(virtual_server, document):
+        has_idle_servers = virtual_server.backup_real_servers or virtual_server.dns_pool
+        if has_idle_servers and keeps_persistent_clients(virtual_server, document):
             sysctls[QUIESCENT_SYSCTL] = "1"
     return Needs(sorted(modules), sysctls)
 

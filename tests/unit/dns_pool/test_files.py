@@ -17,6 +17,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, real_server_plan
 
 from lvs_agent.config import prepared_table
+from lvs_agent.dns_pool.members import Member
+from lvs_agent.dns_pool.records import Listing
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan import dns_pools
 
@@ -86,6 +88,21 @@ def test_the_roles_prepare_directors_and_the_hosts_in_the_networks():
     assert not real_server_plan.services(real_server_plan.without_dns_pools(direct), ["10.1.0.7"])
 
 
+@pytest.mark.parametrize("is_persistent", [False, True])
+def test_persistent_clients_leave_a_removed_server_because_nothing_checks_it(is_persistent):
+    text = write(NETWORK, CHECK).replace("protocol TCP", "protocol TCP" + "\npersistence_timeout 300" * is_persistent)
+    sysctls = director_needs.needs(conf.read(text, "file").document).sysctls
+    assert (sysctls.get(director_needs.QUIESCENT_SYSCTL) == "1") is is_persistent
+
+
+def test_a_new_server_does_not_share_the_plan_of_a_proven_one_with_the_same_settings():
+    document = read(NETWORK, CHECK, "alpha", "warmup 1")
+    ((name, _block, _pool),) = dns_pools.list_pools(document)
+    members = tuple(Member(Listing(f"10.1.0.{number}", 80), proven=number != 2) for number in (1, 2, 3))
+    (service,) = plan_checks.plan(dns_pools.expand(document, {name: members})).services.values()
+    assert [server.joining for server in service.pool.servers] == [False, True, False]
+
+
 def test_a_start_sends_no_table_that_lacks_the_servers():
     assert prepared_table.prepare(read(), plan_checks.plan(read()), {}) is None
 
@@ -117,7 +134,7 @@ def test_the_guard_waits_for_the_lookup_of_another_name_and_rejects_its_failure(
 
 def test_the_verdict_gets_the_servers_that_the_agent_has():
     expected = expectations.derive(read(name="_web._tcp.example"))
-    rows = [{"name": "[10.1.0.1]:tcp:8080"}, {"name": "[10.1.0.2]:tcp:80", "backup": True}]
+    rows = [{"name": "[10.1.0.1]:tcp:8080", "label": "r1.example"}, {"name": "[10.1.0.2]:tcp:80", "backup": True}]
     pool = {"name": "_web._tcp.example", "servers": [rows[0]["name"]], "kept": [rows[1]["name"]]}
     status = {"checker": {"services": [{"servers": rows, "dns_pool": pool}]}}
     (service,) = dns_servers.add_servers(expected, dns_servers.read_servers(expected, status))["services"]
@@ -125,6 +142,7 @@ def test_the_verdict_gets_the_servers_that_the_agent_has():
         ("10.1.0.1", 8080, 8080, False),
         ("10.1.0.2", 80, 80, True),
     ]
+    assert [row["label"] for row in service["servers"][1:]] == ["r1.example", ""]
 
 
 def test_snmp_and_the_dumps_get_a_block_for_a_reported_server():

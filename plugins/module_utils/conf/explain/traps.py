@@ -166,6 +166,7 @@ been removed. net.ipv4.vs.expire_nodest_conn=1 prevents that.
 With inhibit_on_failure, a failed server stays in the table with weight 0. IPVS still sends it the clients that
 persistence has bound to it, and each attempt renews that binding, so they reach no other, backup or sorry server.
 net.ipv4.vs.expire_quiescent_template=1 prevents that. It also moves the persistent clients of a drained server.
+A server that has left a dns_pool stays with weight 0 too, until its drain_timeout.
 - virtual_server 10.0.0.1 80 {
 -     persistence_timeout 300
 -     inhibit_on_failure

@@ -175,10 +175,10 @@ def keeps_persistent_clients(server: model.VirtualServer, document: model.Docume
     """Whether a failed server stays in the table and keeps its persistent clients, although another could serve."""
     if not effective.persistence_timeout(server, document.virtual_server_groups):
         return False
-    has_other = (len(server.all_servers) > 1 or server.dns_pool is not None) or server.sorry_server is not None
-    return has_other and any(
-        real.checks and effective.inhibit_on_failure(server, real) for real in server.server_blocks
-    )
+    if server.dns_pool is not None:  # a removed server drains without checks, and DNS often removes it for its failure
+        return True
+    has_other = len(server.all_servers) > 1 or server.sorry_server is not None
+    return has_other and any(real.checks and effective.inhibit_on_failure(server, real) for real in server.all_servers)
 
 
 def persistent_clients_can_leave(context: RuleContext) -> None:
@@ -187,10 +187,13 @@ def persistent_clients_can_leave(context: RuleContext) -> None:
     for server in context.document.virtual_servers:
         if read_sysctl is not None and keeps_persistent_clients(server, context.document):
             if read_sysctl("net/ipv4/vs/expire_quiescent_template") == "0":
-                message = "with inhibit_on_failure, persistent clients stay with a failed server as long as they retry"
-                help_text = (
-                    "sysctl net.ipv4.vs.expire_quiescent_template=1 (director_sysctls), or no inhibit_on_failure"
-                )
+                help_text = "sysctl net.ipv4.vs.expire_quiescent_template=1 (director_sysctls)"
+                message = "persistent clients stay with a server that DNS has removed, even if it has failed"
+                if server.dns_pool is None:
+                    help_text += ", or no inhibit_on_failure"
+                    message = (
+                        "with inhibit_on_failure, persistent clients stay with a failed server as long as they retry"
+                    )
                 context.warning("persistent-clients-stay", message, server, help_text=help_text)
             return
 
