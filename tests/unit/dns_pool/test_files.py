@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
@@ -16,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding impor
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, real_server_plan
 
+from lvs_agent.checker_process import dns_journal
 from lvs_agent.config import prepared_table
 from lvs_agent.dns_pool.members import Member
 from lvs_agent.dns_pool.records import Listing
@@ -154,3 +156,16 @@ def test_snmp_and_the_dumps_get_a_block_for_a_reported_server():
 def test_the_checker_does_not_import_dnspython():
     code = f"import sys; sys.path[:] = {sys.path!r}; import lvs_agent.checker_process.child; exit('dns' in sys.modules)"
     subprocess.run([sys.executable, "-c", code], check=True)
+
+
+def test_the_state_of_earlier_versions_has_no_list_and_a_stored_list_stays_readable(tmp_path):
+    folders = list((Path(__file__).parents[2] / "vectors/state").glob("*/*/var/lib/lvs-agent"))
+    assert folders
+    for folder in folders:
+        assert dns_journal.add_stored_servers(read(), str(folder)) == read()
+    (tmp_path / "dns-pools.json").write_text(
+        '[{"service": "[192.0.2.80]:tcp:80", "name": "web.example", "servers": [{"address": "10.1.0.1", "port": 8080,'
+        ' "weight": 5, "backup": false, "name": "a.example", "proven": true, "removed": null, "draining": null}]}]'
+    )
+    (server,) = dns_journal.add_stored_servers(read(), str(tmp_path)).virtual_servers[0].real_servers
+    assert (server.address, server.port, server.weight, server.snmp_name) == ("10.1.0.1", 8080, 5, "a.example")
