@@ -131,6 +131,12 @@ def test_a_server_that_becomes_a_backup_drains():
     assert change(director, ONE, backups=[TWO]) == {ONE: 10}
 
 
+def test_a_draining_backup_server_goes_on_draining_when_it_is_removed():
+    director = start("SRV", ONE, TWO)
+    change(director, ONE, backups=[TWO])
+    assert change(director, ONE) == {ONE: 10, TWO: 0}
+
+
 def test_a_failed_target_keeps_its_server_while_the_others_follow():
     director = start("SRV", ONE, TWO)
     failed = [FailedTarget(f"host-{ONE}", 0, "SERVFAIL")]

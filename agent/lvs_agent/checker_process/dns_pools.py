@@ -139,7 +139,9 @@ class DnsPools:
                 continue
             self._schedule_lookup(name, pool.source.interval)
             selection = select_servers(pool.source, response)
-            members, error = follow_selection(pool.source, pool.members, selection, self._clock())
+            standings = self._observe(name, pool).standings if pool.has_draining else {}
+            serving = {server for server, standing in standings.items() if standing.serves}
+            members, error = follow_selection(pool.source, pool.members, selection, self._clock(), serving)
             faults = "; ".join(filter(None, (error, selection.refusal)))
             if faults and (error, selection.refusal) != (pool.error, pool.refusal):
                 log.warning(events.DNS_LOOKUP, query.name, name, faults)

@@ -14,7 +14,7 @@ server that shuts down closes its port first. It only stays in the kernel's tabl
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from ipaddress import ip_address
 from typing import Any, NamedTuple
 
@@ -75,8 +75,13 @@ class Observation(NamedTuple):
     spare_weight: int | None = None
 
 
-def follow_selection(source: Source, members: Members, selection: Selection, now: float) -> tuple[Members, str]:
-    """Return the members after a response, and why it is incomplete or not used. Nothing drains before `advance`."""
+def follow_selection(
+    source: Source, members: Members, selection: Selection, now: float, serving: Container[Listing] = ()
+) -> tuple[Members, str]:
+    """Return the members after a response, and why it is incomplete or not used. Only `advance` begins a drain.
+
+    serving: of the listed members that are draining, those that get new clients all the same.
+    """
     if not selection.servers:
         return members, selection.error
     listed = {_identify(source, server): server for server in selection.servers}
@@ -88,7 +93,7 @@ def follow_selection(source: Source, members: Members, selection: Selection, now
         elif member.removed is not None or member.server.name in selection.unknown_targets:
             result.append(member)
         else:
-            result.append(member._replace(removed=now, draining=None))
+            result.append(member._replace(removed=now, draining=None if member.server in serving else member.draining))
     result += map(Member, listed.values())
     count = sum(member.removed is None for member in result)
     if count > source.max_servers:
