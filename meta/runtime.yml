@@ -20,7 +20,9 @@ action_groups:
     - director_info
     - director_kernel
     - director_ledger
+    - director_peer_key
     - director_scripts
+    - director_standby
     - drill_fault
     - drill_plan
     - drill_plan_report

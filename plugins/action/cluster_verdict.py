@@ -11,13 +11,19 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover, preflight, regressions, verdict
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import (
+    handover,
+    maintenance,
+    preflight,
+    regressions,
+    verdict,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem, Survey
 
 _SPEC = {
     "step": {
         "type": "str",
-        "choices": ["verdict", "preflight", "handover", "baseline", "change"],
+        "choices": ["verdict", "preflight", "handover", "baseline", "change", "maintenance"],
         "default": "verdict",
     },
     "expected": {"type": "dict", "required": True},
@@ -58,6 +64,9 @@ class ActionModule(ActionBase):
             result.update(_plan_handover(surveys, str((task_vars or {})["inventory_hostname"]), engines))
         else:
             result.update(_judge(surveys, after_change=args["after_change"], is_required=args["required"]))
+        if args["step"] == "maintenance":
+            turns = {host: turn for survey in surveys for host, turn in maintenance.plan_turns(survey).items()}
+            result["maintenance"] = {host: turn._asdict() for host, turn in turns.items()}
         return {"changed": False, **result}
 
 

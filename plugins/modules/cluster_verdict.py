@@ -29,8 +29,9 @@ options:
         serve.
       - V(baseline) records which services work before a change, as V(preflight) does too.
       - V(change) finds the services that worked before a change and fail now.
+      - V(maintenance) is V(verdict), and also decides which directors may leave their cluster, or return to it.
     type: str
-    choices: [verdict, preflight, handover, baseline, change]
+    choices: [verdict, preflight, handover, baseline, change, maintenance]
     default: verdict
   expected:
     description: The return value RV(lvs.cluster.cluster_check#module:expected).
@@ -110,6 +111,10 @@ findings:
   type: list
   elements: dict
   returned: for the verdict
+maintenance:
+  description: By director, its place in the order of maintenance and the reasons against it. Its keys are internal.
+  type: dict
+  returned: for the maintenance
 backups:
   description: The directors that hold no virtual address.
   type: list

@@ -108,7 +108,7 @@ settled:
 differs:
   description:
     - The parts that differ. Possible values are V(file), V(scripts), V(kernel), V(firewall), V(agent), V(service),
-      V(announce), V(revision) and V(change).
+      V(announce), V(peer_key), V(revision) and V(change).
   type: list
   elements: str
   returned: success

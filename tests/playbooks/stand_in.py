@@ -20,6 +20,7 @@ NAMES = (
     "director_commit",
     "director_drift_info",
     "director_info",
+    "director_standby",
     "real_server",
     "real_server_health_info",
 )
@@ -50,7 +51,7 @@ class ActionModule(ActionBase):
         result = getattr(self, name)(args)
         path.write_text(json.dumps(self.state))
         with (folder / "calls").open("a") as calls:
-            print(self.host, name, args.get("state") if name == "director_commit" else args.get("phase"), file=calls)
+            print(self.host, name, args.get("state") if name.startswith("director") else args.get("phase"), file=calls)
         return {"changed": False, **result}
 
     def judge(self, args):
@@ -63,9 +64,17 @@ class ActionModule(ActionBase):
             "rejections": dict.fromkeys(harmed, "its clients fail {{ 1 + 1 }}"),
             "moves": [{"host": "a2", "command": "takeover", "instances": ["V"], "successor": "a2"}],
             "lines": [f"verdict on {' '.join(sorted(examined))}"],
+            "maintenance": {host: self.plan_maintenance(host, examined) for host in examined},
             "serves": True,
             "dark": [],
         }
+
+    def plan_maintenance(self, host, examined):
+        order = sorted((name for name in examined if name[0] == host[0]), reverse=True)
+        return {"order": order, "refusal": "" if order[1:] else "it is the last", "handicaps": []}
+
+    def director_standby(self, _args):
+        return {"linked": []}
 
     def read_standing(self):
         history = self.state["history"]

@@ -36,7 +36,7 @@ from ..change.messages import (
     WatchPlan,
 )
 from ..change.observer import DirectorState
-from ..director_files import file_io, output, scripts, validate
+from ..director_files import file_io, output, peer_key_io, scripts, validate
 from ..drain import records_io
 from ..engine import commands, layout, service_options
 from ..engine import install_io as package
@@ -243,12 +243,14 @@ def settle(task: Task) -> Values:
 
 
 def forget(task: Task) -> Values:
-    """Delete the saved revisions."""
+    """Delete the saved revisions, and the key of the peer link that they need."""
     there = [*history_io.list_paths(), *undo.list_pending_files(), *records_io.list_record_paths()]
+    there += peer_key_io.list_paths()
     if there and not task.check_mode:
         records_io.forget()
         dr_routes_io.remove_routes(dr_routes_io.list_servers())
         undo.disarm()
+        peer_key_io.remove_key()
         history_io.remove()
     diff = {"before": "".join(f"{path}\n" for path in there), "after": ""}
     return {"changed": bool(there), "diff": diff}

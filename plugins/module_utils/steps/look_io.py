@@ -15,7 +15,7 @@ from ..change.install_io import run_tool
 from ..change.observer import DirectorState
 from ..change.revision import MARKER, format_marker
 from ..change.standing import Standing
-from ..director_files import bird_io, scripts
+from ..director_files import bird_io, peer_key_io, scripts
 from ..engine import commands
 from ..engine import install_io as package
 from ..engine import systemd_io as service
@@ -100,6 +100,14 @@ def own_addresses() -> set[str]:
     return {one.split("/")[0] for link, each in networks.items() if link not in LINKS for one in each}
 
 
+def read_fingerprint() -> str:
+    """The fingerprint of the key of the peer link. It is '' if the key must be written, if only for its mode."""
+    try:
+        return peer_key_io.make_fingerprint(peer_key_io.read_key()) if peer_key_io.is_private() else ""
+    except OSError:
+        return ""
+
+
 def read_standing(present: DirectorState | None, own: set[str]) -> Standing | None:
     """Where the director stands, without its history. None if that takes parsing its file, as director_info does."""
     if present is None or not present.units or (present.before is None and not state_io.is_pending()):
@@ -138,6 +146,9 @@ def examine(task: Task) -> tuple[Values, DirectorState | None]:
     ):
         parts = ["service"]  # the task that changes the service reports the error
         present = None
+    fingerprint = read_fingerprint() if task.options["needs"].get("peer_key") else None
+    if fingerprint == "":
+        parts.append("peer_key")
     own = own_addresses()
     summary = {
         "engine": present.engine if present else None,
@@ -157,6 +168,7 @@ def examine(task: Task) -> tuple[Values, DirectorState | None]:
         "standing": standing and standing.dump(),
         "version": version,
         "lacks_version": lacks_version,
+        "key_fingerprint": fingerprint,
         "revision": task.options["revision"],
         "leaves": task.options["state"] == "absent",
     }, present

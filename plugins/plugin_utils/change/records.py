@@ -91,6 +91,7 @@ class Director:
     lacks_version: it needs the agent's files.
     wants_agent: the cluster configuration gives it the agent.
     overrides: its drains and run-time weights in words. None if no agent runs.
+    lacks_key: it needs the key of the peer link, or has another one than its cluster.
     was_failing: its clients were not served before the play.
     regression: how the change has cut its clients off.
     """
@@ -108,6 +109,7 @@ class Director:
     lacks_version: bool = False
     wants_agent: bool = False
     overrides: frozenset[str] | None = None
+    lacks_key: bool = False
     was_failing: bool = False
     regression: str = ""
     outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)

@@ -34,6 +34,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.peer_link import choose_fingerprint
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -170,8 +171,13 @@ class Run:
     ) -> Cluster:
         regressions = self._read_shared("health_compared").get("rejections", {})
         forces = (self._inventory.variables(host).get(FORCE, False) for host in hosts)
+        key = choose_fingerprint(self._read(host, "director_inspection").get("key_fingerprint") for host in hosts)
+        directors = {
+            host: self._read_director(host, outcomes.get(host, {}), str(regressions.get(host, "")), key)
+            for host in hosts
+        }
         return Cluster(
-            {host: self._read_director(host, outcomes.get(host, {}), str(regressions.get(host, ""))) for host in hosts},
+            directors,
             {host: [one for one in memberships if one["name"] == name] for host, memberships in settings.items()},
             is_rollback=self.kind is Kind.ROLLBACK,
             force=any(boolean(value, strict=False) for value in forces),  # type: ignore[no-untyped-call]
@@ -180,7 +186,8 @@ class Run:
             silent=tuple(self._preflight.get("silent", {}).get(name, ())),
         )
 
-    def _read_director(self, host: str, outcomes: Mapping[Stage, Outcome], regression: str) -> Director:
+    def _read_director(self, host: str, outcomes: Mapping[Stage, Outcome], regression: str, key: str) -> Director:
+        """key: the fingerprint of the cluster's key of the peer link."""
         inspection = self._read(host, "director_inspection")
         if not inspection.get("standing"):
             leaves = self._inventory.variables(host).get("director_state") == "absent"
@@ -188,9 +195,12 @@ class Run:
         standing = Standing.load(plain(inspection["standing"]))
         checked = self._check.get("directors", {}).get(host, {})
         report = self._read(host, "health_first")["report"].get("director")
+        own_key = inspection.get("key_fingerprint")
+        lacks_key = own_key is not None and (not own_key or own_key != key)
         return Director(
             inspected=standing,
-            needs_change=self.kind is not Kind.ROLLBACK and not inspection.get("settled"),
+            needs_change=self.kind is not Kind.ROLLBACK and (lacks_key or not inspection.get("settled")),
+            lacks_key=lacks_key,
             revision=str(inspection.get("revision") or ""),
             target=load_routers(checked["routers"]) if inspection.get("revision") and checked else standing.routers,
             is_master=host in self._check.get("masters", ()),

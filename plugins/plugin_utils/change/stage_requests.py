@@ -33,6 +33,7 @@ class CommitRequest:
     discard: forget its present revision.
     real_servers: the settings to store with a new revision.
     has_version: the agent's files are there.
+    lacks_key: give it the key of the peer link.
     leaves: remove the director.
     hands_over: move its VIPs away first if its engine changes.
     """
@@ -44,6 +45,7 @@ class CommitRequest:
     has_version: bool = False
     leaves: bool = False
     hands_over: bool = False
+    lacks_key: bool = False
 
 
 @dataclass(frozen=True)

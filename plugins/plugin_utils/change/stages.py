@@ -190,6 +190,7 @@ def _plan_turns(change: Change) -> Requests:
                 step.hold,
                 real_servers=cluster.settings,
                 has_version=bool(unpacked and not unpacked.error),
+                lacks_key=director.lacks_key,
                 leaves=director.leaves,
                 hands_over=change.kind is Kind.UPGRADE and not is_joint and not director.leaves and director.is_holder,
             )

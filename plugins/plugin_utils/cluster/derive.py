@@ -26,6 +26,7 @@ The description can also have these entries, for which keepalived has no keyword
   virtual_servers[].TCP_CHECK, ... (or checks) the checks of each of its real servers that has none of its own
   {by_director: {d1: ..., d2: ...}}   in place of any value or list item (conf/mapping/directors.py)
   announce                         the routers to which all directors announce the virtual addresses (announce.py)
+  peer_link                        true: a peer_key that the roles manage, and lvs_sync_daemon (peer_link.py)
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
     summarize_groups,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, unknown_key
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, port_lists, server_names
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, peer_link, port_lists, server_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
 
 if TYPE_CHECKING:
@@ -99,7 +100,8 @@ class _Deriving:
         self.groups: dict[str, Block] = {}
 
     def derive_config(self, description: Block, path: str) -> Block:
-        config = dict(description)
+        config, findings = peer_link.expand(description, self.host, path)
+        self.findings.extend(findings)
         self.groups = summarize_groups(description)
         for key, block in (("vrrp_instance", model.VrrpInstance), ("virtual_server", model.VirtualServer)):
             for word in (key, f"{key}s"):

@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     endpoints,
     firewall_needs,
     keepalived_only,
+    peer_link,
     takeover_actions,
     track_scripts,
 )
@@ -103,6 +104,7 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
         "firewall": firewall_needs.of_host(document, host, inventory),
         "addresses": virtual_addresses(document),
         "announce": None if bird is None else digest(bird.encode()),
+        "peer_key": effective.global_defs(document).peer_key == peer_link.MANAGED_KEY,
     }
 
 

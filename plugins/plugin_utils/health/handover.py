@@ -68,10 +68,8 @@ def plan_handover(survey: Survey, holder: str, engine: str, planned: Mapping[str
             continue
         if not peers or router["shared"]:
             continue
-        obstacles = {
-            host: _find_obstacle(survey, (holder, router), (host, one), planned) for host, one in peers.items()
-        }
-        states = {host: _find_instance(survey, host, one) for host, one in peers.items()}
+        obstacles = {host: find_obstacle(survey, (holder, router), (host, one), planned) for host, one in peers.items()}
+        states = {host: find_instance(survey, host, one) for host, one in peers.items()}
         ranked = sorted(peers, key=lambda host: -states[host]["priority"])
         elected = [host for host in ranked if survey.directors[host]["engine"] and states[host]["state"] != "FAULT"]
         engines = {host: (planned or {}).get(host, survey.directors[host]["engine"]) for host in peers}
@@ -85,21 +83,22 @@ def plan_handover(survey: Survey, holder: str, engine: str, planned: Mapping[str
     return Handover([Move(host, command, names, successor) for (host, command, successor), names in moves.items()])
 
 
-def _find_instance(survey: Survey, host: str, router: Router) -> Instance:
+def find_instance(survey: Survey, host: str, router: Router) -> Instance:
+    """The state of a virtual router on a director that was examined."""
     return survey.directors[host]["instances"].get(router["name"], _UNKNOWN)
 
 
-def _find_obstacle(
+def find_obstacle(
     survey: Survey, holder: tuple[str, Router], peer: tuple[str, Router], planned: Mapping[str, str] | None
 ) -> str:
     """Why the peer would serve worse than the holder does, or ''."""
     ours, theirs = survey.directors[holder[0]], survey.directors[peer[0]]
-    instance = _find_instance(survey, *peer)
+    instance = find_instance(survey, *peer)
     if not theirs["engine"]:
         return "runs no engine"
     if instance["state"] in ("FAULT", "INIT"):
         return f"is in {instance['state']} ({', '.join(instance['faults']) or 'see its log'})"
-    failed = [name for name in instance["failed"] if name not in _find_instance(survey, *holder)["failed"]]
+    failed = [name for name in instance["failed"] if name not in find_instance(survey, *holder)["failed"]]
     if failed:
         return f"fails its tracked {' and '.join(failed)}"
     if planned is not None:

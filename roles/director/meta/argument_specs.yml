@@ -31,6 +31,8 @@ argument_specs:
             by default all. Two instances with opposite orders are an active-active pair.
           - C(vrrp_instances[].unicast_peer) can be the word C(directors), which means the addresses of all other
             directors. C(unicast_src_ip) is then the host's own address.
+          - C(peer_link=true) links the directors and synchronises their connections. The role creates the key, and
+            copies it from director to director.
           - C(announce) lists the routers to which all directors announce the virtual addresses by BGP, with the AS
             numbers. BIRD 2 is then installed and configured.
           - C(virtual_servers[].real_servers) can be the name of a group or host, or a list that contains names. To

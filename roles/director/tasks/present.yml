@@ -8,7 +8,11 @@
     loop_var: director_step
   vars:
     director_differs: "{{ director_inspection.differs if director_change is defined else ['agent', 'announce'] }}"
+    director_manages_key: >-
+      {{ (director_description.peer_link | default(false) | bool and director_description.global_defs.peer_key is not defined)
+      or 'file:/var/lib/lvs-cluster/peer.key' in director_description | string }}
     director_steps:
+      peer_key: "{{ director_change.lacks_key | default(false) if director_change is defined else director_manages_key }}"
       keepalived: "{{ director_engine == 'keepalived' and 'agent' in director_differs }}"
       install: "{{ director_service_manager != 'systemd' }}"
       commit: "{{ director_service_manager == 'systemd' }}"

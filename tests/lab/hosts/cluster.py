@@ -244,6 +244,10 @@ class Cluster:
         except FileNotFoundError:
             return Program(0, 0)
 
+    def is_on(self, name: str) -> bool:
+        """Whether a host has power. One that reboots itself goes off, and needs `boot`."""
+        return self._program(name).runs()
+
     def kill(self, name: str) -> None:
         """Cut a host's power; returns when it is gone."""
         self._program(name).kill()

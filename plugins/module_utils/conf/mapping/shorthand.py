@@ -47,6 +47,9 @@ def expand_without_inventory(description: Block, director: str | None, path: str
     for key in ("announce", "content", "includes"):
         if key in config:
             raise NeedsPlayError(f"{path}.{key} is resolved by the roles")
+    if habits.truth(config.get("peer_link", False)) is not False:
+        raise NeedsPlayError(f"{path}.peer_link needs the peers from the inventory")
+    config = {word: value for word, value in config.items() if word != "peer_link"}
     settings = config.get("global_defs")
     if isinstance(settings, dict) and "peer_key" in settings and not {"peer", "peers"} & set(settings):
         raise NeedsPlayError(f"{path}.global_defs.peer_key needs the peers from the inventory")

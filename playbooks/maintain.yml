@@ -1,0 +1,67 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# ansible-playbook lvs.cluster.maintain [-e maintain_tasks=patch.yml] [-e maintain_reboot=true]
+# Takes the directors of each cluster one at a time through standby, your tasks, a reboot, and the verdict. It never takes out
+# the last director that can serve. After a failure the director stays in standby, and the rest of its cluster is left
+# alone; other clusters go on.
+- name: Check the clusters on the controller
+  hosts: all
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  any_errors_fatal: true
+  tasks:
+    - name: Begin
+      ansible.builtin.import_tasks: tasks/begin.yml
+      vars:
+        change_kind: site
+
+    - name: Check the cluster configurations
+      ansible.builtin.import_tasks: tasks/check.yml
+
+- name: Maintain the directors
+  hosts: >-
+    {{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'examine')
+    + ['&' ~ hostvars[groups['all'][0]].lvs_directors_group | default('directors')] }}
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  vars_files: [vars/health.yml, vars/maintain.yml]
+  tasks:
+    - name: Leave out a director that is removed
+      ansible.builtin.meta: end_host
+      when: director_state | default('present') == 'absent'
+
+    - name: Check that the cluster configuration is valid
+      ansible.builtin.assert:
+        that: inventory_hostname in site_check.directors
+        fail_msg: >-
+          {{ site_check.refused[lvs_cluster_name | default('default', true) | string]
+          | default(site_check.left_out[inventory_hostname] | default('')) }}
+        quiet: true
+
+    - name: Check that the file of tasks exists
+      ansible.builtin.assert:
+        that: not maintain_tasks | default('') or maintain_file is file
+        fail_msg: "maintain_tasks: there is no file {{ maintain_file }}. Nothing was changed"
+        quiet: true
+
+    - name: Examine the director
+      lvs.cluster.cluster_health_info:
+        expected: "{{ health_expected }}"
+        version: "{{ site_check.directors[inventory_hostname].version }}"
+      register: health_first
+
+    - name: Choose the order
+      lvs.cluster.cluster_verdict:
+        step: maintenance
+        expected: "{{ health_expected }}"
+        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'health_first'))) }}"
+        required: true
+      register: maintain_planned
+      run_once: true
+
+    # All hosts pass through every round together. In each, one director of each cluster has its turn.
+    - name: Run the rounds
+      ansible.builtin.include_tasks: tasks/maintain/round.yml
+      loop: "{{ range(maintain_planned.maintenance.values() | map(attribute='order') | map('length') | max) | list }}"
+      loop_control:
+        loop_var: maintain_round

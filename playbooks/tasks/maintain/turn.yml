@@ -1,0 +1,90 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The maintenance of one director. A host that fails or is lost leaves the play, which stops the rest of its cluster.
+- name: Check that the directors before this one are done
+  ansible.builtin.assert:
+    that: maintain_unfinished | length == 0
+    fail_msg: "{{ inventory_hostname }} was left alone, because the maintenance of {{ maintain_unfinished | first | default('') }} has failed"
+    quiet: true
+
+- name: Judge the cluster before the standby
+  ansible.builtin.import_tasks: judge.yml
+
+- name: Check that the cluster can do without this director
+  ansible.builtin.assert:
+    that: maintain_turn.refusal | length == 0
+    fail_msg: "{{ inventory_hostname }} was left alone: {{ maintain_turn.refusal }}"
+    quiet: true
+
+- name: Note the handicaps that it has already
+  ansible.builtin.set_fact:
+    maintain_known: "{{ maintain_turn.handicaps }}"
+
+- name: Put the director into standby
+  lvs.cluster.director_standby:
+    state: standby
+    timeout: "{{ maintain_timeout | default(omit) }}"
+  register: maintain_standby
+
+- name: Maintain the director, and return it to service
+  block:
+    - name: Run your tasks
+      ansible.builtin.include_tasks: "{{ maintain_file }}"
+      when: maintain_tasks | default('') | length > 0
+
+    - name: Run their handlers
+      ansible.builtin.meta: flush_handlers
+
+    - name: Reboot the director
+      ansible.builtin.reboot:
+        reboot_command: systemctl --no-block reboot # it needs no logind
+        reboot_timeout: "{{ maintain_timeout | default(300) }}"
+      when: maintain_reboot | default(false) | bool
+
+    - name: Wait until it has its checks and connections
+      lvs.cluster.director_standby:
+        state: ready
+        linked: "{{ maintain_standby.linked }}"
+        timeout: "{{ maintain_timeout | default(omit) }}"
+
+    - name: Judge the cluster before the return
+      ansible.builtin.import_tasks: judge.yml
+
+    - name: Check that it can serve as well as before
+      ansible.builtin.assert:
+        that: maintain_turn.handicaps | difference(maintain_known) | length == 0
+        fail_msg: "it {{ maintain_turn.handicaps | difference(maintain_known) | join('; it ') }}"
+        quiet: true
+
+    - name: End the standby
+      lvs.cluster.director_standby:
+        state: serving
+        timeout: "{{ maintain_timeout | default(omit) }}"
+
+    - name: Judge the cluster after the return
+      ansible.builtin.import_tasks: judge.yml
+
+    - name: Show the verdict
+      ansible.builtin.assert:
+        that: maintain_judged.serves
+        success_msg: "{{ maintain_judged.lines }}"
+        fail_msg: "{{ maintain_judged.lines | join(health_newline) }}"
+
+    - name: Record that the director is done
+      ansible.builtin.set_fact:
+        maintain_finished: true
+  rescue:
+    - name: Keep the director in standby
+      lvs.cluster.director_standby:
+        state: standby
+        timeout: "{{ maintain_timeout | default(omit) }}"
+      register: maintain_kept
+      failed_when: false
+
+    - name: Stop the maintenance of this cluster
+      ansible.builtin.fail:
+        msg: >-
+          The maintenance of {{ inventory_hostname }} has failed at "{{ ansible_failed_task.name | default('') }}":
+          {{ ansible_failed_result.msg | default('see above') }}.
+          {{ 'It stays in standby' if maintain_kept.linked is defined else 'Now ' ~ maintain_kept.msg | default('it is lost') }}.
+          Repair it and run the playbook again, or end the standby there with `lvs-agent standby --end`

@@ -1,0 +1,12 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The variables of the playbook `maintain`. It is not in the user's directory, so Ansible would not look there for the tasks.
+maintain_file: "{{ [lookup('ansible.builtin.env', 'PWD'), maintain_tasks | default('')] | path_join }}"
+maintain_cluster: "{{ site_check.clusters.values() | select('contains', inventory_hostname) | flatten }}"
+maintain_order: "{{ maintain_planned.maintenance[inventory_hostname].order }}"
+maintain_unfinished: >-
+  {{ maintain_order[:maintain_round] | map('extract', hostvars) | rejectattr('maintain_finished', 'defined')
+  | map(attribute='inventory_hostname') | list
+  + maintain_order[:maintain_round] | reject('in', ansible_play_hosts) | list }}
+maintain_turn: "{{ maintain_judged.maintenance[inventory_hostname] | default({'refusal': maintain_lost, 'handicaps': [maintain_lost]}) }}"
+maintain_lost: "{{ inventory_hostname }} could not be examined"

@@ -1,0 +1,136 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: director_standby
+short_description: Put a director into standby for maintenance, or return it to service
+version_added: 1.1.0
+description:
+  - Runs C(lvs-agent standby) for all virtual routers, and waits for the effect. The standby has no time limit, and
+    survives a reboot. The director still serves if no other does.
+  - It does not check whether the director that takes over can serve. The playbook C(lvs.cluster.maintain) does.
+author:
+  - lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment:
+  - lvs.cluster.attributes
+  - lvs.cluster.attributes.linux
+attributes:
+  diff_mode:
+    description: There is nothing to compare.
+    support: none
+requirements:
+  - lvs-agent on the host
+options:
+  state:
+    description:
+      - V(standby) waits until other directors have the clients and their connections. If none takes over, it fails and
+        the director goes on serving.
+      - V(ready) changes nothing. It waits until the agent runs, and has the results of its checks and the connections
+        of the master.
+      - V(serving) ends the standby, and waits until the failback is done, if there is one.
+    type: str
+    choices: [standby, ready, serving]
+    required: true
+  linked:
+    description: For V(ready), the directors that must respond on the peer link, such as an earlier RV(linked).
+    type: list
+    elements: str
+    default: []
+  timeout:
+    description: The longest wait in seconds.
+    type: int
+    default: 300
+"""
+
+EXAMPLES = r"""
+- name: Give the VIPs to another director
+  lvs.cluster.director_standby:
+    state: standby
+
+- name: Return to service
+  lvs.cluster.director_standby:
+    state: serving
+"""
+
+RETURN = r"""
+linked:
+  description: The addresses of the directors that respond on the peer link.
+  type: list
+  elements: str
+  returned: success
+"""
+
+import time
+from typing import TYPE_CHECKING, Callable
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent, extract_status
+from ansible_collections.lvs.cluster.plugins.module_utils.health import readiness
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
+
+POLL_INTERVAL = 0.5
+
+
+def read_status() -> Status | None:
+    return extract_status(ask_agent("status"))
+
+
+def run_standby(module: AnsibleModule, *words: str) -> str:
+    """Run the agent's command, and return its error or ''."""
+    code, output, errors = module.run_command([layout.LAUNCHER, "standby", *words])  # type: ignore[no-untyped-call]
+    if code and "'forever' is not a duration" in errors:
+        return "this version of lvs-agent forgets a standby at a reboot; run lvs.cluster.upgrade first"
+    return str(errors or output or f"exit status {code}").strip() if code else ""
+
+
+def wait_until_none(module: AnsibleModule, list_reasons: Callable[[Status | None], list[str]]) -> str:
+    """Return '' as soon as there are no reasons, or those that remain when the time is over."""
+    deadline = time.monotonic() + module.params["timeout"]
+    while (reasons := list_reasons(read_status())) and time.monotonic() < deadline:
+        time.sleep(POLL_INTERVAL)
+    return "; ".join(reasons)
+
+
+def stand_by(module: AnsibleModule, *, was_standing_by: bool) -> None:
+    error = run_standby(module, "--for", "forever") or wait_until_none(module, readiness.list_duties)
+    if error:
+        if not was_standing_by:  # some virtual routers may have moved
+            run_standby(module, "--end")
+        module.fail_json(msg=f"the director cannot stand by: {error}")
+
+
+def main() -> None:
+    module = AnsibleModule(  # type: ignore[no-untyped-call]
+        argument_spec={
+            "state": {"type": "str", "choices": ["standby", "ready", "serving"], "required": True},
+            "linked": {"type": "list", "elements": "str", "default": []},
+            "timeout": {"type": "int", "default": 300},
+        },
+        supports_check_mode=True,
+    )
+    state, status = module.params["state"], read_status()
+    if status is None and state != "ready":
+        module.fail_json(msg="lvs-agent does not respond on this host; see journalctl -u lvs-agent")
+    was_standing_by = bool(status and readiness.is_standing_by(status))
+    changed = state != "ready" and was_standing_by != (state == "standby")
+    if state == "standby" and not module.check_mode:
+        stand_by(module, was_standing_by=was_standing_by)
+    elif not module.check_mode:
+        error = run_standby(module, "--end") if changed else ""
+        if error:
+            module.fail_json(msg=f"the standby cannot be ended: {error}")
+        waits = wait_until_none(module, lambda present: readiness.list_waits(present, module.params["linked"]))
+        if waits:
+            module.fail_json(msg=f"after {module.params['timeout']} s it still waits for {waits}", changed=changed)
+    status = read_status()
+    module.exit_json(changed=changed, linked=readiness.list_answering(status) if status else [])
+
+
+if __name__ == "__main__":
+    main()

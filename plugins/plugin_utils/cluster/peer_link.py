@@ -1,0 +1,95 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `peer_link: true` in a cluster configuration stands for, and whose key its directors get; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import PEER_KEY_FILE
+
+WORD = "peer_link"
+MANAGED_KEY = f"file:{PEER_KEY_FILE}"
+"""The value of peer_key with which the roles manage the key."""
+Block = dict[str, Any]
+
+
+class KeyPlan(NamedTuple):
+    """source: the director whose key the others get; it makes one if it has none. note: that, for the operator."""
+
+    source: str
+    note: str
+
+
+def expand(config: Block, host: str, path: str) -> tuple[Block, list[PathFinding]]:
+    """Return the configuration with keywords in place of `peer_link`. Those that the user has written stay."""
+    config = dict(config)
+    is_wanted = habits.truth(config.pop(WORD, False))
+    settings = config.get("global_defs", {})
+    if isinstance(settings, dict) and WORD in settings:
+        config["global_defs"] = {word: value for word, value in settings.items() if word != WORD}
+        message, help_text = f"{WORD} is no keyword of global_defs", "write it beside vrrp_instances"
+        return config, [PathFinding(ERROR, "unknown-keyword", message, help_text, f"{path}.global_defs.{WORD}")]
+    if is_wanted is None:
+        help_text = "write true; a key or peers of your own go into global_defs"
+        return config, [PathFinding(ERROR, "bad-value", "it is neither true nor false", help_text, f"{path}.{WORD}")]
+    if not is_wanted or not isinstance(settings, dict):
+        return config, []
+    routers = _list_blocks(config, "vrrp_instance")
+    if not routers:
+        message, help_text = "the peer link needs a vrrp_instance", f"remove {WORD}"
+        return config, [PathFinding(ERROR, "bad-value", message, help_text, f"{path}.{WORD}")]
+    settings = {**settings, "peer_key": settings.get("peer_key", MANAGED_KEY)}
+    if "lvs_sync_daemon" in settings:
+        if habits.truth(settings["lvs_sync_daemon"]) is False:
+            del settings["lvs_sync_daemon"]
+    elif _list_blocks(config, "virtual_server") and not any("lvs_sync_daemon_interface" in one for one in routers):
+        settings.update(_derive_sync_daemon(routers, host))
+    return {**config, "global_defs": settings}, []
+
+
+def _list_blocks(config: Block, word: str) -> list[Block]:
+    blocks = [*habits.as_list(config.get(word)), *habits.as_list(config.get(f"{word}s"))]
+    return [block for block in blocks if isinstance(block, dict)]
+
+
+def _derive_sync_daemon(routers: Sequence[Block], host: str) -> Block:
+    """With several instances each director may be a master, so it sends and receives. The id keeps clusters apart."""
+    first = routers[0]
+    interface, name, vrid = (first.get(word) for word in ("interface", "name", "virtual_router_id"))
+    if not (isinstance(interface, str) and name and str(vrid).isdecimal() and 0 < int(str(vrid)) < 256):
+        return {}  # the instance has findings of its own
+    daemon = {"interface": interface, "id": vrid}
+    if len(routers) == 1 and host in habits.as_list(first.get("directors") or host):
+        daemon["instance"] = name
+    return {"lvs_sync_daemon": daemon}
+
+
+def choose_fingerprint(fingerprints: Iterable[str]) -> str:
+    """Return the key that most directors have, or the first of those. Copying it does not change the choice."""
+    present = [fingerprint for fingerprint in fingerprints if fingerprint]
+    return max(present, key=present.count, default="")
+
+
+def plan_key(fingerprints: Mapping[str, str | None], changeable: Collection[str], host: str) -> KeyPlan:
+    """Decide where `host` gets its key.
+
+    fingerprints: by director in the inventory's order; '' without a key, None if it could not be asked.
+    changeable: the directors that may be doing this at the same time. They agree on the one that makes a new key.
+    """
+    chosen = choose_fingerprint(fingerprint or "" for fingerprint in fingerprints.values())
+    if chosen:
+        source = next(name for name, fingerprint in fingerprints.items() if fingerprint == chosen)
+        return KeyPlan(source, f"{host} has the key of {source}")
+    source = next(
+        (name for name, fingerprint in fingerprints.items() if fingerprint == "" and name in changeable), host
+    )
+    note = f"{host} has a new key"
+    missing = [name for name, fingerprint in fingerprints.items() if fingerprint is None]
+    if missing:
+        note = f"WARNING: {note}. {', '.join(missing)} could not be asked, and has no peer link until the next play"
+    return KeyPlan(source, note)

@@ -1,0 +1,53 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The playbook maintain, on the two clusters of test_change_plays.py. a1 and b1 are master."""
+
+from __future__ import annotations
+
+import pytest
+from test_change_plays import VERSIONS, Site
+
+TASKS = """
+- name: Patch
+  ansible.builtin.assert:
+    that: inventory_hostname != failing | default('')
+- name: Use the host
+  lvs.cluster.agent_package:
+"""
+TURN = ["standby", "tasks", "ready", "serving"]
+
+
+def list_steps(site, cluster):
+    steps = [(host, "tasks" if module == "agent_package" else state) for host, module, state in site.calls]
+    return [f"{host} {step}" for host, step in steps if host.startswith(cluster) and step in TURN]
+
+
+def take_turns(*hosts):
+    return [f"{host} {step}" for host in hosts for step in TURN]
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_failing_tasks_stop_only_their_cluster(tmp_path, oldest):
+    site = Site(tmp_path, oldest=oldest)
+    (tmp_path / "patch.yml").write_text(TASKS)
+    assert site.play("maintain", "-e", f"maintain_tasks={tmp_path}/patch.yml failing=a2") == 2
+    assert list_steps(site, "a") == ["a2 standby", "a2 standby"]
+    assert list_steps(site, "b") == take_turns("b2", "b1")
+    assert "It stays in standby" in site.output
+    assert "a1 was left alone, because the maintenance of a2 has failed" in site.output
+
+
+def test_the_last_director_is_left_alone(tmp_path, monkeypatch):
+    site = Site(tmp_path)
+    (tmp_path / "patch.yml").write_text(TASKS)
+    monkeypatch.setenv("PWD", str(tmp_path))
+    site.set("a2", stand_in_fault="dead")
+    assert site.play("maintain", "-e", "maintain_tasks=patch.yml", "--limit", "a,b1") != 0
+    assert (list_steps(site, "a"), list_steps(site, "b")) == ([], take_turns("b1"))
+    assert "a1 was left alone: it is the last" in site.output
+
+
+def test_a_missing_file_changes_nothing(tmp_path):
+    site = Site(tmp_path)
+    assert site.play("maintain", "-e", "maintain_tasks=nowhere.yml") == 2
+    assert (site.calls, "nowhere.yml. Nothing was changed" in site.output) == ([], True)
