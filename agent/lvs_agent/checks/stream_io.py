@@ -142,11 +142,7 @@ class StreamTask(Task[StreamCheckT_co]):
                 return
             has_total_timeout = conversation.has_total_timeout
             answer, outcome = conversation.received(data)
-            if (
-                outcome is None
-                and len(data) < _CHUNK_SIZE
-                and bits & (_EPOLLRDHUP | _ERROR_EVENTS) == _EPOLLRDHUP
-            ):
+            if outcome is None and len(data) < _CHUNK_SIZE and bits & (_EPOLLRDHUP | _ERROR_EVENTS) == _EPOLLRDHUP:
                 # The peer had closed before this read, so the data is complete.
                 outcome = conversation.ended()
             if outcome is not None:

@@ -35,11 +35,10 @@ class _Parser(argparse.ArgumentParser):
     """A parser that suggests the right spelling of a mistyped option."""
 
     def parse_args(self, args: Sequence[str] | None = None) -> argparse.Namespace:  # type: ignore[override]
-        """Parse, and call the default `complete`, a function that sets the options which depend on others."""
-        options = super().parse_args(args)
-        if hasattr(options, "complete"):
-            options.complete(options)
-        return options
+        return _complete(super().parse_args(args))
+
+    def parse_intermixed_args(self, args: Sequence[str] | None = None) -> argparse.Namespace:  # type: ignore[override]
+        return _complete(super().parse_intermixed_args(args))
 
     def error(self, message: str) -> NoReturn:
         unknown = re.match(r"unrecognized arguments:.*? (--[\w-]+)", message)
@@ -50,6 +49,13 @@ class _Parser(argparse.ArgumentParser):
             if near:
                 message += f"; did you mean {near[0]}?"
         super().error(message)
+
+
+def _complete(options: argparse.Namespace) -> argparse.Namespace:
+    """Call the default `complete`, a function that sets the options which depend on others."""
+    if hasattr(options, "complete"):
+        options.complete(options)
+    return options
 
 
 def parser(command: str, text: str) -> argparse.ArgumentParser:

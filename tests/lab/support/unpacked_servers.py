@@ -14,8 +14,7 @@ CHECKOUT = Path(__file__).resolve().parents[3]
 CLONE_NEWNS = 0x20000
 OVERLAY = """mount --make-rslave /; mount -t tmpfs tmpfs "$0/layers"
 for each in usr etc var/lib var/log var/spool; do
-  [ -d "$0/tree/$each" ] || continue
-  layer=$0/layers/$each; mkdir -p "$layer/upper" "$layer/work" "$layer/merged"
+  layer=$0/layers/$each; mkdir -p "$0/tree/$each" "$layer/upper" "$layer/work" "$layer/merged"
   mount -t overlay servers -o "lowerdir=/$each:$0/tree/$each,upperdir=$layer/upper,workdir=$layer/work" "$layer/merged"
   { findmnt -rno TARGET; echo "$1"; } | grep "^/$each/" | while read -r path; do    # an overlay would hide them
     mount --rbind "$path" "$layer/merged${path#/$each}"

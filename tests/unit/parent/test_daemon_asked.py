@@ -75,7 +75,7 @@ def test_a_start_does_not_wait_for_what_few_files_want() -> None:
         [sys.executable, "-c", program], stdout=subprocess.PIPE, text=True, env=environment, check=True
     )
     loaded = set(done.stdout.split())
-    assert "lvs_agent.checker_process.child" in loaded
+    assert "lvs_agent.parent.daemon" in loaded
     assert not loaded & {
         "pyroute2",
         "asyncio",
@@ -84,6 +84,7 @@ def test_a_start_does_not_wait_for_what_few_files_want() -> None:
         "lvs_agent.monitoring.metrics",
         "lvs_agent.monitoring.exporter_metrics",
         "lvs_agent.vrrp_process.child",
+        "lvs_agent.checker_process.child",
         "lvs_agent.checker_process.ha_suspend",
         "lvs_agent.plan.bfd",
     }
