@@ -19,13 +19,15 @@ if TYPE_CHECKING:
 
 
 def is_needed_by_vrrp(plan: Plan) -> bool:
-    """Whether the VRRP process may run a script or nft, or send a mail."""
+    """Whether the VRRP process may run a script or nft, reset connections, or send a mail."""
     process = plan.process
     if process.nice is not None or process.cpus or process.pipes:
         return True
     if process.mailing is not None and process.mailing.settings is not None:
         return True
     if plan.tracking.scripts or plan.guard.addresses:
+        return True
+    if any(instance.commands is not None or instance.resets_connections for instance in plan.instances.values()):
         return True
     notified = [*(instance.scripts for instance in plan.instances.values()), *(group.scripts for group in plan.groups)]
     return any(scripts.by_notice or scripts.always for scripts in notified)

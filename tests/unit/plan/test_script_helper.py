@@ -41,6 +41,8 @@ MAIL = "smtp_server 10.0.0.9\nsmtp_alert\nnotification_email {\na@example.org\n}
         ({"instance": "notify /bin/true"}, True, False),
         ({"instance": "notify_stop /bin/true"}, True, False),
         ({"instance": "no_accept"}, True, False),
+        ({"instance": "acquire /bin/true"}, True, False),
+        ({"instance": "reset_connections"}, True, False),
         ({"top": "vrrp_script s {\nscript /bin/true\n}", "instance": "track_script {\ns\n}"}, True, False),
         ({"top": "vrrp_sync_group G {\ngroup {\nV\n}\nnotify_master /bin/true\n}"}, True, False),
         ({"glob": "vrrp_cpu_affinity 0"}, True, False),
