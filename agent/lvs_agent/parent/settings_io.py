@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..loop import Loop
+    from ..system.run_as import Credentials
     from .options import Options
 
 log = logging.getLogger("lvs-agent")
@@ -47,15 +48,11 @@ def run(name: str, script: model.Script | None, limit: float, umask: int = -1) -
     try:
         entry = pwd.getpwuid(int(owner)) if owner.isdigit() else pwd.getpwnam(owner)
         group = entry.pw_gid if not script.group else _group(script.group)
-        groups = os.getgrouplist(entry.pw_name, group)
+        credentials: Credentials = {}
+        if (entry.pw_uid, group) != (os.geteuid(), os.getegid()):  # setgroups(2) needs CAP_SETGID even for root
+            credentials = {"user": entry.pw_uid, "group": group, "extra_groups": os.getgrouplist(entry.pw_name, group)}
         with subprocess.Popen(
-            script.argv,
-            stdin=subprocess.DEVNULL,
-            start_new_session=True,
-            user=entry.pw_uid,
-            group=group,
-            extra_groups=groups,
-            umask=umask,
+            script.argv, stdin=subprocess.DEVNULL, start_new_session=True, umask=umask, **credentials
         ) as process:
             status = _wait(process, limit)
     except (OSError, KeyError, ValueError, subprocess.SubprocessError) as error:

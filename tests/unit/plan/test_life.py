@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import os
+import subprocess
+import sys
 import time
 from types import SimpleNamespace
 
@@ -71,6 +73,16 @@ def test_a_script_is_ended_after_its_time_with_what_it_started(tmp_path, caplog)
     assert "ended after its time" in caplog.text
     settings_io.run("startup_script", conf.model.Script(("/nonexistent",)), 0.5)
     assert "No such file" in caplog.text
+
+
+@pytest.mark.needs("root")
+def test_a_script_of_root_runs_without_the_capability_to_change_groups(tmp_path) -> None:
+    code = (
+        f"import sys; sys.path[:] = {sys.path!r}; from lvs_agent.parent import settings_io as s;"
+        f" s.run('startup_script', s.conf.model.Script(('touch', '{tmp_path}/ran')), 30)"
+    )
+    subprocess.run(["setpriv", "--bounding-set=-setgid,-setuid", sys.executable, "-c", code], check=True)
+    assert (tmp_path / "ran").exists()
 
 
 class ScheduledReloads:
