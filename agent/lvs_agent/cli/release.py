@@ -8,8 +8,10 @@ import contextlib
 import os
 from typing import TYPE_CHECKING
 
+from ..control import agents
 from ..ipc import handover_file
 from ..parent import engines_io as engines
+from ..system import surroundings_io
 from .operate import DONE, UNREADABLE, request_parser
 
 if TYPE_CHECKING:
@@ -27,7 +29,7 @@ def main(arguments: list[str]) -> int:
     options = p.parse_args(arguments)
     with contextlib.suppress(OSError):
         os.setpriority(os.PRIO_PROCESS, 0, NICENESS)
-    reason = _find_reason_to_keep(options.socket)
+    reason = _find_reason_to_keep(options.socket, options.file)
     if reason and os.access(options.file, os.R_OK):  # the children of a killed parent wait only 10 s for the next one
         print(reason)
         return DONE
@@ -42,11 +44,12 @@ def main(arguments: list[str]) -> int:
     return DONE
 
 
-def _find_reason_to_keep(socket_path: str) -> str:
+def _find_reason_to_keep(socket_path: str, file: str) -> str:
     """Why the addresses stay, or ''. Restores the settings of a checker that has ended, unless an engine serves."""
     try:  # a start refused because another engine serves must not remove its addresses
         engines.refuse_keepalived((True, False))
         engines.take_lock(socket_path, None)
+        _refuse_other_agents(file)
     except engines.EngineRunningError as error:
         return f"nothing is removed: {error}"
     path = handover_file.path_of(socket_path)
@@ -56,6 +59,14 @@ def _find_reason_to_keep(socket_path: str) -> str:
 
         checker_child.release(report)
     return _SERVES if handover_file.serves("vrrp", path) else ""
+
+
+def _refuse_other_agents(file: str) -> None:
+    """Raise EngineRunningError if an agent with another lock runs VRRP from this file in this network namespace."""
+    for record in agents.list_running():
+        is_same = record.namespace == surroundings_io.read_namespace() and record.is_called(file)
+        if is_same and handover_file.serves("vrrp", handover_file.path_of(record.socket_path)):
+            raise engines.EngineRunningError(engines.describe_agent(record.pid))
 
 
 def _release_vrrp(document: model.Document, path: str) -> None:

@@ -57,6 +57,8 @@ def take_directories(identity: Identity, file: str, *, is_service: bool) -> Dire
     with _exclude_others():
         records = agents.read_records()
         before = next((record for record in records if (record.pid, record.born) == me), None)
+        if is_service and not before:
+            _refuse_same_identity(identity, records)
         run = before.run_directory if before else _find_earlier_directory(identity) or own
         if run == top:
             remove_link()
@@ -101,6 +103,14 @@ def _exclude_others() -> Iterator[None]:
             stack.callback(os.close, descriptor)
             fcntl.flock(descriptor, fcntl.LOCK_EX)
         yield
+
+
+def _refuse_same_identity(identity: Identity, records: list[agents.Record]) -> None:
+    """Raise EngineRunningError if the service's identity runs outside the unit, where it has another lock."""
+    own = (identity.namespace, identity.instance, identity.own_pid_file)
+    for record in records:
+        if (record.namespace, record.instance, record.pid_file) == own and record.is_running():
+            raise engines.EngineRunningError(engines.describe_agent(record.pid))
 
 
 def _find_earlier_directory(identity: Identity) -> str:

@@ -57,14 +57,18 @@ def take_lock(socket_path: str, identity: Identity | None) -> None:
         other = _ask_pid(socket_path)  # an older version has no lock
     if other not in (0, os.getpid()):
         os.close(descriptor)
-        raise EngineRunningError(
-            f"lvs-agent serves here already (process {other}: {command_line(other)});"
-            " `lvs-agent reload` has it read its file"
-        )
+        raise EngineRunningError(describe_agent(other))
     if identity is not None:
         with contextlib.suppress(OSError):  # the lock holds on a full file system too
             os.ftruncate(descriptor, 0)
             os.pwrite(descriptor, octets("\0".join(identity)), 0)
+
+
+def describe_agent(pid: int) -> str:
+    """The message that this agent is in the way."""
+    return (
+        f"lvs-agent serves here already (process {pid}: {command_line(pid)}); `lvs-agent reload` has it read its file"
+    )
 
 
 def _find_holder(descriptor: int) -> int | None:

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from lvs_agent.cli import release
 from lvs_agent.cli.operate import request_parser
 from lvs_agent.control import agents, unix
 from lvs_agent.parent import directories_io
@@ -20,6 +21,7 @@ from lvs_agent.parent.engines_io import EngineRunningError
 from lvs_agent.parent.identity import Identity, name_directories
 from lvs_agent.paths import PID_FILE
 from lvs_agent.system import surroundings_io
+from lvs_agent.system.process_start_io import start_time
 
 HOST, RED, BLUE, NAMELESS = "4026531840", "4026532001", "4026532002", "4026532999"
 EARLIER = Path(__file__).parents[2] / "vectors/state/format-1/d2"
@@ -62,6 +64,8 @@ class Machine:
         paths = [Path(path) for path in json.loads(os.read(reader, 4096))]
         os.close(reader)
         if paths:
+            if identity in self.pids:  # the test fails, and must leave no process
+                self.stop(identity, signal.SIGKILL)
             self.pids[identity] = pid
         else:
             os.waitpid(pid, 0)
@@ -132,6 +136,27 @@ def test_a_long_identity_leaves_room_for_the_socket() -> None:
 def test_the_service_is_the_main_agent_whatever_its_options(machine) -> None:
     assert machine.start(A, is_service=True) == [machine.run, machine.state]
     assert machine.start(A) == machine.start(PLAIN) == []
+
+
+@pytest.mark.parametrize("identity", [A, Identity(HOST, "blue"), Identity(RED)])
+def test_the_service_is_refused_while_its_identity_runs_outside_the_unit(machine, identity: Identity) -> None:
+    machine.start(identity)
+    assert machine.start(identity, is_service=True) == []
+    machine.stop(identity, signal.SIGKILL)
+    assert machine.start(identity, is_service=True) == [machine.run, machine.state]
+
+
+def test_release_leaves_the_addresses_of_another_agent_with_that_file(machine, monkeypatch) -> None:
+    machine.start(B)
+    run = machine.start(A)[0]
+    monkeypatch.setattr(release.engines, "refuse_keepalived", lambda _roles: None)
+    assert not release._find_reason_to_keep(unix.PATH, "/k.conf"), "neither runs VRRP"
+    vrrp = [machine.pids[A], start_time(machine.pids[A]), {}]
+    (run / "succession.json").write_text(json.dumps({"children": {"vrrp": vrrp}}))
+    assert "nothing is removed" in release._find_reason_to_keep(unix.PATH, "/k.conf")
+    assert not release._find_reason_to_keep(unix.PATH, "/other.conf")
+    machine.namespace = RED
+    assert not release._find_reason_to_keep(unix.PATH, "/k.conf")
 
 
 def test_a_restart_with_another_identity_finds_its_children(machine) -> None:
