@@ -28,11 +28,12 @@ options:
     description:
       - V(standby) waits until other directors have the clients and their connections. If none takes over, it fails and
         the director goes on serving.
+      - V(idle) changes nothing. It waits until the director has no clients, which it gets again if the others fail.
       - V(ready) changes nothing. It waits until the agent runs, and has the results of its checks and the connections
         of the master.
       - V(serving) ends the standby, and waits until the failback is done, if there is one.
     type: str
-    choices: [standby, ready, serving]
+    choices: [standby, idle, ready, serving]
     required: true
   linked:
     description: For V(ready), the directors that must respond on the peer link, such as an earlier RV(linked).
@@ -108,19 +109,24 @@ def stand_by(module: AnsibleModule, *, was_standing_by: bool) -> None:
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
-            "state": {"type": "str", "choices": ["standby", "ready", "serving"], "required": True},
+            "state": {"type": "str", "choices": ["standby", "idle", "ready", "serving"], "required": True},
             "linked": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 300},
         },
         supports_check_mode=True,
     )
     state, status = module.params["state"], read_status()
-    if status is None and state != "ready":
+    only_waits = state in ("idle", "ready")
+    if status is None and not only_waits:
         module.fail_json(msg="lvs-agent does not respond on this host; see journalctl -u lvs-agent")
     was_standing_by = bool(status and readiness.is_standing_by(status))
-    changed = state != "ready" and was_standing_by != (state == "standby")
+    changed = not only_waits and was_standing_by != (state == "standby")
     if state == "standby" and not module.check_mode:
         stand_by(module, was_standing_by=was_standing_by)
+    elif state == "idle" and not module.check_mode:
+        duties = wait_until_none(module, readiness.list_known_duties)
+        if duties:
+            module.fail_json(msg=f"the director has clients although it should stand by: {duties}")
     elif not module.check_mode:
         error = run_standby(module, "--end") if changed else ""
         if error:

@@ -3,7 +3,7 @@
 """An action plugin that stands in for every module that needs a host, so that the real playbooks run in seconds.
 
 A host's state is a JSON file in `stand_in_folder`, and each call is a line in the file `calls` there. The host variable
-`stand_in_fault` is dead, broken, rejects or harms.
+`stand_in_fault` is dead, broken, rejects, harms or serves-again.
 """
 
 from __future__ import annotations
@@ -73,7 +73,9 @@ class ActionModule(ActionBase):
         order = sorted((name for name in examined if name[0] == host[0]), reverse=True)
         return {"order": order, "refusal": "" if order[1:] else "it is the last", "handicaps": []}
 
-    def director_standby(self, _args):
+    def director_standby(self, args):
+        if args["state"] == "idle" and self.fault == "serves-again":
+            return {"failed": True, "msg": "it is MASTER of V"}
         return {"linked": []}
 
     def read_standing(self):

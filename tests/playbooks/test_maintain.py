@@ -14,6 +14,13 @@ TASKS = """
 - name: Use the host
   lvs.cluster.agent_package:
 """
+SECRET_TASKS = """
+- name: Log in
+  ansible.builtin.fail:
+    msg: "{{ 'sesame' | upper }} is the wrong password"
+  when: inventory_hostname == 'b2'
+  no_log: true
+"""
 TURN = ["standby", "tasks", "ready", "serving"]
 
 
@@ -45,6 +52,17 @@ def test_the_last_director_is_left_alone(tmp_path, monkeypatch):
     assert site.play("maintain", "-e", "maintain_tasks=patch.yml", "--limit", "a,b1") != 0
     assert (list_steps(site, "a"), list_steps(site, "b")) == ([], take_turns("b1"))
     assert "a1 was left alone: it is the last" in site.output
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_no_reboot_of_a_director_that_serves_again_and_no_secret_of_a_failed_task(tmp_path, oldest):
+    site = Site(tmp_path, oldest=oldest)
+    (tmp_path / "patch.yml").write_text(SECRET_TASKS)
+    site.set("a2", stand_in_fault="serves-again")
+    assert site.play("maintain", "--check", "-e", f"maintain_tasks={tmp_path}/patch.yml maintain_reboot=true") == 2
+    assert ("Reboot the director" in site.output, '"Log in": SESAME' in site.output) == (False, False)
+    assert "it is MASTER of V. It stays in standby" in site.output
+    assert "no_log hides the reason. It stays in standby" in site.output
 
 
 def test_a_missing_file_changes_nothing(tmp_path):

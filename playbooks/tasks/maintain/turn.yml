@@ -35,6 +35,13 @@
     - name: Run their handlers
       ansible.builtin.meta: flush_handlers
 
+    # A director in standby serves again if the others have failed while the tasks ran.
+    - name: Check that it still has no clients
+      lvs.cluster.director_standby:
+        state: idle
+        timeout: "{{ maintain_timeout | default(omit) }}"
+      when: maintain_reboot | default(false) | bool
+
     - name: Reboot the director
       ansible.builtin.reboot:
         reboot_command: systemctl --no-block reboot # it needs no logind
@@ -85,6 +92,7 @@
       ansible.builtin.fail:
         msg: >-
           The maintenance of {{ inventory_hostname }} has failed at "{{ ansible_failed_task.name | default('') }}":
-          {{ ansible_failed_result.msg | default('see above') }}.
+          {{ 'no_log hides the reason' if ansible_failed_task.no_log | default(false)
+          else ansible_failed_result.msg | default('see above') }}.
           {{ 'It stays in standby' if maintain_kept.linked is defined else 'Now ' ~ maintain_kept.msg | default('it is lost') }}.
           Repair it and run the playbook again, or end the standby there with `lvs-agent standby --end`

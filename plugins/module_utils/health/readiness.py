@@ -45,6 +45,11 @@ def list_duties(status: Status | None) -> list[str]:
     return duties
 
 
+def list_known_duties(status: Status | None) -> list[str]:
+    """Return the duties of a director whose agent the operator may have stopped. It has none then."""
+    return list_duties(status) if status and status.get("vrrp") else []
+
+
 def list_waits(status: Status | None, linked: Collection[str] = ()) -> list[str]:
     """Return what a director lacks to take clients. linked: the directors that must respond on the peer link."""
     vrrp = status.get("vrrp") if status else None

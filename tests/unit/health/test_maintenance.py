@@ -99,4 +99,8 @@ def test_what_a_returned_director_waits_for(status, waits):
     ],
 )
 def test_what_clients_still_need_of_a_director_in_standby(status, duties):
-    assert readiness.list_duties(status) == duties
+    assert readiness.list_duties(status) == readiness.list_known_duties(status) == duties
+
+
+def test_a_stopped_agent_does_not_prevent_a_reboot():
+    assert readiness.list_known_duties(None) == []
