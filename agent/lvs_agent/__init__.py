@@ -33,7 +33,7 @@ them on to the children that subscribe to them:
     parent -> peers        LoadedFile, a fact
     facts                  Journal, VrrpStates, BfdStates, MastershipRequests: kept, and given to a child at its start
     checker -> parent      TableState, of which the parent makes the fact Impaired for vrrp and peers
-    vrrp -> peers          Returning, TakingOver, Released
+    vrrp -> peers          Returning, TakingOver, Released; Degraded, a fact
     peers -> vrrp          Returned, ExtendReturn, GiveWay, Advertise, Announce, MayYield, HandedOver
     vrrp <-> peers         the reports of shares/fallback.py, on a line of their own (ipc/direct_io.py)
     peers <-> checker      AskSettled, PeerLedger, Examine; Settled, Examined, the facts OwnLedger and ServiceHealth

@@ -105,6 +105,7 @@ class Director:
         self.cloud, self.clock, self.text = cloud, cloud.clock, text
         self.name, self.source = f"d{number}", bytes((192, 0, 2, number))
         self.fault, self.is_cut_off, self.jobs = "", False, []
+        self.degraded = None
         self.vrrp, self.addresses, self.memory, self._states = None, set(), "", {}
 
     @property
@@ -142,6 +143,8 @@ class Director:
     def _on_message(self, message):
         if isinstance(message, messages.States):
             self._states = message.states
+        elif isinstance(message, messages.Degraded):
+            self.degraded = message
         elif isinstance(message, messages.Returning):
             self.vrrp.loop.call_later(1.0, lambda: self.vrrp.returning.returned(switch=True))
 

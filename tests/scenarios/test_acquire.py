@@ -320,3 +320,58 @@ def test_after_random_faults_the_provider_sends_to_the_only_master(seed):
     (master,) = (director for director in directors if director.name == cloud.serves(0))
     assert master.list_codes() == []
     assert all(one.router.planned is None for director in directors for one in director.vrrp.routers.values())
+
+
+def test_a_master_in_standby_that_keeps_failing_yields_with_nopreempt():
+    cloud, d1, d2 = start(NOPREEMPT)
+    cloud.run(10)
+    d1.ask("standby")
+    cloud.run(5)
+    d1.fault = "denied"
+    d2.cut_power()
+    cloud.run(30)
+    assert d1.vrrp.routers["V"].router.planned == 1
+    d2.start()
+    assert cloud.serves(45) == "d2"
+
+
+def test_a_master_is_not_clean_while_its_first_attempt_lasts():
+    cloud, d1 = start(faults=("hang",))
+    cloud.run(7)
+    assert d1.list_codes() == ["acquire-unverified"]
+
+
+def test_it_is_critical_at_once_that_verify_finds_the_vip_elsewhere():
+    cloud, d1, _d2 = start()
+    cloud.run(50)
+    cloud.target = "elsewhere"
+    for _step in range(700):
+        cloud.run(0.1)
+        if d1.list_runs(since=50):
+            break
+    d1.fault = "hang"
+    cloud.run(1)
+    assert d1.list_codes() == ["acquire-failed"]
+
+
+def test_the_peers_process_hears_of_a_demotion_and_of_failed_tracking_with_a_weight():
+    cloud, d1, _d2 = start(f"{COMMANDS}\ntrack_interface {{\neth1 weight -10\n}}", ("denied", ""), LINK)
+    cloud.run(20)
+    for verdict, tracking in ((0, {"V"}), (1, set())):
+        d1.vrrp.tracking.set_verdict("interface", "eth1", verdict)
+        cloud.run(1)
+        assert (d1.degraded.tracking, d1.degraded.demoted) == (tracking, {"V"})
+    d1.fault = ""
+    cloud.run(300)
+    assert not d1.degraded.demoted
+
+
+def test_a_vip_that_a_restart_adds_is_no_critical_problem_while_it_is_acquired():
+    cloud, d1, _d2 = start()
+    cloud.run(50)
+    d1.text, cloud.target = d1.text.replace("/acquire", "/other"), "elsewhere"
+    d1.start()
+    cloud.run(0.1)
+    d1.fault = "hang"
+    cloud.run(5)
+    assert d1.list_codes() == ["acquire-unverified"]

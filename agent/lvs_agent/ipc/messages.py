@@ -286,6 +286,14 @@ class Examined(Message):
 
 
 @dataclass(frozen=True)
+class Degraded(Fact):
+    """The instances whose priority is lowered. tracking: by a failed object with a weight. demoted: by `acquire`."""
+
+    tracking: frozenset[str] = frozenset()
+    demoted: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True)
 class Yielding(Fact):
     """The result of the comparison with other directors. It ends unless it is repeated.
 

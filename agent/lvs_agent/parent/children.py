@@ -73,6 +73,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.Yielding,
         m.Returning,
         m.TakingOver,
+        m.Degraded,
         m.Released,
         m.LoadedFile,
         m.OwnLedger,

@@ -51,6 +51,9 @@ class Role(enum.IntFlag):
     """It may take over: it is not impaired, standing by or returning, and has not lost ping nodes."""
     YIELDING = 4
     IMPAIRED = 8
+    """It cannot forward or judge. Together with READY: its `acquire` has failed, and may succeed at another try."""
+    DEGRADED = 16
+    """A tracked object with a weight has failed."""
 
 
 @dataclass(frozen=True)
@@ -108,17 +111,38 @@ def is_no_worse(unit: Unit, director: Ability, other: Ability) -> bool:
     return True
 
 
+def has_other_fault(unit: Unit, director: Ability, other: Ability) -> bool:
+    """Return whether `director` has a fault that `other` lacks, and that may cost more than any service in the reports.
+
+    Only the priorities say how much a tracked object counts. A failed `acquire` costs all that `other` still serves.
+    """
+    demoted = Role.READY | Role.IMPAIRED
+    for router in unit.routers:
+        theirs, ours = director.roles.get(router, Role(0)), other.roles.get(router, Role(0))
+        if Role.DEGRADED in theirs and Role.DEGRADED not in ours:
+            return True
+        if demoted in theirs and Role.IMPAIRED not in ours and not unit.services <= other.failed:
+            return True
+    return False
+
+
 def is_successor(unit: Unit, director: Ability, other: Ability) -> bool:
     """Return whether `director` could take the unit from `other` now, with a gain and without a loss."""
-    is_ready = has_role(unit, director, Role.READY)
+    is_ready = has_role(unit, director, Role.READY) and not has_other_fault(unit, director, other)
     return is_ready and bool(find_gains(unit, other, director)) and is_no_worse(unit, director, other)
+
+
+def is_sound_master(unit: Unit, director: Ability, other: Ability) -> bool:
+    """Return whether `director` serves the unit, and only its services can be a reason for `other` to preempt it."""
+    is_sound = not has_role(unit, director, Role.IMPAIRED) and not has_other_fault(unit, director, other)
+    return is_sound and is_serving(unit, director)
 
 
 def find_doubts(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> frozenset[str]:
     """Return the services that work on a serving director, and fail or have begun to fail here."""
     doubts = set()
     for other in others.values():
-        if is_serving(unit, other) and not has_role(unit, other, Role.IMPAIRED):
+        if is_sound_master(unit, other, here):
             for service in unit.services:
                 ours = here.services.get(service)
                 if (ours in FAILED or ours is Health.CHANGING) and other.services.get(service) in WORKING:

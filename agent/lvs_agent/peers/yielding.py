@@ -134,8 +134,8 @@ def _find_rivals(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> di
     """Return the directors that this one should yield to by their reports, with the services that only they serve."""
     rivals = {}
     for name, other in others.items():
-        keeps = ability.is_serving(unit, other) and not ability.is_serving(unit, here)
-        if (keeps and not ability.has_role(unit, other, Role.IMPAIRED)) or ability.is_successor(unit, other, here):
+        keeps = ability.is_sound_master(unit, other, here) and not ability.is_serving(unit, here)
+        if keeps or ability.is_successor(unit, other, here):
             gains = ability.find_gains(unit, here, other)
             if gains:
                 rivals[name] = gains
@@ -212,5 +212,7 @@ def _find_release_delay(
 
 
 def _is_awaited(unit: Unit, here: Ability, master: Ability) -> bool:
-    """Return whether a master yields, and this director is the better one."""
+    """Return whether a master has a fault of another kind, or yields while this director is the better one."""
+    if ability.has_other_fault(unit, master, here):
+        return True
     return ability.has_role(unit, master, Role.YIELDING) and ability.is_successor(unit, here, master)

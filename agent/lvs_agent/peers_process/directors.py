@@ -98,6 +98,7 @@ class Directors:
         self.fetches: set[tuple[str, int]] = set()
         """During a stop: the directors that have fetched the connections, with the number of the request."""
         self._states: Mapping[str, str] = {}
+        self._degraded = messages.Degraded()
         self._silent: set[str] = set()
         self._failed_masters: set[str] = set()
         self._sequence = 0
@@ -167,6 +168,11 @@ class Directors:
         """Take the operator's mastership requests: a director that stands by gives its clients away."""
         self.sharing.requests = requests
         self.sharing.request_update()
+
+    def on_degraded(self, degraded: messages.Degraded) -> None:
+        """Take the faults of this director that its checks do not show."""
+        self._degraded = degraded
+        self.comparison.request_update()
 
     def on_settled(self, *, settled: bool) -> None:
         """Take the checker's answer whether every check has a result."""
@@ -298,6 +304,10 @@ class Directors:
             role |= Role.IMPAIRED
         elif not (stands_by or self.handover.gate.is_closed or self.reach.gives_way):
             role |= Role.READY
+        if instance in self._degraded.demoted:
+            role |= Role.IMPAIRED
+        if instance in self._degraded.tracking:
+            role |= Role.DEGRADED
         return role
 
     def _on_compared(self) -> None:

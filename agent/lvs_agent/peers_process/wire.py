@@ -183,10 +183,11 @@ _SHARE = {
 _MOST_ENTRIES = vol.Length(max=MAX_IDS * (ID_LENGTH + 1))
 _ABILITY = {
     vol.Required("services"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[a-z])*\Z")),
-    vol.Required("roles"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH + 1}}})*\Z")),
+    vol.Required("roles"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[0-9a-v])*\Z")),
 }
 """Each entry is an id and one character, so that thousands of services fit into a message."""
 _TRIAL = {vol.Required("unit"): _TEXT, vol.Required("number"): _COUNT, vol.Required("services"): [_TEXT]}
+_DIGITS = "0123456789abcdefghijklmnopqrstuv"
 _HEALTH = {health.value: health for health in Health}
 _SCHEMA = vol.Schema(
     {
@@ -269,14 +270,14 @@ def _split_entries(text: str) -> dict[str, str]:
 def _decode_ability(services: str, roles: str) -> Ability:
     return Ability(
         {service: _HEALTH.get(letter, Health.UNKNOWN) for service, letter in _split_entries(services).items()},
-        {router: Role(int(digit, 16)) for router, digit in _split_entries(roles).items()},
+        {router: Role(int(digit, 32)) for router, digit in _split_entries(roles).items()},
     )
 
 
 def _encode_ability(ability: Ability) -> dict[str, str]:
     return {
         "services": "".join(service + health.value for service, health in ability.services.items()),
-        "roles": "".join(f"{router}{role.value:x}" for router, role in ability.roles.items()),
+        "roles": "".join(router + _DIGITS[role.value] for router, role in ability.roles.items()),
     }
 
 

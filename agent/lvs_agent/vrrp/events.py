@@ -90,7 +90,12 @@ class PlannedTakeOver:
 
 @dataclass(frozen=True)
 class PlannedStandBy:
-    """Operator request: give the mastership to another router and use the lowest priority until PlannedEnd."""
+    """Operator request: give the mastership to another router and use the lowest priority until PlannedEnd.
+
+    `offers`: False for a master that has just found no successor, and only takes that priority.
+    """
+
+    offers: bool = True
 
 
 @dataclass(frozen=True)

@@ -111,8 +111,8 @@ def _master_take_over(router: Router, _event: PlannedTakeOver, now: float) -> St
 # Standby
 
 
-def _master_stand_by(router: Router, _event: PlannedStandBy, now: float) -> Step:
-    if router.farewells is not None:
+def _master_stand_by(router: Router, event: PlannedStandBy, now: float) -> Step:
+    if router.farewells is not None or not event.offers:
         return replace(router, planned=STANDBY, priority=STANDBY), ()
     return _yield(replace(router, planned=STANDBY, priority=STANDBY), now)
 

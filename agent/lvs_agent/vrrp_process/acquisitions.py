@@ -20,11 +20,10 @@ from ..notify.job import NOT_STARTED, TIMED_OUT, Job, describe_failure
 from ..problem import Finding, make_finding
 from ..vrrp import acquisition as machine
 from ..vrrp.acquisition import Acquisition, Effect, Event
-from ..vrrp.events import PlannedEnd, PlannedStandBy
+from ..vrrp.events import PlannedStandBy
 from ..vrrp.machine import FAREWELL_TIME
-from ..vrrp.planned import STANDBY
 from ..vrrp.router import OWNER, State
-from .last_resort import CHECK_INTERVAL, FIRST_OFFER
+from .last_resort import CHECK_INTERVAL, FIRST_OFFER, find_end_of_offer, may_offer
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types
@@ -37,6 +36,8 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
+USUAL_TIME = 2.0
+"""Seconds after a takeover from which an attempt that still runs is a problem."""
 _SUBJECT = "acquisitions"
 _IDENT = "\0acquire "
 _RESULTS = {0: Event.SUCCEEDED, 1: Event.DENIED}
@@ -88,6 +89,8 @@ class _Subject:
     runs: int = 0
     """How often `acquire` was started."""
     is_offer_due: bool = False
+    has_succeeded: bool = False
+    """With these commands and VIPs. Before that, a `verify` that precedes `acquire` is expected to fail."""
 
     @property
     def fingerprint(self) -> int:
@@ -154,6 +157,7 @@ class Acquisitions:
             subject.acquisition, subject.errors = record.acquisition, record.errors
             if record.fingerprint != subject.fingerprint:
                 subject.acquisition = replace(record.acquisition, is_verified=False)
+            subject.has_succeeded = subject.acquisition.is_verified
         if router.router.state is State.MASTER:
             self._step(subject, Event.BECAME_MASTER)
 
@@ -177,6 +181,8 @@ class Acquisitions:
         if subject is None:
             return
         if router.router.state is State.MASTER:
+            if not (resumed or subject.acquisition.is_demoted):
+                subject.errors.clear()  # of an earlier term
             self._step(subject, Event.RESUMED if resumed else Event.BECAME_MASTER)
         elif before in (State.MASTER, State.INIT):  # the previous process may have been master
             self._step(subject, Event.LEFT_MASTER)
@@ -219,6 +225,7 @@ class Acquisitions:
         before = subject.acquisition
         after, effects = machine.step(before, event, subject.commands.settings, self._loop.now())
         subject.acquisition = after
+        subject.has_succeeded |= after.is_verified
         self._loop.wake(("acquire", subject), after.wake_at, lambda _now: self._step(subject, Event.TIMER))
         if after.state is machine.State.ACQUIRED and before.state in _ATTEMPTING:
             log.info("(%s) has acquired its addresses", subject.name)
@@ -268,7 +275,7 @@ class Acquisitions:
     def _offer(self, subject: _Subject, now: float) -> None:
         subject.is_offer_due = False
         group = self._list_members(subject.name)
-        is_free = all(one.router.state is State.MASTER and one.router.planned is None for one in group)
+        is_free = may_offer([one.router for one in group], is_requested=self._ports.is_requested(subject.name))
         if is_free and subject.router in self.demoted:
             self._offering.update(group)
             self._ports.deliver(subject.name, PlannedStandBy())
@@ -280,8 +287,9 @@ class Acquisitions:
         for name, one in list(self._ports.routers.items()):
             if one in self._offering and all(member.router.farewells is None for member in self._list_members(name)):
                 self._offering.discard(one)
-                if one.router.planned == STANDBY and not self._ports.is_requested(name):
-                    self._ports.deliver(name, PlannedEnd(waiting=True))
+                end = find_end_of_offer([one.router], is_requested=self._ports.is_requested(name))
+                if end is not None:
+                    self._ports.deliver(name, end)
         self._loop.wake("offers", now + CHECK_INTERVAL if self._offering else None, self._finish_offers)
 
     def _list_members(self, name: str) -> list[VirtualRouter]:
@@ -341,15 +349,25 @@ class Acquisitions:
             elif acquisition.failures and acquisition.is_verified:
                 text = f"({name}) cannot tell whether its VIPs still lead here ({errors}); it stays MASTER"
                 yield make_finding("acquire-unverified", name, text)
-            elif acquisition.failures or is_demoted or _has_failed_acquire(subject):
+            elif acquisition.failures or is_demoted or _has_failed_command(subject):
                 text = f"({name}) is MASTER and has not acquired its VIPs ({errors}); it tries again"
                 yield make_finding("acquire-failed", name, text + (", and yields to any other" if is_demoted else ""))
+            elif _is_attempting(subject) and self._loop.now() - subject.router.router.since > USUAL_TIME:
+                text = (
+                    f"({name}) is MASTER, and clients may not reach its VIPs before its acquire command has succeeded"
+                )
+                yield make_finding("acquire-unverified", name, text)
 
 
-def _has_failed_acquire(subject: _Subject) -> bool:
-    """Whether `acquire` has failed and `verify`, which may hang as well, still runs."""
-    acquisition = subject.acquisition
-    return acquisition.state is machine.State.VERIFYING and not acquisition.is_verified and "acquire" in subject.errors
+def _is_attempting(subject: _Subject) -> bool:
+    return subject.acquisition.state in (*_ATTEMPTING, machine.State.RESTARTING) and not subject.acquisition.is_verified
+
+
+def _has_failed_command(subject: _Subject) -> bool:
+    """Whether one command has failed, and the next one, which may hang, still runs."""
+    is_denied = subject.has_succeeded and "verify" in subject.errors
+    is_refused = subject.acquisition.state is machine.State.VERIFYING and "acquire" in subject.errors
+    return _is_attempting(subject) and (is_denied or is_refused)
 
 
 def _join_errors(subject: _Subject) -> str:

@@ -12,7 +12,7 @@ Single routers yield in the same way when the peers process has found a director
 from __future__ import annotations
 
 import logging
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc.messages import Yielding
@@ -37,6 +37,19 @@ OFFER_INTERVAL = 10.0
 DECISION_TTL = 10.0
 """Seconds for which a decision of the peers process holds, so that it ends when that process fails."""
 _NO_DECISION = Yielding({}, frozenset(), {})
+
+
+def may_offer(group: Sequence[Router], *, is_requested: bool) -> bool:
+    """Return whether a sync group can offer its addresses. In an operator's standby it is MASTER as the last one."""
+    allowed = (None, STANDBY) if is_requested else (None,)
+    return all(one.state is State.MASTER and one.farewells is None and one.planned in allowed for one in group)
+
+
+def find_end_of_offer(group: Sequence[Router], *, is_requested: bool) -> Event | None:
+    """Return the event that restores the priority from before an offer. One that nobody takes ends any standby."""
+    if not is_requested:
+        return PlannedEnd(waiting=True) if any(one.planned == STANDBY for one in group) else None
+    return PlannedStandBy(offers=False) if any(one.planned is None for one in group) else None
 
 
 class LastResort:
@@ -124,7 +137,8 @@ class LastResort:
 
     def _offer(self, name: str, one: VirtualRouter, now: float) -> None:
         group = [self._routers[member].router for member in self._members(name)]
-        if any(r.state is not State.MASTER or r.planned is not None or r.settings.priority == OWNER for r in group):
+        has_owner = any(router.settings.priority == OWNER for router in group)
+        if has_owner or not may_offer(group, is_requested=self._is_requested(name)):
             return
         longest = max(router.settings.advert_int for router in group)
         delay = 0.0 if name in self.decision.offers else FIRST_OFFER * longest  # that decision has a successor
@@ -139,5 +153,6 @@ class LastResort:
             return
         self._offering.discard(one)
         self._due[one] = now + OFFER_INTERVAL
-        if any(router.planned == STANDBY for router in group) and not self._is_requested(name):
-            self._deliver(name, PlannedEnd(waiting=True))
+        end = find_end_of_offer(group, is_requested=self._is_requested(name))
+        if end is not None:
+            self._deliver(name, end)

@@ -45,6 +45,7 @@ from ..vrrp.socket_io import Announcer
 from . import acquisitions, carry_over
 from .address_log import log_addresses
 from .continuity import Continuity, list_replacements
+from .degraded import find_degraded
 from .instance import VirtualRouter
 from .kernel_view import KernelView
 from .last_resort import LastResort
@@ -156,6 +157,7 @@ class Routers:
         self._resumed: Mapping[str, str] = {}
         self._routes_audit_at = 0.0
         self._is_report_due = False
+        self._degraded: messages.Degraded | None = None
 
     @property
     def links(self) -> link.Links:
@@ -416,6 +418,8 @@ class Routers:
         """Pass the priority and then the faults that result from tracking and the interface to the state machine."""
         name = router.plan.name
         priority, faults = self._effective(router)
+        if router.plan.settings.linked:
+            self.loop.wake("degraded", self.loop.now(), self._report_degraded)
         if priority != router.router.own:
             log.info(events.VRRP_PRIORITY, name, router.router.own, priority)
             self._deliver(name, PriorityChanged(priority))
@@ -624,6 +628,12 @@ class Routers:
         self._is_report_due = False
         states = {name: router.router.state.value for name, router in self.routers.items()}
         self.send_to_parent(messages.States({**states, **self.sysctls.report}))
+
+    def _report_degraded(self, _now: float) -> None:
+        degraded = find_degraded(self.routers, self.tracking.verdicts, self.acquisitions.demoted)
+        if degraded != self._degraded:
+            self._degraded = degraded
+            self.send_to_parent(degraded)
 
     # notifications
 

@@ -139,7 +139,7 @@ CODES = (
         "acquire-unverified",
         WARNING,
         Source.AGENT,
-        "The `verify` command of a master succeeded before, and now cannot tell where the VIPs lead.",
+        "A master cannot tell where its VIPs lead: `acquire` still runs, or `verify` no longer gets an answer.",
         "`lvs-agent status` shows the end of the output; a failover would probably fail too",
     ),
     Code(

@@ -86,7 +86,7 @@ def test_an_answer_to_an_earlier_request_does_not_count():
 
 def test_the_largest_report_fits_into_a_message_and_comes_back():
     services = {f"{number:010x}": list(Health)[number % len(Health)] for number in range(MAX_IDS - 16)}
-    roles = {f"{number:010x}": Role(number) for number in range(16)}
+    roles = {f"{number:010x}": Role(number) for number in range(32)}
     message = wire.Report(PeerState(), ability=Ability(services, roles))
     assert len(wire.encode(message)) < 0.75 * session.LONGEST
     assert wire.decode(wire.encode(message)) == message
