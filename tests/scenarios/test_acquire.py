@@ -375,3 +375,17 @@ def test_a_vip_that_a_restart_adds_is_no_critical_problem_while_it_is_acquired()
     d1.fault = "hang"
     cloud.run(5)
     assert d1.list_codes() == ["acquire-unverified"]
+
+
+def test_an_offer_keeps_the_standby_of_a_group_that_has_got_a_new_member():
+    cloud, d1, d2 = start(NOPREEMPT)
+    cloud.run(10)
+    d1.ask("standby")
+    cloud.run(5)
+    d1.reload(GROUP + d1.text + write_instance(200, "nopreempt", "W", 81))
+    d2.cut_power()
+    cloud.run(10)
+    d1.vrrp.last_resort.report("checker", "no ip_vs")
+    cloud.run(8)
+    d1.vrrp.last_resort.report("checker", "")
+    assert (cloud.run(1), d1.list_priorities()) == (["d1"], [1, 1])

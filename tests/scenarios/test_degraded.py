@@ -96,3 +96,11 @@ def test_an_offer_that_nobody_takes_does_not_end_a_standby():
     boot()
     site.wait(15.0)
     assert (site.list_answering(), site.routers["d1"].priority) == (["d2"], 1)
+
+
+def test_with_active_active_a_weight_moves_no_clients_and_so_keeps_none():
+    site = Site(shared=True)
+    degrade(site, "d2", "tracking")
+    faults.dead_back_end(site, "d1", "")
+    site.wait(BOUND)
+    assert site.list_answering() == ["d2"]

@@ -306,7 +306,8 @@ class Directors:
             role |= Role.READY
         if instance in self._degraded.demoted:
             role |= Role.IMPAIRED
-        if instance in self._degraded.tracking:
+        is_shared = any(one.instance == instance for one in self.cluster.plan.shared)  # shares ignore priorities
+        if instance in self._degraded.tracking and not is_shared:
             role |= Role.DEGRADED
         return role
 

@@ -126,6 +126,10 @@ class Mastership:
         longest = max((planned.longest_standby(routers[name].router) for name in chosen), default=0.0)
         self._await_switch(number, kind, chosen, now + longest + 1.0, now)
 
+    def has_request(self, name: str) -> bool:
+        """Return whether a request holds for an instance, or for another member of its sync group."""
+        return any(member in self.mastership_requests for member in self.ports.members(name))
+
     def status(self) -> dict[str, Request]:
         """JSON-able."""
         now = self.loop.now()

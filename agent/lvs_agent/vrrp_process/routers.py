@@ -129,7 +129,7 @@ class Routers:
             self.routers,
             lambda name: self.members.get(name, (name,)),
             self._deliver,
-            lambda name: name in self.mastership.mastership_requests,
+            self.mastership.has_request,
             self._ability_changed,
         )
         self.acquisitions = acquisitions.Acquisitions(
@@ -139,7 +139,7 @@ class Routers:
                 self.routers,
                 lambda name: self.members.get(name, (name,)),
                 self._deliver,
-                lambda name: name in self.mastership.mastership_requests,
+                self.mastership.has_request,
                 self._run,
                 self._on_demotion,
             ),
