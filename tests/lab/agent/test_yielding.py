@@ -5,9 +5,10 @@
 from __future__ import annotations
 
 import os
+import signal
 
 import pytest
-from netns import Host, bridge, plug
+from netns import Host, bridge, plug, wait
 from plain_directors import VIP, Segment, instance
 
 pytestmark = pytest.mark.netns(limit=120)
@@ -66,3 +67,21 @@ def test_lost_forwarding_and_a_cut_back_end_move_the_vip(segment) -> None:
     second.expect(lambda: segment.holders() == [first])
     assert "fail their checks from here" in explain(second)
     first.expect(lambda: not explain(first))
+
+
+def test_failed_tracking_with_a_weight_keeps_the_vip_away(segment) -> None:
+    segment.directors[0].expect(lambda: len(segment.holders()) == 1)
+    first, second = sorted(segment.directors, key=lambda director: not director.has(VIP))
+    value = second.folder / "value"
+    value.write_text("1")
+    text = second.conf.read_text().replace("nopreempt", "nopreempt\ntrack_file {\nF weight -20\n}")
+    second.conf.write_text(f"track_file F {{\nfile {value}\n}}\n{text}")
+    assert second.ask("reload")["ok"]
+    second.expect(lambda: "100 -> 80" in second.log())
+    killed = second.pid("peers")
+    os.kill(killed, signal.SIGKILL)
+    second.expect(lambda: second.status()["processes"]["peers"]["pid"] not in (killed, None, 0) and second.is_ready())
+    first.sysctl(**{FORWARDING: 0})
+    assert wait(lambda: segment.holders() != [first], 6) is None
+    value.write_text("0")
+    first.expect(lambda: segment.holders() == [second])
