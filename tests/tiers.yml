@@ -193,6 +193,7 @@ tiers:
   tests/lab/agent/test_reload_any_file.py: all
   tests/lab/agent/test_repeated_signals.py: all
   tests/lab/agent/test_restart_adverts.py: all
+  tests/lab/agent/test_yielding.py: {"*": ci, test_failed_tracking_*: all}
 
   tests/lab/beside_keepalived/test_differential.py: {test_table: all}
   tests/lab/beside_keepalived/test_parity.py: all
