@@ -12,9 +12,6 @@
   ignore_unreachable: true
   run_once: true
 
-- name: Check every director's configuration
-  lvs.cluster.cluster_check:
-    partial: true
-    without_facts: "{{ lvs_gathered.results | selectattr('msg', 'defined') | map(attribute='item') | list }}"
-  register: site_check
+- name: Read the descriptions with the facts
+  ansible.builtin.include_tasks: "{{ 'some_facts.yml' if lvs_gathered.results | selectattr('msg', 'defined') | list else 'read.yml' }}"
   run_once: true

@@ -11,6 +11,7 @@ import json
 import os
 import re
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -237,7 +238,9 @@ def test_upgrade_moves_the_vips_before_the_turn_of_the_master(site, oldest):
 @pytest.mark.parametrize("oldest", VERSIONS)
 def test_a_director_without_its_facts_is_skipped(site, oldest):
     site.oldest = oldest
-    site.set("a2", interface="{{ ansible_facts.eth0.device }}", stand_in_fault="dead")
+    site.set("a", interface="{{ ansible_facts.system | replace('Linux', 'eth0') }}")
+    site.set("a1", ansible_python_interpreter=sys.executable)  # for Ansible's module setup
+    site.set("a2", stand_in_fault="dead")
     assert site.play("verify") == 0
     assert "verdict on a1 b1 b2" in site.output
     site.set("a", port=81)
