@@ -4,10 +4,10 @@
 
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 PACKAGES = -p lvs_agent -p testrun -p ansible_collections.lvs.cluster.plugins
-SCRIPTS = tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
+SCRIPTS = tools/build-deb tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
 KERNEL_TESTS = $(patsubst %,tests/lab/%.py,ipvs/test_ipvs_kernel ipvs/test_ipvs_sync vrrp/test_vrrp_features vrrp/test_vrrp_vmac vrrp/test_vrrp_devices)
 
-.PHONY: help demo probe test test-all unit coverage lint mypy sanity conformance parity differential interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo probe test test-all unit coverage lint mypy sanity conformance parity differential interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs deb setup lab-up lab-down lab-shell clean build/lvs-agent
 
 help:                  # this list
 	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
@@ -119,6 +119,9 @@ release-check: setup   # all that a release has to pass, with times: sanity on t
 docs:                  # the documentation site, in build/docs; warnings are errors
 	@tools/setup venv
 	@tools/docs
+
+deb:                   # the Debian packages of the agent, in build/ (docs/howto/install.md)
+	@tools/build-deb
 
 setup:                 # packages, Python environments and disk images for the tests
 	@tools/setup

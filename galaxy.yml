@@ -24,6 +24,7 @@ build_ignore:
   - .ansible-lint
   - .cache
   - .ci
+  - .dockerignore
   - .git
   - .github
   - .gitignore
@@ -37,7 +38,9 @@ build_ignore:
   - build
   - changelogs/.plugin-cache.yaml
   - conftest.py
+  - Containerfile
   - Makefile
+  - packages
   - pyproject.toml
   - requirements-dev.txt
   - requirements-test.txt

@@ -86,6 +86,13 @@ parts:
     lane: alone
     setup: [patroni]
     prints_measurements: true
+  packages:
+    title: the Debian packages on whole hosts, and the container image
+    paths: [tests/lab/packages]
+    lane: alone
+    needs: [hosts]
+    setup: [image, deb, container]
+    prints_measurements: true
   plays:
     title: every method and the manual's pages on whole hosts
     paths: [tests/lab/plays]
@@ -268,6 +275,7 @@ tiers:
   tests/lab/monitoring: all
   tests/lab/neutron: all
   tests/lab/patroni: all
+  tests/lab/packages: all
   tests/lab/plays: all
   tests/lab/pools: all
   tests/lab/safe: all

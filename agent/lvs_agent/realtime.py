@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
+CAP_IPC_LOCK = 14
+
 RT_PRIORITY = 10
 """The default SCHED_FIFO priority: above all normal processes, below the kernel's own threads."""
 
@@ -78,10 +80,19 @@ def apply_configured(process: plan_process.Process, before: plan_process.Process
 
 
 def _lock() -> str:
+    limit = resource.getrlimit(resource.RLIMIT_MEMLOCK)[0]
+    if limit != resource.RLIM_INFINITY and not _may_exceed_lock_limit():  # later allocations would fail at the limit
+        return f"not locked: it is limited to {limit // 1024} kB without CAP_IPC_LOCK"
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.mlockall(1 | 2 | 4) == 0:  # MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT
         return "locked"
     return f"not locked: {os.strerror(ctypes.get_errno())}"
+
+
+def _may_exceed_lock_limit() -> bool:
+    with open("/proc/self/status", encoding="ascii", errors="replace") as file:
+        effective = next(line.split()[1] for line in file if line.startswith("CapEff:"))
+    return bool(int(effective, 16) >> CAP_IPC_LOCK & 1)
 
 
 def _unlock() -> str:

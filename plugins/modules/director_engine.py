@@ -85,13 +85,23 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 
 
+def plan_restore(units: dict[str, commands.Unit], *, check_mode: bool) -> tuple[commands.Command, ...]:
+    """The commands that enable and start what ran before: keepalived, or the agent of the Debian package."""
+    orders: list[commands.Command] = []
+    for engine, name in commands.ENGINES.items():
+        unit, was = units[engine], original_state.service(name)
+        if check_mode:  # in a normal run, an earlier task would have stopped it
+            unit = unit._replace(active="inactive", enabled="disabled")
+        if was:
+            orders += commands.restore_commands(unit, was.enabled, was.ran, engine)
+    return tuple(orders)
+
+
 def orders_for(module: AnsibleModule, units: dict[str, commands.Unit]) -> tuple[commands.Command, ...]:
     """The arguments of the systemctl commands to run."""
     options, was = module.params, original_state.service()
     if options["state"] == "restored":
-        # In a normal run, an earlier task would have stopped it.
-        rests = units["keepalived"]._replace(active="inactive", enabled="disabled")
-        return commands.restore_commands(rests if module.check_mode else units["keepalived"], *was) if was else ()
+        return plan_restore(units, check_mode=module.check_mode)
     if options["state"] == "absent":
         mine = {name: unit for name, unit in units.items() if was or name != "keepalived"}
         return commands.plan_commands(mine, None, reload=False, restart=False)
@@ -125,10 +135,10 @@ def main() -> None:
         changed = bool(orders) or (state == "restored" and original_state.service() is not None)
         if not module.check_mode:
             if orders and state == "present":
-                original_state.remember_service(original_state.Service.of(units["keepalived"]))
+                original_state.remember_services(units)
             systemd_io.carry_out(module.run_command, orders)
             if changed and state == "restored":
-                original_state.forget(original_state.KEEPALIVED)
+                original_state.forget_services()
     except (OSError, systemd_io.ServiceError, commands.UnitError) as error:
         module.fail_json(msg=validate.without_secrets(str(error)))
     command_lines = [" ".join(order) for order in orders]

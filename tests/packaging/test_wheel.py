@@ -127,3 +127,11 @@ def test_ansible_in_the_same_environment_finds_no_part_of_a_collection(environme
     (installed,) = environment.glob("venv/lib/*/site-packages")
     packages = {path.name for path in installed.iterdir() if path.suffix != ".dist-info"}
     assert packages == {"lvs_agent", "pyroute2", "jeepney", "voluptuous", "h2", "hpack", "hyperframe", "dns"}
+
+
+def test_the_unit_runs_this_installation(environment):
+    program = environment / "venv" / "bin" / "lvs-agent"
+    unit = subprocess.check_output([program, "unit", "my 100%.conf"], cwd=environment, env={}, text=True)
+    (start,) = (line for line in unit.splitlines() if line.startswith("ExecStart="))
+    assert start.startswith(f"ExecStart={program} run -n ")
+    assert start.endswith(f' -f "{environment}/my 100%%.conf"')

@@ -71,6 +71,7 @@ GROUPS: dict[str, dict[str, Command]] = {
             "cli.operate", "reload", "", "run the installed version, without an interruption.", shared=True
         ),
         "release": Command("cli.release", "main", "FILE", "remove the VIPs that a killed agent left behind."),
+        "unit": Command("cli.unit", "main", "[FILE]", "print a systemd unit for this installation."),
     },
     "Help": {
         "man": Command("cli.manual", "man", "", "print the man page."),

@@ -112,7 +112,7 @@ def install(revision: Revision, *, restart: bool = False, check: Callable[[], No
 
 def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[commands.Command]) -> None:
     if revision.keepalived is None:
-        original_state.remember_service(original_state.Service.of(director.units["keepalived"]))
+        original_state.remember_services(director.units)
     starts = any(order[0] in ("start", "restart") for order in orders)
     had_services = bool(ipvs_table.servers_by_service(read_text(IP_VS)))
     if starts:
@@ -121,7 +121,7 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
     if revision.keepalived is not None and original_state.service() is not None:
         unit = systemd_io.read_units(run_tool)["keepalived"]
         systemd_io.carry_out(run_tool, commands.restore_commands(unit, *revision.keepalived))
-        original_state.forget(original_state.KEEPALIVED)
+        original_state.forget_services()
     if starts and (director.engine or had_services):  # otherwise there is no earlier table to compare with
         time.sleep(START_DELAY)
 

@@ -16,6 +16,7 @@ import urllib.parse
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..engine.layout import PACKAGED_TOP
 from . import file_io
 
 if TYPE_CHECKING:
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
 
 FOLDER = "/var/lib/lvs-cluster/before"
 KEEPALIVED = "keepalived.service"
+PACKAGED_AGENT = "lvs-agent.service"
 
 
 class File(NamedTuple):
@@ -90,30 +92,39 @@ def write_file_state(path: str, state: File) -> None:
 
 
 class Service(NamedTuple):
-    """Whether keepalived was enabled, and whether it was running."""
+    """Whether a service was enabled, and whether it was running."""
 
     enabled: bool
     ran: bool
 
     @classmethod
     def of(cls, unit: Unit) -> Service:
-        """The state of keepalived's unit in systemd."""
+        """The state of a unit in systemd."""
         return cls(unit.enabled == "enabled", unit.runs)
 
 
-def service() -> Service | None:
-    """The saved state of keepalived. None if this collection has never changed a service."""
-    saved = _read(KEEPALIVED)
+def service(name: str = KEEPALIVED) -> Service | None:
+    """The saved state of a service. None if this collection has never changed it."""
+    saved = _read(name)
     return None if saved is None else Service(**saved)
 
 
-def remember_service(was: Service) -> bool:
-    """Save the state of keepalived, unless an earlier one is already saved. Returns whether it was saved."""
-    return _save(KEEPALIVED, was._asdict())
+def remember_services(units: Mapping[str, Unit]) -> None:
+    """Save the state of keepalived and of the Debian package's agent, unless it is saved already. units: by engine."""
+    is_first = _save(KEEPALIVED, Service.of(units["keepalived"])._asdict())
+    if is_first and os.path.isdir(PACKAGED_TOP):
+        _save(PACKAGED_AGENT, Service.of(units["agent"])._asdict())
+
+
+def forget_services() -> None:
+    """Delete the saved states of the services."""
+    for name in (PACKAGED_AGENT, KEEPALIVED):
+        if service(name) is not None:
+            forget(name)
 
 
 def forget(name: str) -> None:
-    """Delete a saved state. name: the path of a file, or KEEPALIVED."""
+    """Delete a saved state. name: the path of a file, or that of a unit."""
     os.unlink(_place(name))
     for folder in (FOLDER, os.path.dirname(FOLDER)):
         if not os.listdir(folder):

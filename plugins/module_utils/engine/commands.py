@@ -97,9 +97,9 @@ def switch_back_script(engine: str, previous: str | None) -> list[str]:
     return [*lines, *([f"systemctl enable {ENGINES[previous]} || :"] if previous else [])]
 
 
-def restore_commands(unit: Unit, enabled: bool, ran: bool) -> tuple[Command, ...]:
-    """The arguments for systemctl that enable and start keepalived again, if it was enabled and running before."""
+def restore_commands(unit: Unit, enabled: bool, ran: bool, engine: str = "keepalived") -> tuple[Command, ...]:
+    """The arguments for systemctl that enable and start an engine again, if it was enabled and running before."""
     if not unit.exists:
         return ()
-    enable = [("enable", ENGINES["keepalived"])] if enabled and unit.enabled != "enabled" else []
-    return (*enable, *([("start", ENGINES["keepalived"])] if ran and not unit.runs else []))
+    enable = [("enable", ENGINES[engine])] if enabled and unit.enabled != "enabled" else []
+    return (*enable, *([("start", ENGINES[engine])] if ran and not unit.runs else []))

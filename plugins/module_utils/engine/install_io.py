@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Installs and removes versions of the agent on a director. It is the only file with side effects in this directory."""
+"""Installs and removes versions of the agent on a director."""
 
 from __future__ import annotations
 
@@ -63,8 +63,12 @@ def read_installed_digest() -> str | None:
         name = os.path.basename(os.readlink(layout.CURRENT))
     except OSError:
         return None
-    compiled = f"{layout.version_directory(name)}/__pycache__/__main__.{interpreter().tag}.pyc"
-    return name if os.path.isfile(compiled) else None
+    return name if is_compiled(layout.version_directory(name)) else None
+
+
+def is_compiled(directory: str) -> bool:
+    """Whether a version is compiled for the Python that runs the agent."""
+    return os.path.isfile(f"{directory}/__pycache__/__main__.{interpreter().tag}.pyc")
 
 
 def content(path: str) -> str | None:
@@ -134,7 +138,7 @@ def differing(files: dict[str, str]) -> list[dict[str, str]]:
 def unpack(archive: str, digest: str) -> None:
     """Unpack and compile a version next to the others. Raises PackageError if the archive has another digest.
 
-    archive: the path of its gzip. The directory gets its final name only when it is complete and on the disk.
+    archive: the path of its gzip.
     """
     try:
         with gzip.open(archive) as file:
@@ -144,26 +148,48 @@ def unpack(archive: str, digest: str) -> None:
     actual = hashlib.sha256(data).hexdigest()
     if not actual.startswith(digest):
         raise PackageError(f"the archive arrived damaged: its digest is {actual}, not {digest}")
-    os.makedirs(layout.TOP, exist_ok=True)
-    os.chmod(layout.TOP, 0o755)  # noqa: S103 - all users can read programs, whatever the umask
-    place = tempfile.mkdtemp(dir=layout.TOP, prefix=".new-")
+    write_version(data, layout.version_directory(digest), layout.step_program(interpreter().path, digest))
+    _copy_packaged_versions()
+
+
+def write_version(archive: bytes, directory: str, step_program: str = "") -> None:
+    """Unpack and compile an archive. The directory gets its name only when it is complete and on the disk."""
+    top = os.path.dirname(directory)
+    os.makedirs(top, exist_ok=True)
+    os.chmod(top, 0o755)  # noqa: S103 - all users can read programs, whatever the umask
+    place = tempfile.mkdtemp(dir=top, prefix=".new-")
     try:
-        with zipfile.ZipFile(io.BytesIO(data)) as opened:
+        with zipfile.ZipFile(io.BytesIO(archive)) as opened:
             opened.extractall(place)
-        _compile(place, layout.version_directory(digest))
+        compile_files(place, directory)
         for folder, _folders, files in os.walk(place):
             os.chmod(folder, 0o755)  # noqa: S103
             for name in files:
                 os.chmod(os.path.join(folder, name), 0o644)
-        with open(f"{place}/{layout.STEP_PROGRAM}", "w", encoding="utf-8") as program:
-            program.write(layout.step_program(interpreter().path, digest))
-            os.fchmod(program.fileno(), 0o755)
+        if step_program:
+            with open(f"{place}/{layout.STEP_PROGRAM}", "w", encoding="utf-8") as program:
+                program.write(step_program)
+                os.fchmod(program.fileno(), 0o755)
         _sync_file_system(place)
-        shutil.rmtree(layout.version_directory(digest), ignore_errors=True)
-        os.rename(place, layout.version_directory(digest))
+        shutil.rmtree(directory, ignore_errors=True)
+        os.rename(place, directory)
     except BaseException:
         shutil.rmtree(place, ignore_errors=True)
         raise
+
+
+def _copy_packaged_versions() -> None:
+    """Copy the Debian package's versions before the first play takes over, so that its change can be reverted."""
+    if os.path.lexists(layout.CURRENT):
+        return
+    for source in glob.glob(f"{layout.PACKAGED_TOP}/*"):
+        directory = layout.version_directory(os.path.basename(source))
+        if os.path.islink(source) or os.path.exists(directory):
+            continue
+        place = tempfile.mkdtemp(dir=layout.TOP, prefix=".new-")
+        shutil.copytree(source, place, dirs_exist_ok=True)
+        _sync_file_system(place)
+        os.rename(place, directory)
 
 
 def _sync_file_system(folder: str) -> None:
@@ -175,7 +201,7 @@ def _sync_file_system(folder: str) -> None:
         raise PackageError(f"the agent could not be written to disk: {done.stdout.decode(errors='replace').strip()}")
 
 
-def _compile(place: str, later: str) -> None:
+def compile_files(place: str, later: str) -> None:
     """Compile the files in `place` with the Python that will run them. `later` is their final directory.
 
     The files of a version never change. They are therefore compiled as unchecked, so that Python does not check them at
@@ -194,11 +220,16 @@ def _compile(place: str, later: str) -> None:
 
 def switch(digest: str) -> None:
     """Make `digest` the version that the next start uses, in one atomic step."""
-    temporary = f"{layout.TOP}/.current"
+    link_current(layout.TOP, digest)
+
+
+def link_current(top: str, digest: str) -> None:
+    """Point the link `current` of a directory of versions to one of them, in one atomic step."""
+    temporary = f"{top}/.current"
     if os.path.lexists(temporary):
         os.unlink(temporary)
     os.symlink(digest, temporary)
-    os.replace(temporary, layout.CURRENT)
+    os.replace(temporary, f"{top}/current")
 
 
 def prune(current: str, previous: str | None) -> list[str]:

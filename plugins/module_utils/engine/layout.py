@@ -45,6 +45,8 @@ KeyringMode=private
 
 TOP = "/usr/local/lib/lvs-agent"
 CURRENT = f"{TOP}/current"
+PACKAGED_TOP = "/usr/lib/lvs-agent"
+"""The same as TOP, for the Debian package."""
 LAUNCHER = "/usr/local/sbin/lvs-agent"
 COMMAND = "/usr/local/sbin/keepalived"
 """The command `keepalived` for exporters and scripts, on hosts where keepalived is not installed."""
@@ -115,7 +117,7 @@ exec {LAUNCHER} keepalived "$@"
 """
 
 
-def bus_policy() -> str:
+def bus_policy(note: str = "Written by the Ansible collection lvs.cluster; changes here are lost. ") -> str:
     """The D-Bus policy for keepalived's name on the system bus. Only root can own it and call methods; all users can
     read."""
     name = "org.keepalived.Vrrp1"
@@ -126,7 +128,7 @@ def bus_policy() -> str:
     return f"""\
 <!DOCTYPE busconfig PUBLIC "-//freedesktop//DTD D-BUS Bus Configuration 1.0//EN"
  "http://www.freedesktop.org/standards/dbus/1.0/busconfig.dtd">
-<!-- Written by the Ansible collection lvs.cluster; changes here are lost. For enable_dbus of keepalived.conf. -->
+<!-- {note}For enable_dbus of keepalived.conf. -->
 <busconfig>
   <policy user="root">
     <allow own="{name}"/>
@@ -139,11 +141,17 @@ def bus_policy() -> str:
 
 
 def unit(config_file: str) -> str:
-    """The systemd unit. It does not restart the agent after exit statuses 2 and 6 (configuration refused or missing),
-    because another start would not help."""
+    """The systemd unit that the roles write."""
+    note = (
+        f"Written by the Ansible collection lvs.cluster; changes here are lost (systemctl edit {SERVICE} keeps yours)"
+    )
+    return f"# {note}.\n{format_agent_unit(LAUNCHER, config_file)}"
+
+
+def format_agent_unit(program: str, config_file: str) -> str:
+    """Return lvs-agent.service. program: the command `lvs-agent`, escaped for a unit."""
     file = argument(config_file)
     return f"""\
-# Written by the Ansible collection lvs.cluster; changes here are lost (systemctl edit {SERVICE} keeps yours).
 [Unit]
 Description=LVS director (lvs-agent)
 Wants=network-online.target
@@ -152,16 +160,26 @@ After=network-online.target systemd-modules-load.service systemd-sysctl.service
 # unit, systemd drops the conflict, but versions before 243 find the alias and its drop-ins only through this line.
 Conflicts=keepalived.service
 
+{format_service(f"{program} run -n {service_options.ARGUMENTS} -f {file}", f"{program} release {file}")}"""
+
+
+def format_service(start: str, release: str) -> str:
+    """Return the sections [Service] and [Install] of a unit with these commands.
+
+    It does not restart the agent after exit statuses 2 and 6 (configuration refused or missing), because another start
+    would not help.
+    """
+    return f"""\
 [Service]
 Type=notify
 # The options of keepalived's own service go on counting.
 Environment={" ".join(f"{name}=" for name in service_options.FILES.values())}
 {service_options.ENVIRONMENT}
-ExecStart={LAUNCHER} run -n {service_options.ARGUMENTS} -f {file}
+ExecStart={start}
 ExecReload=/bin/kill -HUP $MAINPID
 # After a hard death nothing may stay on a host that no longer advertises; children that still serve see to that
 # themselves, or are succeeded by the next start within 10 s.
-ExecStopPost=-{LAUNCHER} release {file}
+ExecStopPost=-{release}
 KillMode=process
 TimeoutStopSec=30
 Restart=on-failure

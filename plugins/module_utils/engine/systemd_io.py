@@ -120,8 +120,8 @@ def is_outdated(answer: Response | None) -> bool:
     restart."""
     if not answer or not answer.get("ok"):
         return False
-    program = answer["status"].get("program")
-    return os.path.islink(layout.CURRENT) and program != os.path.realpath(layout.CURRENT)
+    version = os.path.basename(answer["status"].get("program", ""))  # the Debian package has it in another directory
+    return os.path.islink(layout.CURRENT) and version != os.path.basename(os.path.realpath(layout.CURRENT))
 
 
 def _reload_agent(run: Run) -> None:

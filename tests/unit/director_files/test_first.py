@@ -8,6 +8,9 @@ import os
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.commands import Unit
+
+STOPPED = Unit("loaded", "inactive", "disabled")
 
 
 @pytest.fixture
@@ -77,9 +80,18 @@ def test_a_folder_with_somebody_else_s_files_stays(etc):
 
 def test_how_keepalived_was(etc):
     assert original_state.service() is None
-    assert original_state.remember_service(original_state.Service(enabled=True, ran=False))
-    assert not original_state.remember_service(original_state.Service(enabled=False, ran=True))
+    original_state.remember_services({"keepalived": Unit("loaded", "inactive", "enabled"), "agent": STOPPED})
+    original_state.remember_services({"keepalived": Unit("loaded", "active", "disabled"), "agent": STOPPED})
     assert original_state.service() == original_state.Service(enabled=True, ran=False)
-    original_state.forget(original_state.KEEPALIVED)
+    original_state.forget_services()
     assert original_state.service() is None
+    assert not (etc.parent / "lib" / "before").exists()
+
+
+def test_only_the_packaged_agent_from_before_the_first_play_is_saved(etc, monkeypatch):
+    monkeypatch.setattr(original_state, "PACKAGED_TOP", str(etc.parent))
+    original_state.remember_services({"keepalived": STOPPED, "agent": STOPPED})
+    original_state.remember_services({"keepalived": STOPPED, "agent": Unit("loaded", "active", "enabled")})
+    assert original_state.service(original_state.PACKAGED_AGENT) == original_state.Service(enabled=False, ran=False)
+    original_state.forget_services()
     assert not (etc.parent / "lib" / "before").exists()

@@ -1,0 +1,48 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Debian packages as files. tests/lab/packages installs them."""
+
+from __future__ import annotations
+
+import gzip
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+
+pytestmark = pytest.mark.needs("apt")
+
+
+def build(directory):
+    return subprocess.check_output([ROOT / "tools/build-deb", "--out", directory], text=True).split()
+
+
+@pytest.fixture(scope="module")
+def tree(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("tree")
+    for package in build(tmp_path_factory.mktemp("built")):
+        subprocess.run(["dpkg-deb", "--extract", package, directory], check=True)
+    return directory
+
+
+def test_the_units_run_programs_of_the_packages(tree):
+    units = list(tree.glob("lib/systemd/system/*"))
+    assert {unit.name for unit in units} == {"lvs-agent.service", "keepalived.service"}
+    lines = [line for unit in units for line in unit.read_text().splitlines()]
+    programs = {line.split("=")[1].split()[0].lstrip("-/") for line in lines if line.startswith("ExecSt")}
+    assert {(tree / program).resolve() for program in programs} == {tree / "usr/bin/lvs-agent"}
+
+
+def test_the_archive_has_the_code_of_the_installation(tree):
+    script = "from ansible_collections.lvs.cluster.plugins.module_utils.engine.debian_io import ARCHIVE; print(ARCHIVE)"
+    archive = "/usr/share/lvs-agent/lvs-agent.zip"
+    environment = {"PYTHONPATH": f"{tree}{archive}"}
+    assert subprocess.check_output([sys.executable, "-S", "-c", script], env=environment, text=True).strip() == archive
+
+
+def test_it_has_the_man_page_and_the_completion(tree):
+    assert b".SS status" in gzip.decompress((tree / "usr/share/man/man8/keepalived.8.gz").read_bytes())
+    assert "complete -o default" in (tree / "usr/share/bash-completion/completions/lvs-agent").read_text()
