@@ -2,15 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What playbooks/site.yml costs on the demo's four hosts: a first play, an unchanged one, one with a changed weight.
 
-    play_guests.py [CHECKOUT...]     this checkout unless others are named; `stock` plays stock_modules.yml
+    play_guests.py [--no-probe] [--rounds N] [CHECKOUT...]
 
-Each checkout gets new hosts, with systemd and sshd. The controller and the hosts share this machine's processors.
+It takes this checkout unless others are named; `stock` plays stock_modules.yml. Each checkout gets hosts of its own, with
+systemd and sshd, and the checkouts take turns at each play. The controller and the hosts share this machine's CPUs.
 """
 
 from __future__ import annotations
 
+import argparse
+import contextlib
 import json
 import os
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -24,7 +28,7 @@ from cluster import Cluster  # noqa: E402
 from pages import changes  # noqa: E402
 
 
-def play(cluster: Cluster, checkout: Path, weight: int) -> tuple[str, ...]:
+def play(cluster: Cluster, checkout: Path, weight: int, *, probe: bool) -> tuple[float, float, int]:
     """One run: its time, the controller's processor time, and the hosts that changed."""
     playbook = "playbooks/site.yml"
     if checkout.name == "stock":
@@ -36,6 +40,7 @@ def play(cluster: Cluster, checkout: Path, weight: int) -> tuple[str, ...]:
     command = [str(ROOT / ".venv/bin/ansible-playbook"), playbook, "-T", "60"]
     command += ["-i", f"{cluster.folder}/root.ini", "-i", f"{cluster.folder}/demo.yml"]
     command += ["-e", json.dumps({"weight": weight, "director_confirm_within": 90, "ansible_pipelining": True})]
+    command += ["-e", json.dumps({"lvs_probe": probe})]
     environment = {**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_COLLECTIONS_PATH": f"{checkout}/.ansible/collections"}
     began, before = time.monotonic(), sum(os.times()[2:4])
     done = subprocess.run(
@@ -45,24 +50,38 @@ def play(cluster: Cluster, checkout: Path, weight: int) -> tuple[str, ...]:
         raise SystemExit(done.stdout[-3000:] + done.stderr[-2000:])
     changed = sum(count > 0 for count in changes(done.stdout).values())
     used = sum(os.times()[2:4]) - before
-    return f"{time.monotonic() - began:.1f}", f"{used:.1f}", str(changed)
+    return time.monotonic() - began, used, changed
+
+
+def boot_hosts(stack: contextlib.ExitStack) -> Cluster:
+    """Boot the demo's hosts, which end with `stack`."""
+    cluster = Cluster.up(Path(stack.enter_context(tempfile.TemporaryDirectory()), "lab"))
+    stack.callback(cluster.down)
+    for name in ("r1", "r2"):
+        cluster.ssh(name, "systemctl start web")
+    return cluster
 
 
 def main() -> None:
-    """Each checkout in turn."""
-    print("| playbook | play | duration, s | controller's processor time, s | changed hosts |\n" + "| --- " * 5 + "|")
-    for checkout in [Path(word) for word in sys.argv[1:]] or [ROOT]:
-        with tempfile.TemporaryDirectory() as folder:
-            cluster = Cluster.up(Path(folder, "lab"))
-            try:
-                for name in ("r1", "r2"):
-                    cluster.ssh(name, "systemctl start web")
-                label = "site.yml" if checkout.resolve() == ROOT else str(checkout)
-                for what, weight in (("first", 1), ("unchanged", 1), ("a changed weight", 2)):
-                    cells = (label, what, *play(cluster, checkout.resolve(), weight))
-                    print(f"| {' | '.join(cells)} |", flush=True)
-            finally:
-                cluster.down()
+    """Print the medians of each play for each checkout."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("checkouts", nargs="*", type=Path, default=[ROOT])
+    parser.add_argument("--no-probe", dest="probe", action="store_false", help="send no requests to the VIPs")
+    parser.add_argument("--rounds", type=int, default=3, help="how often each play after the first is run")
+    options = parser.parse_args()
+    plays = {"first": [1], "unchanged": [1] * options.rounds, "a changed weight": range(2, 2 + options.rounds)}
+    print("| playbook | play | duration, s | controller's CPU time, s | changed hosts |\n" + "| --- " * 5 + "|")
+    with contextlib.ExitStack() as stack:
+        clusters = {checkout.resolve(): boot_hosts(stack) for checkout in options.checkouts}
+        for what, weights in plays.items():
+            runs = {checkout: [] for checkout in clusters}
+            for weight in weights:
+                for checkout, cluster in clusters.items():
+                    runs[checkout].append(play(cluster, checkout, weight, probe=options.probe))
+            for checkout, results in runs.items():
+                duration, used, changed = map(statistics.median, zip(*results))
+                label = "site.yml" if checkout == ROOT else checkout.name
+                print(f"| {label} | {what} | {duration:.1f} | {used:.1f} | {changed:.0f} |", flush=True)
 
 
 if __name__ == "__main__":
