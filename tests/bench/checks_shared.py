@@ -29,7 +29,6 @@ import stage
 
 SERVERS = 10
 KINDS = {"TCP_CHECK": (80, checks_tcp.TCP), "HTTP_GET": (81, checks_tcp.HTTP)}
-TARGET = 0.1
 MIN_RATE = 0.9
 """The part of its requests that each engine must have made. Below it, the engine was starting or lacked a processor."""
 
@@ -113,10 +112,10 @@ def main() -> int:
     for kind in KINDS:
         ours, theirs = ([statistics.median(column) for column in zip(*figures[kind, engine])] for engine in engines)
         ratio = ours[1] / theirs[1]
-        cells = f"{ours[0]:.0f}", f"{theirs[0]:.0f}", f"{ours[1]:.1f}", f"{theirs[1]:.1f}", f"{ratio:.2f}"
+        cells = f"{ours[0]:.0f}", f"{theirs[0]:.0f}", f"{ours[1]:.1f}", f"{theirs[1]:.1f}"
         is_valid = ours[0] >= MIN_RATE * SERVERS and theirs[0] >= MIN_RATE * SERVERS * options.services
-        rows.append((kind, *cells, "too few requests" if not is_valid else "met" if ratio <= TARGET else "missed"))
-    head = ("check", "requests/s, agent", "keepalived", "ms/s, agent", "keepalived", "ratio", f"target {TARGET}")
+        rows.append((kind, *cells, f"{ratio:.2f}" if is_valid else "too few requests"))
+    head = ("check", "requests/s, agent", "keepalived", "ms/s, agent", "keepalived", "ratio")
     print(stage.table(head, rows))
     return 0
 

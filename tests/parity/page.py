@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/parity.md: first what is different, then the events that are the same."""
+"""docs/parity.md: first what is different, then how many rows are the same."""
 
 from __future__ import annotations
 
@@ -57,7 +57,10 @@ Differences in options of health checks are in [Health checks](checks.md#differe
 
 ## What is the same
 
-The agent does what keepalived does in these cases. `tests/parity/rows` has the file and the events of each."""
+`tests/parity/rows` has the file and the events of each row.
+
+| subject | rows that are the same |
+|---|---|"""
 
 
 def render(seen: dict[str, Played]) -> str:
@@ -81,8 +84,7 @@ def render(seen: dict[str, Played]) -> str:
     ]
     for subject, rows in SUBJECTS.items():
         same = [row for row in rows if row.name in seen and row.name not in unlike]
-        lines += ["", f"### {subject}", ""]
-        lines += [f"- {row.what.replace('<', '&lt;')}" for row in same if not _versions_differ(seen[row.name])]
+        lines.append(f"| {subject} | {len(same)} of {sum(row.name in seen for row in rows)} |")
     return "\n".join(lines) + "\n"
 
 

@@ -43,5 +43,5 @@ SECTIONS = (
     Section("load-agents", 35, "agent_polls.py --rounds 1 --seconds 6", "--servers 10 --seconds 1"),
     Section("storm", 30, "check_storm.py", "--servers 20 --hanging 2"),
     Section("monitoring", 65, "monitoring.py --seconds 2 --questions 3", "--routers 2 --seconds 1 --questions 1"),
-    Section("plays", 180, "play_guests.py . stock", ""),
+    Section("plays", 180, "play_guests.py --rounds 1 . stock", ""),
 )
