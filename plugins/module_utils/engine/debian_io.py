@@ -52,7 +52,7 @@ def _find_running_versions() -> dict[str, str]:
     """Return the version of each agent that runs from the package, by its control socket."""
     run_directory, name = os.path.split(CONTROL_SOCKET)
     versions = {}
-    for path in glob.glob(f"{run_directory}*/**/{name}", recursive=True):
+    for path in glob.glob(f"{run_directory}/**/{name}", recursive=True):
         status = systemd_io.extract_status(systemd_io.ask_agent("status", path))
         top, version = os.path.split(status.get("program", "") if status else "")
         if top == os.path.realpath(layout.PACKAGED_TOP):
