@@ -23,7 +23,6 @@ BUILDAH = ["buildah", "--root", STORE / "images", "--runroot", STORE / "run", "-
 VIP, VIP6 = "10.7.0.100", "fd00:7::100"
 CONF = """\
 global_defs {
-  vrrp_no_swap
   @lvs_agent metrics 127.0.0.1 9100
 }
 vrrp_script works {
@@ -39,7 +38,7 @@ vrrp_instance FOUR {
     10.7.0.100/24
   }
   virtual_routes {
-    198.51.100.0/24 via 10.7.0.10
+    198.51.100.0/24 via 10.7.0.10 dev eth0
   }
   track_script {
     works

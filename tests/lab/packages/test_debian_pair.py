@@ -71,11 +71,16 @@ def measure(cluster, what, *, pause):
         wait_for_master(cluster, "d1")
     finally:
         result = load.stop()
-        print(f"{what}: {result}")
+        print(f"{what}: {result['asked']} requests, failed: {result['failed']}, pause {result['pause']:.2f} s")
     if pause is None:
-        assert not result["failed"]
+        assert not result["failed"], read_journals(cluster)
     else:
-        assert result["pause"] < pause * SLOWER
+        assert result["pause"] < pause * SLOWER, read_journals(cluster)
+
+
+def read_journals(cluster):
+    command = "journalctl -n 150 -u keepalived -u lvs-agent; tail -n 40 /var/log/dpkg.log"
+    return "\n".join(cluster.ssh(name, command).stdout for name in cluster.hosts)
 
 
 def read_program(cluster, name="d1"):
