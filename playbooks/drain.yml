@@ -4,8 +4,8 @@
 # ansible-playbook lvs.cluster.drain -e drain_server=192.0.2.11 -e drain_state=maintenance
 # ansible-playbook lvs.cluster.drain -e drain_server=192.0.2.11 -e drain_state=serving
 # Removes a real server from the services of all directors at once and waits until its connections have ended; with
-# drain_state=maintenance it does not wait. drain_state=serving returns the server to service. drain_server is an address, or
-# the name of a host in the inventory whose addresses are in lvs_address or ansible_host.
+# drain_state=maintenance it does not wait. drain_state=serving returns the server to service. drain_server is an address,
+# a name in the agent's status, or the name of a host in the inventory whose addresses are in lvs_address or ansible_host.
 # Directors of other clusters, which do not have the server, are not changed. Nothing is changed if no director has the
 # server, or if one of the directors refuses. A director that is dead or broken fails alone.
 - name: Find the directors

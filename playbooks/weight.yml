@@ -3,7 +3,7 @@
 # ansible-playbook lvs.cluster.weight -e weight_server=192.0.2.11 -e weight_value=5 [-e weight_port=80]
 # ansible-playbook lvs.cluster.weight -e weight_server=192.0.2.11 -e weight_reset=true
 # Gives a real server another weight than the description does, on all directors, until it is reset. weight_server is an
-# address, or the name of a host in the inventory whose addresses are in lvs_address or ansible_host.
+# address, a name in the agent's status, or a host in the inventory whose addresses are in lvs_address or ansible_host.
 # Directors of other clusters, which do not have the server, are not changed. Nothing is changed if no director has the
 # server, or if one of the directors refuses, as one that runs keepalived does. A director that is dead or broken fails alone.
 - name: Find the directors

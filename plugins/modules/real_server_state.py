@@ -30,6 +30,7 @@ options:
     description:
       - The addresses of the real server. One of its addresses is enough. Addresses that this director does not use are
         ignored if another one matches.
+      - With the agent, one name that its status shows works too.
     type: list
     elements: str
     required: true
@@ -108,14 +109,13 @@ real_servers:
   sample: ["192.0.2.11:80", "192.0.2.12:80"]
 """
 
-import ipaddress
 import time
 from collections.abc import Container
 from typing import TYPE_CHECKING, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import observer
-from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, ledger, plan, records_io
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, ledger, plan, records_io, target_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
@@ -270,14 +270,14 @@ def main() -> None:
     module.run_command_environ_update = C_LOCALE
     options = module.params
     try:
-        servers = tuple(str(ipaddress.ip_address(address)) for address in options["server"])
-    except ValueError as error:
-        module.fail_json(msg=f"server: {error}")
+        target = target_io.read_target(options["server"], options["port"])
+    except target_io.TargetError as error:
+        module.fail_json(**error.result)
     try:
         service = ServiceKey.parse(options["service"]) if options["service"] else None
     except ValueError as error:
         module.fail_json(msg=f"service: {error}")
-    target = plan.Target(servers, options["port"], service)
+    target = target._replace(service=service)
     answer = ask_agent("drains")
     try:
         result = (
@@ -288,7 +288,7 @@ def main() -> None:
     waits = options["deadline"] if options["state"] == "drained" and not module.check_mode else 0
     active = wait_for_connections(target, waits)
     if active and waits:
-        module.warn(f"{' and '.join(servers)}: {active} active connections left after {waits} s")
+        module.warn(f"{' and '.join(target.servers)}: {active} active connections left after {waits} s")
     module.exit_json(active=active, **result)
 
 

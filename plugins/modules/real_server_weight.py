@@ -22,6 +22,7 @@ options:
   server:
     description:
       - The addresses of the real server. Addresses that this director does not use are ignored if another one matches.
+      - One name that the agent's status shows works too.
     type: list
     elements: str
     required: true
@@ -74,7 +75,7 @@ import ipaddress
 from typing import TYPE_CHECKING
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.drain import plan, records_io
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import plan, records_io, target_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.health.facts_io import list_engines
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
@@ -135,10 +136,9 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        servers = tuple(str(ipaddress.ip_address(address)) for address in module.params["server"])
-    except ValueError as error:
-        module.fail_json(msg=f"server: {error}")
-    target = plan.Target(servers, module.params["port"])
+        target = target_io.read_target(module.params["server"], module.params["port"])
+    except target_io.TargetError as error:
+        module.fail_json(**error.result)
     present = ask_agent("weights") or {}
     if not present.get("ok"):
         reason = (
@@ -146,7 +146,7 @@ def main() -> None:
             " description, or run lvs.cluster.upgrade with director_engine: agent"
         )
         refuse(module, list_places_of_file(), target, reason)
-    answers = send_requests(module, [plan.format_server(each, target.port) for each in servers], dry_run=True)
+    answers = send_requests(module, [plan.format_server(each, target.port) for each in target.servers], dry_run=True)
     if not answers:
         places = plan.places_of_agent((ask_agent("status") or {}).get("status") or {})
         refuse(module, places, target, "the agent's servers have changed meanwhile: try again")

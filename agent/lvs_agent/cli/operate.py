@@ -23,9 +23,8 @@ from ..text import printable_within
 from .parser import add_format, parse_duration, parser
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import Target
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain, Status
-
-    from .named_servers import Target
 
 DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'

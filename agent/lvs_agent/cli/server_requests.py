@@ -7,11 +7,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, Optional
 
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import named_servers
+
 from ..monitoring.status_parts import read_services
-from . import named_servers
 
 if TYPE_CHECKING:
-    from .named_servers import Target
+    from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import Target
 
 Response = Optional[dict[str, Any]]
 Send = Callable[[Mapping[str, object]], Response]

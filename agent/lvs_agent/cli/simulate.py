@@ -11,13 +11,14 @@ from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import named_servers
+
 from ..checker_process.dns_journal import add_stored_servers
 from ..network import format_host, parse_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
 from ..text import printable
-from . import named_servers
 from .check import find_default_file, print_findings, print_skipped, read_any_format
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 

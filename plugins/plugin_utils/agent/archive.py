@@ -35,6 +35,7 @@ SHARED_FILES = (
     "text.py",
     "drain/ledger.py",
     "drain/ledger_io.py",
+    "drain/named_servers.py",
     "drain/records_io.py",
 )
 SHARED_FOLDERS = (

@@ -93,6 +93,19 @@ def test_the_agent_is_asked_and_keeps_it_out(conf):
     stop(running)
 
 
+def test_the_modules_take_a_name(conf):
+    named = conf.with_name("named.conf")
+    named.write_text(CONF.replace("weight 1", "snmp_name small"))
+    running = agent(named)
+    assert play(HERE, module="real_server_weight", check=True, server="small", weight=2)[0]["weights"] == {
+        "10.1.0.2": 2
+    }
+    assert state(server="small")["changed"]
+    assert weights() == {"10.1.0.1:80": 3, "10.1.0.2:80": 0}
+    assert state(server="small", state="serving")["changed"]
+    stop(running)
+
+
 def test_an_agent_keeps_it_in_maintenance_over_a_restart(conf):
     running = agent(conf)
     assert state(server="10.1.0.9")["msg"] == (

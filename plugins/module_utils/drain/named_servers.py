@@ -1,4 +1,5 @@
 # Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds the real servers that an operator means by a name, or by any other form that the status prints. Pure.
 
@@ -17,12 +18,16 @@ from ..network import format_endpoint, parse_server
 from ..text import printable
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Service
+    from ..status_types import Service
 
 Target = tuple[str, Optional[int]]
 """An address, and a port or None for every port."""
 MAX_LISTED = 10
 _NAME_AND_ADDRESS = re.compile(r".*\s(\[[0-9A-Fa-f:.]+\]:[a-z]+:[0-9]+)")
+
+
+class AmbiguousNameError(ValueError):
+    """A name stands for several hosts."""
 
 
 class NamedServer(NamedTuple):
@@ -72,7 +77,8 @@ def find_targets(text: str, servers: Sequence[NamedServer]) -> list[Target]:
         raise ValueError(_explain_unknown(text, servers))
     addresses = list(dict.fromkeys(server.address for server in named))
     if len(addresses) > len({":" in address for address in addresses}):  # a host has one address in each family
-        raise ValueError(f"{text!r} names several servers: {_join(addresses)}; write an address, or SERVICE/NAME")
+        remedy = "write an address, or SERVICE/NAME"
+        raise AmbiguousNameError(f"{text!r} names several servers: {_join(addresses)}; {remedy}")
     chosen = set(named)
     shared = {server.address for server in servers if server not in chosen}
     targets = [(each.address, port or (each.port if each.address in shared else None)) for each in named]

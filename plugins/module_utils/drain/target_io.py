@@ -1,0 +1,47 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the options `server` and `port` of a module. The agent knows which addresses a name stands for."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from ipaddress import ip_address
+from typing import Any
+
+from ..engine.systemd_io import ask_agent
+from . import named_servers, plan
+
+
+class TargetError(Exception):
+    """The options name no single server. result: what the module returns for that."""
+
+    def __init__(self, reason: str, **more: object) -> None:
+        super().__init__(reason)
+        self.result: dict[str, Any] = {"msg": f"server: {reason}", **more}
+
+
+def read_target(servers: Sequence[str], port: int | None) -> plan.Target:
+    """Return the target for some addresses, or for one name. Raises TargetError."""
+    try:
+        return plan.Target(tuple(str(ip_address(server)) for server in servers), port)
+    except ValueError as error:
+        if len(servers) > 1:
+            raise TargetError(str(error)) from None
+        status: Mapping[str, Any] = (ask_agent("status") or {}).get("status") or {}
+        if not status.get("checker") and "checker" in status.get("processes", ["checker"]):
+            raise TargetError(f"{error}, and no lvs-agent responds that could know it as a name") from None
+    known = named_servers.list_servers((status.get("checker") or {}).get("services", ()))
+    try:
+        targets = named_servers.find_targets(servers[0] if port is None else f"{servers[0]}:{port}", known)
+    except named_servers.AmbiguousNameError as error:
+        raise TargetError(str(error), refused=True) from None
+    except ValueError:
+        places = list(dict.fromkeys(server for _service, server in plan.places_of_agent(status)))
+        where = "here" if port is None else f"on port {port} here"
+        raise TargetError(f"{servers[0]!r} is no address, and no server's name {where}", real_servers=places) from None
+    ports = {number for _address, number in targets}
+    if len(ports) > 1:
+        names = ", ".join(map(named_servers.format_target, targets))
+        raise TargetError(f"{servers[0]!r} stands for several ports: {names}; write NAME:PORT", refused=True)
+    return plan.Target(tuple(address for address, _number in targets), ports.pop())
