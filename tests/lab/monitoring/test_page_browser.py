@@ -226,6 +226,7 @@ def test_history_and_drains_survive_a_rename_a_restart_and_a_dead_checker(lab) -
     write_file(director, D2, 200)
     director.run(*director.agent("reload"))
     shows(lab.browser, "#services", "3 of 3 up")
+    lab.browser.call("Page.navigate", url="about:blank")  # the page would log each request that the restart refuses
     director.run(*director.agent("drain", "r2"))
     before = read_status()["checker"]
     director.conf.write_text(director.conf.read_text().replace("snmp_name r", "snmp_name web"))
