@@ -83,7 +83,7 @@ def main() -> None:
     if "keepalived" in engines and not others:
         module.exit_json(changed=False)  # what an agent has left here may be long out of date
     own = ledger.load(running) if running else ledger_io.read(AGENT_STATE)
-    merged = ledger.merge_all([own, *others])
+    merged = ledger.merge_all([own, *map(ledger.select_shared, others)])
     if not others or not merged.records or "lvs-agent" in engines:
         merged = own
     if merged != own and not module.check_mode:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import random
 from unittest import mock
@@ -186,3 +187,16 @@ def test_all_directors_end_with_the_latest_commands(tmp_path, seed):
         for key in {*before, *after, *sides[0], *sides[-1]}:
             assert after.get(key) in ([side[key] for side in sides if key in side] or [before.get(key)]), key
         before = after
+
+
+def test_an_upgrade_does_not_spread_the_drains_of_an_earlier_version(tmp_path):
+    """d2 has missed an undrain. Together the two drains could leave no server."""
+    for name, address in (("d1", ONE), ("d2", TWO)):
+        (tmp_path / name).mkdir()
+        row = {"address": address, "port": None, "since": 1.0, "deadline": None}
+        (tmp_path / name / "drains.json").write_text(json.dumps([row]))
+    cluster = start(tmp_path)
+    assert cluster.read_settings() == {"d1": DRAINED, "d2": {("drain", TWO): "uncut"}}
+    assert cluster.machines["d1"].command("undrain", server=TWO)["ok"]
+    assert cluster.machines["d1"].command("drain", server=ONE)["ok"]
+    assert_all_have(cluster, DRAINED)

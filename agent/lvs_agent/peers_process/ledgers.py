@@ -42,7 +42,8 @@ class Ledgers:
 
     def on_own(self, own: ledger.Ledger | None) -> None:
         """Take the checker's ledger; None if no checker runs."""
-        self._own, self._bodies = own, []
+        self._own = None if own is None else ledger.select_shared(own)
+        self._bodies = []
         self._pass_on()
 
     def send_own(self, stream: Stream) -> None:

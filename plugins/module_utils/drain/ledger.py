@@ -90,6 +90,15 @@ def record_commands(ledger: Ledger, settings: Mapping[Key, Setting], repeated: C
     return _drop_old_tombstones(ledger._replace(records=records))
 
 
+def select_shared(ledger: Ledger) -> Ledger:
+    """Return the ledger without the drains of an earlier version, which stay on their director.
+
+    That version kept no undrains, so such a drain may have ended elsewhere. Spread, it could take the last server out.
+    """
+    records = {key: record for key, record in ledger.records.items() if key.kind != DRAIN or record.version != IMPORTED}
+    return ledger._replace(records=records)
+
+
 def merge(own: Ledger, other: Ledger) -> Ledger:
     """Return a director's ledger after it has received that of another director."""
     if other.is_new and not own.is_new:
