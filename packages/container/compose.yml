@@ -1,8 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# On each director: docker compose -f packages/container/compose.yml up --detach --build
+# On each director: docker compose -f packages/container/compose.yml up --detach
 services:
   lvs-agent:
+    image: lvs-agent
+    pull_policy: never
     build: {context: ../.., dockerfile: Containerfile}
     network_mode: host
     read_only: true

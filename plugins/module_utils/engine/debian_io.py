@@ -53,6 +53,8 @@ def _find_running_versions() -> dict[str, str]:
     run_directory, name = os.path.split(CONTROL_SOCKET)
     versions = {}
     for path in glob.glob(f"{run_directory}/**/{name}", recursive=True):
+        if os.path.islink(path):  # to the socket of the only agent
+            continue
         status = systemd_io.extract_status(systemd_io.ask_agent("status", path))
         top, version = os.path.split(status.get("program", "") if status else "")
         if top == os.path.realpath(layout.PACKAGED_TOP):
