@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The classic LVS-DR example of the handbooks, played over ssh on four lab hosts and then put to the test.
 
-    client .10 --+-- d1 .141 (priority 101)   VIP 192.168.140.140, virtual_router_id 51
-                 +-- d2 .143 (priority 100)
+    client .10 --+-- d1 .141 (priority 200)   VIP 192.168.140.140, virtual_router_id 51
+                 +-- d2 .143 (priority 190)
                  +-- r1 .137, r2 .139         web servers, port 80
 
 Exit status 0 when all steps pass. Logs of the plays and the hosts' consoles stay in .cache/demo.
@@ -15,7 +15,6 @@ from __future__ import annotations
 import argparse
 import os
 import re
-import secrets
 import subprocess
 import sys
 import time
@@ -39,7 +38,7 @@ REQUESTS = 40
 PLAY_LIMIT = 300  # s
 SETTLE_LIMIT = 30  # s from a play's end to a master with a full table
 GONE_LIMIT = 25  # s: delay_loop 6, at most one further attempt and a slow machine
-TAKEOVER_LIMIT = 10  # s: Master_Down_Interval is 3 * 1 s + skew_time (256 - 100) / 256 s = 3.6 s
+TAKEOVER_LIMIT = 10  # s: Master_Down_Interval is 3 * 1 s + skew_time (256 - 190) / 256 s = 3.3 s
 MASTER = "ip -o -4 address show dev eth0"
 TABLE = "cat /proc/net/ip_vs"
 
@@ -50,15 +49,14 @@ class Demo:
     def __init__(self, screen: Screen, cluster: Cluster, engine: str) -> None:
         self.screen, self.cluster, self.engine = screen, cluster, engine
         self.plays = 0
-        self.peer_key = secrets.token_hex(16)
 
     def play(self, what: str, **variables: object) -> tuple[bool, dict[str, int], float]:
         """Play playbooks/site.yml: whether all went well, changes for each host, seconds."""
         self.plays += 1
         log = FOLDER / f"play-{self.plays}.log"
         command = [sys.executable, "-m", "ansible", "playbook", "playbooks/site.yml"]
-        command += ["-i", f"{FOLDER}/inventory.ini", "-i", str(HERE / "demo" / "inventory.yml")]
-        for name, value in {"director_engine": self.engine, "peer_key": self.peer_key, **variables}.items():
+        command += ["-i", f"{FOLDER}/inventory.ini", "-i", str(HERE / "demo" / "linked.yml")]
+        for name, value in {"director_engine": self.engine, **variables}.items():
             command += ["-e", f"{name}={value}"]
         environment = dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_FORCE_COLOR="0", PYTHONUNBUFFERED="1")
         start = time.monotonic()
@@ -125,7 +123,7 @@ def deploy(demo: Demo) -> bool:
             lambda: demo.master("d1") and demo.serving("d1") == demo.serving("d2") == len(REAL), SETTLE_LIMIT
         )
     who = [name for name in ("d1", "d2") if demo.master(name)]
-    screen.line("master", f"{' and '.join(who) or 'nobody'} (priorities: d1 101, d2 100) has {VIP}", who == ["d1"])
+    screen.line("master", f"{' and '.join(who) or 'nobody'} (priorities: d1 200, d2 190) has {VIP}", who == ["d1"])
     screen.line("real servers in d1's, d2's table", f"{demo.serving('d1')}, {demo.serving('d2')}", settled is not None)
     again(demo, "second play")
     return settled is not None

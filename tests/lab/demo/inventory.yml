@@ -7,17 +7,12 @@ all:
   children:
     directors:
       hosts:
-        d1: {vrrp_state: MASTER, vrrp_priority: 101, other_director: 192.168.140.143}
-        d2: {vrrp_state: BACKUP, vrrp_priority: 100, other_director: 192.168.140.141}
+        d1: {vrrp_state: MASTER, vrrp_priority: 101}
+        d2: {vrrp_state: BACKUP, vrrp_priority: 100}
       vars:
         director_config: |
           global_defs {
               router_id {{ inventory_hostname }}
-          {% if peer_key is defined %}
-              lvs_sync_daemon eth0 VI_1
-              @lvs_agent peer {{ other_director }}
-              @lvs_agent peer_key {{ peer_key }}
-          {% endif %}
           }
           vrrp_instance VI_1 {
               state {{ vrrp_state }}
