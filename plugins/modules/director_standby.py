@@ -71,6 +71,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent, extract_status
 from ansible_collections.lvs.cluster.plugins.module_utils.health import readiness
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
@@ -115,6 +116,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    module.run_command_environ_update = C_LOCALE
     state, status = module.params["state"], read_status()
     only_waits = state in ("idle", "ready")
     if status is None and not only_waits:
