@@ -49,10 +49,10 @@ class Program:
 
     def kill(self) -> None:
         """SIGKILL it; --pdeathsig and --kill-child end all below it. Returns when all are gone."""
-        if not self.runs():
-            return
-        family = [self, *self.below()]
-        os.kill(self.pid, signal.SIGKILL)
+        family = []
+        if self.runs():  # a host that has rebooted itself only needs to be reaped
+            family = [self, *self.below()]
+            os.kill(self.pid, signal.SIGKILL)
         deadline = time.monotonic() + 60
         while time.monotonic() < deadline and any(program.runs() for program in family):
             time.sleep(0.002)
