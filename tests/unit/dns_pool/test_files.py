@@ -50,9 +50,9 @@ def read(*lines, **options):
         (write("network fd00::/64", CHECK), ["family-mismatch"]),
         (write(NETWORK, "network fd00::/64", CHECK), ["family-mismatch"]),
         (write(NETWORK, "type AAAA", CHECK), ["family-mismatch"]),
-        (write(NETWORK, CHECK, name="10.1.0.1"), ["bad-value"]),
-        (write(NETWORK, CHECK, name="web..example"), ["bad-value"]),
-        (write(NETWORK, CHECK, name="web.example:80"), ["bad-value"]),
+        (write(NETWORK, CHECK, name="10.1.0.1"), ["dns-pool-name"]),
+        (write(NETWORK, CHECK, name="web..example"), ["dns-pool-name"]),
+        (write(NETWORK, CHECK, name="web.example:80"), ["dns-pool-name"]),
         (write(NETWORK, CHECK) * 2, ["duplicate-service"]),
     ],
 )

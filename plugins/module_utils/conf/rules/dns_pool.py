@@ -26,7 +26,7 @@ def names_are_valid(context: RuleContext, server: model.VirtualServer) -> None:
     pool = server.dns_pool
     if pool is not None and (not _NAME.fullmatch(pool.name) or len(pool.name.rstrip(".")) > _MAX_NAME_LENGTH):
         help_text = "write a full name without a port, such as web.example.com; an address belongs in real_server"
-        context.error("bad-value", f"'{pool.name}' is no DNS name", pool, help_text=help_text, word=1)
+        context.error("dns-pool-name", f"'{pool.name}' is no DNS name", pool, help_text=help_text, word=1)
 
 
 def records_fit(context: RuleContext, server: model.VirtualServer) -> None:
