@@ -79,7 +79,9 @@ def test_no_client_delays_an_advert(director) -> None:
             begin = time.monotonic()
             answers[path].append((fetch(D1, path).status, time.monotonic() - begin))
 
-    with trying(Row("metrics", "clients that wait for an answer or read it, without probes"), 10, director.program.pid):
+    with trying(
+        Row("metrics", "clients that wait for a response or read it, without probes"), 10, director.program.pid
+    ):
         stuck = [socket.create_connection((D1, 9650)) for _one in range(10 * http_io.MAX_READERS)]
         for number, sock in enumerate(stuck):
             sock.sendall(b"GET /status.json HTTP/1.0\r\n\r\n" if number % 2 else b"GET /sta")

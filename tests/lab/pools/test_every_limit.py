@@ -287,13 +287,13 @@ def scrapes_at_once(director: Director, times: int) -> str:
 
 PARENT = {
     Row("control socket", "connections of root, and of the `socket_group`"): crowd,
-    Row("control socket", "time without a request, or without reading the answer"): partial(
+    Row("control socket", "time without a request, or without reading the response"): partial(
         idle, client.IDLE_TIMEOUT, b""
     ),
     Row("control socket", "a request"): request,
     Row("control socket", "requests of one connection"): in_turn,
     Row("control socket", "invalid requests"): chatter,
-    Row("control socket", "unread answers of all connections"): unread,
+    Row("control socket", "unread responses of all connections"): unread,
     Row("metrics", "connections"): scrapes,
     Row("metrics", "duration of a connection"): partial(idle, http_io.CONNECTION_TIMEOUT, b"GET", metrics=True),
     Row("metrics", "a request"): scrape,

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import playbook_values, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import stages
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Director, Kind, Stage
 
 DRAIN, NOTHING = frozenset({"the drain of r1"}), frozenset()
@@ -35,20 +35,3 @@ def test_a_director_gets_the_drains_that_it_may_have_missed(d1, d2, asked):
     (row,) = (row for row in stages.PLAYS[stages.Play.PREPARE] if row.stage is Stage.SHARE)
     requests = row.plan(Change(Kind.SITE, {"default": cluster}))
     assert {host: list(request.hosts) for host, request in requests.items()} == asked
-
-
-def test_the_stage_follows_from_the_variables_of_a_play():
-    def make_variables(engine, overrides):
-        report = {"engine": engine, "overrides": overrides, "holds": [], "table": {}}
-        return {
-            "lvs_change": {"kind": "site", "time": 1},
-            "lvs_changes_directors": True,
-            "health_first": {"report": {"director": report}},
-            "director_inspection": {"standing": Standing("none").dump(), "version": "ab", "settled": bool(engine)},
-        }
-
-    hostvars = {"d1": make_variables("", None), "d2": make_variables("agent", ["the drain of r1"])}
-    groups = {"all": list(hostvars), "directors": list(hostvars)}
-    plan = playbook_values.dump_plan(hostvars, groups, "prepare")
-    assert plan["requests"]["d1"] == {"tasks": "share", "hosts": {"d2": []}}
-    assert playbook_values.list_hosts(hostvars, groups, "prepare") == ["d1", "d2"]

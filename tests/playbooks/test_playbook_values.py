@@ -1,0 +1,25 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the variables of a play to its plan. This code needs Ansible, which the unit tests on Python 3.9 lack."""
+
+from __future__ import annotations
+
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import playbook_values
+
+
+def test_a_director_without_the_drains_asks_the_other_one():
+    def make_variables(engine, overrides):
+        report = {"engine": engine, "overrides": overrides, "holds": [], "table": {}}
+        return {
+            "lvs_change": {"kind": "site", "time": 1},
+            "lvs_changes_directors": True,
+            "health_first": {"report": {"director": report}},
+            "director_inspection": {"standing": Standing("none").dump(), "version": "ab", "settled": bool(engine)},
+        }
+
+    hostvars = {"d1": make_variables("", None), "d2": make_variables("agent", ["the drain of r1"])}
+    groups = {"all": list(hostvars), "directors": list(hostvars)}
+    plan = playbook_values.dump_plan(hostvars, groups, "prepare")
+    assert plan["requests"]["d1"] == {"tasks": "share", "hosts": {"d2": []}}
+    assert playbook_values.list_hosts(hostvars, groups, "prepare") == ["d1", "d2"]
