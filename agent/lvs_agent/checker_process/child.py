@@ -73,7 +73,7 @@ def _handle_request(checker: Checker, keeper: LedgerKeeper, request: messages.Re
     if request.kind == "drain":
         return keeper.handle_drain(request.words)
     if request.kind == "ledger":
-        return keeper.handle_ledger(*request.words)
+        return keeper.handle_ledger(request.words[1])
     return checker.announce(*request.words)
 
 

@@ -113,7 +113,7 @@ def _weight(request: Mapping[str, object]) -> Message:
 
 
 def _ledger(request: Mapping[str, object]) -> Message:
-    return "ledger", (_validate(_LEDGER, request).get("merged"),)
+    return "ledger", ("ledger", _validate(_LEDGER, request).get("merged"))
 
 
 def _announce(kind: str, request: Mapping[str, object]) -> Message:
