@@ -23,11 +23,14 @@ __all__ = [
     "OTHER_AGENTS",
     "PID_FILE",
     "REVISION_FILE",
+    "RUN",
     "SEARCH_PATH",
     "SYSTEM_SEARCH_PATH",
     "find_weights_journal",
 ]
 
+RUN = "/run/keepalived"
+"""The directory of the pid files with `use_pid_dir`, an instance or a network namespace."""
 OTHER_AGENTS = "agents"
 """The directory in AGENT_STATE that has one for each agent but the main one (parent/directories_io.py)."""
 

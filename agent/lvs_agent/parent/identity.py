@@ -9,8 +9,7 @@ import re
 from typing import NamedTuple
 
 from ..config.prepared_table import digest
-from ..paths import PID_FILE
-from ..plan.parent import RUN
+from ..paths import PID_FILE, RUN
 from ..text import octets
 
 MAIN = "main"

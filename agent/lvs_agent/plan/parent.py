@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
+from ..paths import RUN
 from ..peers.takeover import MAX_HANDOVER_DURATION
 
 if TYPE_CHECKING:
@@ -16,7 +17,6 @@ if TYPE_CHECKING:
 
 VRRP_PARTS = ("vrrp_instances", "static_ipaddress", "static_routes", "static_rules")
 """The parts of a document that the VRRP process handles."""
-RUN = "/run/keepalived"
 STOP_TIMEOUT = 10.0
 """The default time in seconds for the children to stop."""
 ANNOUNCE_DELAY = 10.0

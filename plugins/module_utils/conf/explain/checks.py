@@ -281,4 +281,41 @@ Two scripts with misc_dynamic set the weight of the same server, so they overwri
 +         }
 +     }
 + }
+
+@ dns-pool-check
+A server from DNS gets clients after its first passed check, so a dns_pool needs a check that connects to the server.
+MISC_CHECK, FILE_CHECK and BFD_CHECK do not know its address.
+- virtual_server 10.0.0.1 80 {
+-     protocol TCP
+-     @lvs_agent dns_pool web.example.com {
+-     @lvs_agent     network 10.1.0.0/24
+-     @lvs_agent }
+- }
++ virtual_server 10.0.0.1 80 {
++     protocol TCP
++     @lvs_agent dns_pool web.example.com {
++     @lvs_agent     network 10.1.0.0/24
++     @lvs_agent     TCP_CHECK {
++     @lvs_agent     }
++     @lvs_agent }
++ }
+
+@ dns-pool-name
+A dns_pool has a full DNS name, without a port. An address belongs in a real_server.
+- virtual_server 10.0.0.1 80 {
+-     protocol TCP
+-     @lvs_agent dns_pool web.example.com:80 {
+-     @lvs_agent     network 10.1.0.0/24
+-     @lvs_agent     TCP_CHECK {
+-     @lvs_agent     }
+-     @lvs_agent }
+- }
++ virtual_server 10.0.0.1 80 {
++     protocol TCP
++     @lvs_agent dns_pool web.example.com {
++     @lvs_agent     network 10.1.0.0/24
++     @lvs_agent     TCP_CHECK {
++     @lvs_agent     }
++     @lvs_agent }
++ }
 """
