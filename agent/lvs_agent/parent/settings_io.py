@@ -20,7 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..atomic_io import replace_file
-from ..paths import PID_FILE
+from ..paths import PID_FILE, RUN
 from ..plan import parent
 from ..system import pid_files
 from ..text import octets
@@ -140,10 +140,10 @@ def with_pid_files(planned: parent.ParentSettings, options: Options) -> Options:
     if planned.pid_name is None:
         return options
     with contextlib.suppress(OSError):  # logged when they are written
-        os.makedirs(parent.RUN, mode=0o755, exist_ok=True)
-    defaults = {name: f"{parent.RUN}/{planned.pid_name}{file}.pid" for name, file in _PID_FILES.items()}
+        os.makedirs(RUN, mode=0o755, exist_ok=True)
+    defaults = {name: f"{RUN}/{planned.pid_name}{file}.pid" for name, file in _PID_FILES.items()}
     explicit = {name: path for name, path in options.child_pid_files.items() if path}
-    pid_file = options.pid_file or f"{parent.RUN}/{planned.pid_name}keepalived.pid"
+    pid_file = options.pid_file or f"{RUN}/{planned.pid_name}keepalived.pid"
     return replace(options, pid_file=pid_file, child_pid_files={**defaults, **explicit})
 
 
