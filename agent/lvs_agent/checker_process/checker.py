@@ -117,7 +117,7 @@ class Checker:
         """Called when DNS has changed the plan."""
         self.drains = Drains(loop, time.time, self._on_drains_changed)
         self.weights = RuntimeWeights(self._on_weights_changed)
-        self.dns = DnsPools(loop, lambda: self.drains.clock(), self._observe_members, self._on_members_reviewed)  # noqa: PLW0108
+        self.dns = DnsPools(loop, self._read_wall_clock, self._observe_members, self._on_members_reviewed)
         self.loads = Loads()
         self._load_changed: set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
@@ -286,6 +286,9 @@ class Checker:
         self.table.to_remove |= old_keys - self._own_keys()
         self._foreign -= self.table.to_remove
         return changed
+
+    def _read_wall_clock(self) -> float:
+        return self.drains.clock()
 
     def _observe_members(self, name: str, pool: FollowedPool) -> Observation:
         if name in self._verdicts:  # else a check would have a result that its pool does not know

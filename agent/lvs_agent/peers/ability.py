@@ -129,7 +129,8 @@ def has_other_fault(unit: Unit, director: Ability, other: Ability) -> bool:
 def is_successor(unit: Unit, director: Ability, other: Ability) -> bool:
     """Return whether `director` could take the unit from `other` now, with a gain and without a loss."""
     is_ready = has_role(unit, director, Role.READY) and not has_other_fault(unit, director, other)
-    return is_ready and bool(find_gains(unit, other, director)) and is_no_worse(unit, director, other)
+    master, successor = other, director
+    return is_ready and bool(find_gains(unit, master, successor)) and is_no_worse(unit, successor, master)
 
 
 def is_sound_master(unit: Unit, director: Ability, other: Ability) -> bool:
