@@ -70,7 +70,7 @@
       ansible.builtin.assert:
         that: adopt_site.rc == 0 and adopt_missed | length == 0
         fail_msg: >-
-          the site play refuses the description, or did not reach every host{{ ' (' ~ adopt_missed | join(', ') ~ ')' if
+          the site play refuses the configuration, or did not reach every host{{ ' (' ~ adopt_missed | join(', ') ~ ')' if
           adopt_missed else '' }}; see above. It gets only the new inventory, not this command's options such as -u or -K
         quiet: true
       vars:
@@ -84,8 +84,8 @@
       ansible.builtin.assert:
         that: adopt_made.tables.values() | flatten | length == 0
         success_msg: >-
-          {{ 'the site play was not previewed; the description' if adopt_site is skipped else 'the site play' }} would change no
+          {{ 'the site play was not previewed; the configuration' if adopt_site is skipped else 'the site play' }} would change no
           service and no server in any table: ansible-playbook -i {{ adopt_made.dest }}/inventory.yml lvs.cluster.site
-        fail_msg: the description differs from what serves now; see above
+        fail_msg: the configuration differs from what serves now; see above
         quiet: false
       run_once: true

@@ -82,7 +82,7 @@
         segment_bypasses: "{{ segment_verdict.findings | default([]) | selectattr('code', 'eq', 'no-way-back') | list }}"
         segment_unchecked: >-
           {{ segment_verdict.unchecked | join(', ') if segment_verdict.unchecked is defined
-          else '' if segment_ways and segment_client is defined else 'real servers, without a valid description' }}
+          else '' if segment_ways and segment_client is defined else 'real servers, without a valid configuration' }}
       ansible.builtin.assert:
         that: segment_judged.findings + segment_bypasses == []
         success_msg: >-

@@ -57,7 +57,7 @@
 
     - name: Show the weights that are set at run time
       ansible.builtin.debug:
-        msg: "{{ weight_set.weights or 'none: all servers have the weights of the description' }}"
+        msg: "{{ weight_set.weights or 'none: all servers have the weights of the cluster configuration' }}"
       when: weight_set is not skipped
 
     - name: Bring directors up to date that have missed a drain or a weight

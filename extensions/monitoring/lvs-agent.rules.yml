@@ -72,7 +72,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.director }} does not answer {{ $labels.instance }}: connections are not handed over"
+          summary: "{{ $labels.director }} does not respond to {{ $labels.instance }}: connections are not handed over"
       - alert: LvsConnectionsMissing
         expr: "lvs_agent_connections_missing_share > 0.1"
         for: 5m

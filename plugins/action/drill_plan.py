@@ -63,7 +63,7 @@ class ActionModule(ActionBase):
         plan = drill_plan.read(content, known, pathlib.Path(path).stem)
         if plan.errors:
             listed = "\n".join(error.render() for error in plan.errors)
-            result.update(failed=True, msg=f"{path} has mistakes, and nothing was done:\n{listed}")
+            result.update(failed=True, msg=f"{path} has errors, and nothing was done:\n{listed}")
             return result
         people = sorted({one for drill in plan.drills for one in drill.unconfirmed})
         if people and not self._can_ask(people):

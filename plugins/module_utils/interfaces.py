@@ -41,7 +41,7 @@ def read_interfaces(run: Run, *, details: bool = False) -> list[Interface]:
     try:
         rows = json.loads(output or "[]")
     except ValueError as error:
-        raise InterfaceError(f"{' '.join(words)} answered no JSON: {error}") from error
+        raise InterfaceError(f"{' '.join(words)} printed no JSON: {error}") from error
     return [_parse_row(row) for row in rows if "ifname" in row]
 
 

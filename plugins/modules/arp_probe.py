@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: arp_probe
-short_description: Show which hosts answer for the virtual addresses, and which VRRP packets arrive
+short_description: Show which hosts answer for the VIPs, and which VRRP packets arrive
 version_added: 1.0.0
 description:
   - Listens on an interface for some seconds and asks repeatedly which host has each address. Returns what this host
@@ -28,9 +28,9 @@ requirements:
 options:
   interface:
     description:
-      - The interface on the network of the virtual addresses.
-      - By default the one in the cluster's description on a director, and the one towards the directors on other
-        hosts. Addresses without a description are then not asked for.
+      - The interface on the network of the VIPs.
+      - By default the one in the cluster configuration on a director, and the one towards the directors on other
+        hosts. Addresses without a configuration are then not asked for.
     type: str
   near:
     description: Addresses on that network. If O(interface) is not set, the interface towards them is used.
@@ -39,7 +39,7 @@ options:
     default: []
   address:
     description:
-      - The virtual addresses, IPv4 or IPv6.
+      - The VIPs, IPv4 or IPv6.
     type: list
     elements: str
     required: true
@@ -58,13 +58,13 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Find the hosts that answer for the virtual address
+- name: Find the hosts that answer for the VIP
   lvs.cluster.arp_probe:
     interface: eth0
     address: [192.0.2.80]
   register: view
 
-- name: Use the interfaces in the cluster's description
+- name: Use the interfaces in the cluster configuration
   lvs.cluster.arp_probe:
     address: [192.0.2.80]
   register: view
@@ -93,7 +93,7 @@ view:
       returned: always
       sample: [[192.0.2.80, eth0]]
     routed:
-      description: The virtual addresses that this host accepts as a director behind routers.
+      description: The VIPs that this host accepts as a director behind routers.
       type: list
       elements: str
       returned: always
@@ -106,7 +106,7 @@ view:
       sample: [198.51.100.80]
     sightings:
       description:
-        - MAC addresses of other hosts that answered for a virtual address, announced it or used it as sender.
+        - MAC addresses of other hosts that answered for a VIP, announced it or used it as sender.
         - C(span) is the time in seconds from the first to the last such frame.
       type: list
       elements: dict

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: client_probe_info
-short_description: Send a client's requests to VIPs (playbook step)
+short_description: (Playbook step) Send a client's requests to VIPs
 version_added: 1.1.0
 description:
   - What M(lvs.cluster.cluster_health_info) runs on a probe host. Use that module instead. It changes nothing, and

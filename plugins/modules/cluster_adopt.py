@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_adopt
-short_description: Write the inventory of an LVS cluster that was set up with other tools (playbook step)
+short_description: (Playbook step) Write the inventory of an LVS cluster that was set up with other tools
 version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.adopt). Use the playbook instead of this module.
@@ -26,11 +26,11 @@ options:
     type: dict
     required: true
   dest:
-    description: The folder for the files on the controller. It is created if it does not exist.
+    description: The directory for the files on the controller. It is created if it does not exist.
     type: path
     required: true
   force:
-    description: Replace files in that folder that have other content.
+    description: Replace files in that directory that have other content.
     type: bool
     default: false
 """
@@ -50,7 +50,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 dest:
-  description: The absolute path of the folder.
+  description: The absolute path of the directory.
   type: str
   returned: success
   sample: /home/ops/adopted
@@ -68,7 +68,7 @@ findings:
   sample: ["r1: /etc/rc.local:3 has 192.0.2.80, which is on lo: take it out after the first play"]
 tables:
   description:
-    - For each director, what the description would change in its current IPVS table. Empty if it changes nothing.
+    - For each director, what the configuration would change in its current IPVS table. Empty if it changes nothing.
   type: dict
   returned: success
   sample: {d1: []}

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_check
-short_description: Check the configurations of all directors before any host changes (playbook step)
+short_description: (Playbook step) Check the configurations of all directors before any host changes
 version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.site). Use the playbook instead of this module.
-  - Reads each director's configuration on the controller and fails with all mistakes of all directors at once, each
+  - Reads each director's configuration on the controller and fails with all errors of all directors at once, each
     with its path in the YAML or its line in the text.
   - Also compares the directors. Virtual routers, versions, intervals, passwords, addresses, sync groups and
     services must be the same on all of them, and priorities must differ.
@@ -30,7 +30,7 @@ options:
         O(lvs.cluster.keepalived_config#module:config).
       - Without this option, the module checks all directors of the inventory. These are the hosts of the group
         C(directors), or of the group that C(lvs_directors_group) names. The configuration of each is its variable
-        C(director_config), or C(lvs_cluster), the description of the whole cluster (see
+        C(director_config), or C(lvs_cluster), the cluster configuration (see
         O(lvs.cluster.keepalived_config#module:description)). Directors with the same C(lvs_cluster_name) form one
         cluster.
     type: dict
@@ -42,7 +42,7 @@ options:
     default: {}
   facts:
     description:
-      - Do not check anything. Return the directors whose description uses facts that are not known yet, such as
+      - Do not check anything. Return the directors whose configuration uses facts that are not known yet, such as
         C(ansible_default_ipv4.interface).
     type: bool
     default: false
@@ -84,7 +84,7 @@ findings:
 masters:
   description:
     - The directors that become master of a virtual router because of their priority.
-    - Change the other directors first, so that each virtual address moves at most once.
+    - Change the other directors first, so that each VIP moves at most once.
   type: list
   elements: str
   returned: success

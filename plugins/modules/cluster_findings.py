@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_findings
-short_description: Find faults in the network of a cluster, from what its hosts see (playbook step)
+short_description: (Playbook step) Find faults in the network of a cluster, from what its hosts see
 version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.segment). Use the playbook instead of this module.
   - Compares on the controller what M(lvs.cluster.arp_probe) returned on several hosts at the same time.
-  - Finds real servers that answer for a virtual address or use it as sender, addresses with two holders and the
+  - Finds real servers that answer for a VIP or use it as sender, split brain and the
     reason, VRRP packets that are lost and in which direction, other routers with the same VRID, unknown hosts that
-    answer for an address, and real servers behind NAT whose answers bypass the director.
+    answer for an address, and real servers behind NAT whose responses bypass the director.
   - Returns the faults and does not fail because of them.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -27,7 +27,7 @@ attributes:
 options:
   address:
     description:
-      - The virtual addresses.
+      - The VIPs.
     type: list
     elements: str
     required: true
@@ -46,11 +46,11 @@ options:
     elements: str
     default: []
   gateways:
-    description: For real servers behind NAT, the gateways that each may use for its answers, by host name.
+    description: For real servers behind NAT, the gateways that each may use for its responses, by host name.
     type: dict
     default: {}
   allowed:
-    description: MAC addresses of other devices that may answer for a virtual address, such as routers with proxy ARP.
+    description: MAC addresses of other devices that may answer for a VIP, such as routers with proxy ARP.
     type: list
     elements: str
     default: []

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_health_info
-short_description: Examine a director or a real server for the preflight and the verdict (playbook step)
+short_description: (Playbook step) Examine a director or a real server for the preflight and the verdict
 version_added: 1.0.0
 description:
   - A step of the playbooks C(lvs.cluster.site), C(lvs.cluster.upgrade) and C(lvs.cluster.verify). It changes nothing.
   - Reads the interfaces, routes, listening sockets and firewall rules of the host, and on a director the state of the
     engine and the IPVS table. M(lvs.cluster.cluster_verdict) compares the reports of all hosts.
-  - A director asks by ARP or neighbour discovery for the virtual addresses and for the addresses of the directors, and
+  - A director asks by ARP or neighbour discovery for the VIPs and for the addresses of the directors, and
     opens one TCP connection to each port that a health check uses.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -39,7 +39,7 @@ options:
     choices: [agent, keepalived]
     default: agent
   ports:
-    description: TCP ports on which the holder of an address without a virtual service must accept clients.
+    description: TCP ports on which the master of a VIP without a virtual service must accept clients.
     type: list
     elements: int
     default: []
@@ -81,7 +81,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Read the description
+- name: Read the cluster configuration
   lvs.cluster.cluster_check:
   register: checked
   run_once: true

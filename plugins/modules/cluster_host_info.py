@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_host_info
-short_description: Read the role of a host in an LVS cluster that was set up with other tools (playbook step)
+short_description: (Playbook step) Read the role of a host in an LVS cluster that was set up with other tools
 version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.adopt). Use the playbook instead of this module.

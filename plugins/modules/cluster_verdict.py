@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_verdict
-short_description: Judge whether clusters serve, and whether a play may change them (playbook step)
+short_description: (Playbook step) Judge whether clusters serve, and whether a play may change them
 version_added: 1.0.0
 description:
   - A step of the playbooks C(lvs.cluster.site), C(lvs.cluster.upgrade) and C(lvs.cluster.verify). It compares the
@@ -96,7 +96,7 @@ dark:
   elements: str
   returned: for the verdict
 unchecked:
-  description: The real servers that get clients and on which the clients' path was not checked.
+  description: The real servers that get clients and on which the data path was not checked.
   type: list
   elements: str
   returned: for the verdict
@@ -105,7 +105,7 @@ lines:
   type: list
   elements: str
   returned: for the verdict
-  sample: [the cluster serves, "192.0.2.80: held by d1; backup: d2"]
+  sample: [the cluster serves, "192.0.2.80: master: d1; backup: d2"]
 findings:
   description: Each finding with the keys C(host), C(level), C(code), C(cause) and C(remedy).
   type: list
@@ -116,12 +116,12 @@ maintenance:
   type: dict
   returned: for the maintenance
 backups:
-  description: The directors that hold no virtual address.
+  description: The directors that hold no VIP.
   type: list
   elements: str
   returned: for the preflight
 holders:
-  description: The directors that hold virtual addresses.
+  description: The directors that hold VIPs.
   type: list
   elements: str
   returned: for the preflight

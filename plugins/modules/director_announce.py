@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_announce
-short_description: (Role step) Let BIRD announce the virtual addresses of an LVS director to its routers
+short_description: (Role step) Let BIRD advertise the VIPs of an LVS director to its routers
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
-  - Writes the C(bird.conf) for C(announce) of the cluster's description, and lets BIRD 2 run with it. BIRD announces
+  - Writes the C(bird.conf) for C(announce) of the cluster configuration, and lets BIRD 2 run with it. BIRD announces
     the addresses that the agent of the director can serve. It must be installed.
   - A C(bird.conf) that neither this collection nor the distribution's package has written is kept, and the module
     fails.
-  - If the description has no C(announce), or with O(state=absent), stops BIRD and restores the file from before, but
+  - If the configuration has no C(announce), or with O(state=absent), stops BIRD and restores the file from before, but
     only if this collection had written it.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -25,7 +25,7 @@ requirements:
   - BIRD 2.0.8 or newer on the host
 options:
   description:
-    description: The description of the cluster, like O(lvs.cluster.keepalived_config#module:description).
+    description: The cluster configuration, like O(lvs.cluster.keepalived_config#module:description).
     type: raw
   content:
     description: The text of the file. The action plugin sets it from O(description).
@@ -43,7 +43,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Announce the virtual addresses to the routers
+- name: Announce the VIPs to the routers
   lvs.cluster.director_announce:
     description: "{{ lvs_cluster }}"
 """

@@ -16,8 +16,8 @@ description:
   - A process on the director, which needs no connection to the controller, records the state, makes the change and
     watches the result. It reverts the change at once if the engine ends or refuses the file, a C(vrrp_instance)
     enters FAULT, a tracked script begins to fail,
-    a virtual address has two holders or none, a virtual router has two masters or none, a virtual
-    service loses servers that were up, or a virtual service that answered this director no longer does.
+    a VIP is on two hosts or on none, a virtual router has two masters or none, a virtual
+    service loses servers that were up, or a virtual service that responded to this director no longer does.
   - Only what gets worse counts. A server that was down before may stay down.
   - The module then confirms a good change from the controller. If the controller or the network to it fails, the
     director reverts the change after O(confirm_within).
@@ -54,7 +54,7 @@ options:
     type: dict
   description:
     description:
-      - The description of the whole cluster; see O(lvs.cluster.keepalived_config#module:description).
+      - The cluster configuration; see O(lvs.cluster.keepalived_config#module:description).
     type: raw
   path:
     description: The path of the file on the director.
@@ -89,7 +89,7 @@ options:
         confirmed before them.
       - V(absent) deletes the record of confirmed changes, and of servers that M(lvs.cluster.real_server_state)
         keeps out with keepalived. It changes neither the file nor the engine.
-      - V(settled) only ends a pending change, and announces the virtual addresses that the director has.
+      - V(settled) only ends a pending change, and announces the VIPs that the director has.
     type: str
     choices: [present, previous, absent, settled]
     default: present

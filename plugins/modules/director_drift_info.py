@@ -94,7 +94,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Check whether the director matches the cluster's description
+- name: Check whether the director matches the cluster configuration
   lvs.cluster.director_drift_info:
     description: "{{ lvs_cluster }}"
   register: director

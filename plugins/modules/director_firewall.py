@@ -11,7 +11,7 @@ version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Opens firewalld, ufw or an nftables ruleset that drops by default for VRRP (with AH where it is used, also on
-    macvlans), BFD, the port of C(lvs_sync_daemon) and the link between agents.
+    macvlans), BFD, the port of C(lvs_sync_daemon) and the peer link.
   - Lets IPVS forward through that firewall. Under firewalld and ufw, DR and TUN are exempt from connection tracking,
     and C(net.ipv4.vs.conntrack) is set for NAT. An nftables ruleset gets chains that accept these packets.
   - Writes the nftables tables for the keywords C(snat) and C(ports), with any O(backend).

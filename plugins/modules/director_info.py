@@ -9,9 +9,9 @@ module: director_info
 short_description: Show the state of a director
 version_added: 1.0.0
 description:
-  - Returns which program runs, which virtual addresses the director has, which servers in the kernel's IPVS table
+  - Returns which program runs, which VIPs the director has, which servers in the kernel's IPVS table
     get connections, and the result of the last change by M(lvs.cluster.director_commit).
-  - The virtual addresses are those in the director's C(keepalived.conf).
+  - The VIPs are those in the director's C(keepalived.conf).
 author:
   - lvs.cluster authors (@lvs-cluster)
 extends_documentation_fragment:
@@ -69,7 +69,7 @@ director:
       description: The state of each C(vrrp_instance), if the engine is the agent.
       type: dict
     holds:
-      description: The virtual addresses of the file that the director has at the moment.
+      description: The VIPs of the file that the director has at the moment.
       type: list
       elements: str
     real_server_of:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_peer_key
-short_description: Create, read or store the key of the peer link (role step)
+short_description: (Role step) Create, read or store the key of the peer link
 version_added: 1.1.0
 description:
   - The role P(lvs.cluster.director#role) uses it to give all directors of a cluster with C(peer_link) the same key,

@@ -79,7 +79,7 @@ options:
     type: str
     default: ""
   address:
-    description: The virtual address of this host. Required with O(state=proved).
+    description: The VIP of this host. Required with O(state=proved).
     type: str
   limit:
     description:

@@ -10,7 +10,7 @@ short_description: (Role step) Check the plan of a game day, which is a list of 
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
-  - Reads the plan on the controller and contacts no host. Fails with all mistakes, each with its path and how to fix
+  - Reads the plan on the controller and contacts no host. Fails with all errors, each with its path and how to fix
     it.
   - Uses the variables of that role for options that the plan does not set.
 author:
@@ -52,7 +52,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 id:
-  description: The name of this game day, which is also that of the folder for its report.
+  description: The name of this game day, which is also that of its report's directory.
   type: str
   returned: success
   sample: game-day-20260102T030405Z

@@ -10,7 +10,7 @@ short_description: (Role step) Add a drill to the report of a game day
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
-  - Writes C(report.html) and C(report.json) with one row for each drill of a plan into a folder on the controller.
+  - Writes C(report.html) and C(report.json) with one row for each drill of a plan into a directory on the controller.
   - If O(dest) has the report of an earlier game day with the same plan, the new report shows the differences.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -30,7 +30,7 @@ options:
     type: dict
     required: true
   dest:
-    description: The folder for reports. Each game day gets a folder of its own there.
+    description: The directory for reports. Each game day gets a subdirectory.
     type: path
     required: true
   number:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_probe
-short_description: (Role step) Send requests to a virtual address as a client, and record the answers
+short_description: (Role step) Send requests to a VIP as a client, and record the responses
 version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
@@ -15,7 +15,7 @@ description:
     has the address, and listens to VRRP packets. It writes everything into one log.
   - The process ends after O(limit) seconds, even if the controller fails. O(state=stopped) ends it earlier.
   - With O(state=marked) writes a note with the current time into the log. With O(state=followed) waits for O(seconds),
-    or until there was no answer for O(dark) seconds.
+    or until there was no response for O(dark) seconds.
   - M(lvs.cluster.drill_report) makes a report from the log.
   - Sends at most 2000 requests and datagrams a second in total.
 author:
@@ -49,7 +49,7 @@ options:
     type: float
     default: 300
   address:
-    description: The virtual address to send requests to. Required with O(state=started).
+    description: The VIP to send requests to. Required with O(state=started).
     type: str
   director_mac:
     description:
@@ -68,7 +68,7 @@ options:
     default: 80
   protocol:
     description:
-      - What counts as an answer. With V(http) it is the response to a GET request. With V(tcp) it is an established
+      - What counts as served. With V(http) it is the response to a GET request. With V(tcp) it is an established
         connection, and no connections are kept open.
     type: str
     choices: [http, tcp]
@@ -82,7 +82,7 @@ options:
     type: str
     default: ""
   status_codes:
-    description: The status codes that count as an answer.
+    description: The status codes that count as served.
     type: list
     elements: int
     default: [200]
@@ -99,12 +99,12 @@ options:
     type: float
     default: 0.01
   timeout:
-    description: The time in seconds after which a connection or datagram without an answer counts as lost.
+    description: The time in seconds after which a connection or datagram without a response counts as lost.
     type: float
     default: 1.0
   in_flight:
     description:
-      - The largest number of new connections that wait for an answer at the same time. Further ones are skipped.
+      - The largest number of new connections that wait for a response at the same time. Further ones are skipped.
     type: int
     default: 200
   held:
@@ -116,7 +116,7 @@ options:
     type: float
     default: 0.05
   held_timeout:
-    description: The time in seconds without an answer after which an open connection counts as lost.
+    description: The time in seconds without a response after which an open connection counts as lost.
     type: float
     default: 15.0
   udp_port:
@@ -130,7 +130,7 @@ options:
   interface:
     description:
       - The interface on which to record ARP, Neighbor Discovery and VRRP. Without it, only connections are recorded.
-      - Set it only if the host is on the segment of the virtual address.
+      - Set it only if the host is on the segment of the VIP.
     type: str
     default: ""
   watch:
@@ -160,14 +160,14 @@ options:
     default: 10
   dark:
     description:
-      - The time in seconds without an answer after which the wait ends early, for O(state=followed). With V(0), it
+      - The time in seconds without a response after which the wait ends early, for O(state=followed). With V(0), it
         never ends early.
     type: float
     default: 0
 """
 
 EXAMPLES = r"""
-- name: Observe the virtual address for up to a minute
+- name: Observe the VIP for up to a minute
   lvs.cluster.drill_probe:
     log: /run/drill.jsonl
     address: 192.0.2.80
@@ -197,7 +197,7 @@ waits:
   returned: with O(state=started)
   sample: false
 dark:
-  description: The time in seconds since the last answer if the wait ended early because of it, otherwise V(0).
+  description: The time in seconds since the last response if the wait ended early because of it, otherwise V(0).
   type: float
   returned: with O(state=followed)
   sample: 0.0

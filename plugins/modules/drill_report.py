@@ -11,7 +11,7 @@ version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - Reads the log of M(lvs.cluster.drill_probe) on the controller and writes C(report.json), C(junit.xml) and
-    C(report.html) into a folder there. The HTML page needs no other files.
+    C(report.html) into a directory there. The HTML page needs no other files.
   - Does not fail if a limit was exceeded; RV(verdict) shows it.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -31,7 +31,7 @@ options:
     type: path
     required: true
   dest:
-    description: The folder for the report. It is created if it does not exist.
+    description: The directory for the report. It is created if it does not exist.
     type: path
     required: true
   scenario:
@@ -68,7 +68,7 @@ options:
     elements: str
     default: []
   max_blackout:
-    description: The drill has failed if the service did not answer for more seconds than this.
+    description: The drill has failed if the service did not respond for more seconds than this.
     type: float
   max_lost:
     description: The drill has failed if more requests were lost than this.

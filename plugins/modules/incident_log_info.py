@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: incident_log_info
-short_description: Read what a director logged during an incident (playbook step)
+short_description: (Playbook step) Read what a director logged during an incident
 version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.incident). Use the playbook instead of this module.

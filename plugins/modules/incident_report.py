@@ -6,12 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: incident_report
-short_description: Make one page of what all directors logged during an incident (playbook step)
+short_description: (Playbook step) Make one page of what all directors logged during an incident
 version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.incident). Use the playbook instead of this module.
   - Combines the results of M(lvs.cluster.incident_log_info) from all directors, corrects the differences between their
-    clocks, and writes C(incident.html) and C(incident.json) into a folder on the controller. The HTML page needs no
+    clocks, and writes C(incident.html) and C(incident.json) into a directory on the controller. The HTML page needs no
     other files.
   - They show which director was master of each address at which time, which real servers were down, and each event with
     its cause, as far as the logs prove it.

@@ -48,7 +48,7 @@ virtual_servers:
   returned: success
   contains:
     address:
-      description: The virtual address, null for a firewall mark.
+      description: The VIP, null for a firewall mark.
       type: str
     port:
       description: The port, 0 for all, null for a firewall mark.

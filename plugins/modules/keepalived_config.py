@@ -9,7 +9,7 @@ module: keepalived_config
 short_description: Check a director's keepalived.conf and write it
 version_added: 1.0.0
 description:
-  - Checks the text on the controller, before the host changes, and fails with all mistakes at once.
+  - Checks the text on the controller, before the host changes, and fails with all errors at once.
   - Then replaces the file in one step, readable by root only.
   - The text must be complete. An C(include) of a file that exists only on the director cannot be checked and is an
     error. Use Jinja's include on the controller instead.
@@ -29,11 +29,11 @@ options:
       - The configuration as a mapping with the keywords of C(keepalived.conf). Blocks that can occur several times
         are lists, with the plural as their name. C(docs/reference.md) lists all keywords,
         C(docs/keepalived.schema.json) is for editors.
-      - Mistakes are reported with their path, such as C(config.virtual_servers[2].real_servers[0].weight).
+      - Errors are reported with their path, such as C(config.virtual_servers[2].real_servers[0].weight).
     type: dict
   description:
     description:
-      - The description of the whole cluster, the same for all its directors, like the variable C(lvs_cluster) of
+      - The cluster configuration, the same for all directors, like the variable C(lvs_cluster) of
         the role P(lvs.cluster.director#role); or the text of a C(keepalived.conf).
       - Unlike in O(config), values that follow from the inventory can be left out, and names of hosts and groups
         can replace addresses.
@@ -46,7 +46,7 @@ options:
     description:
       - The program that will run the file.
       - With V(agent), keywords that the agent does not support are errors.
-      - With V(keepalived), the host's own C(keepalived --config-test) tests the file before it is used. Mistakes
+      - With V(keepalived), the host's own C(keepalived --config-test) tests the file before it is used. Errors
         with which keepalived would still run (exit status 5) are only warnings, because the check on the controller
         is stricter.
     type: str

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: keepalived_config_info
-short_description: Read a director's keepalived.conf as data, with its mistakes
+short_description: Read a director's keepalived.conf as data, with its errors
 version_added: 1.0.0
 description:
   - Reads the file on the host, with the files that it includes, and returns it in the form of
@@ -55,7 +55,7 @@ config:
   returned: success
   sample: {vrrp_instances: [{name: VI_1, virtual_router_id: 51, virtual_ipaddress: [{address: 192.0.2.80}]}]}
 findings:
-  description: The mistakes in the file.
+  description: The errors and warnings of the file.
   type: list
   elements: dict
   returned: success
@@ -64,10 +64,10 @@ findings:
       description: The severity, V(error), V(warning) or V(note).
       type: str
     code:
-      description: The code of the mistake. C(lvs-agent explain CODE) describes it.
+      description: The code of the finding. C(lvs-agent explain CODE) describes it.
       type: str
     message:
-      description: The description of the mistake.
+      description: What is wrong.
       type: str
     help:
       description: How to fix it.

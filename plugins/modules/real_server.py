@@ -10,9 +10,9 @@ module: real_server
 short_description: Prepare a host as a real server of an LVS cluster, or restore it
 version_added: 1.0.0
 description:
-  - For DR and TUN, gives the host the virtual addresses of a cluster in such a way that it never answers ARP for
+  - For DR and TUN, gives the host the VIPs of a cluster in such a way that it never answers ARP for
     them. The sysctls are set before the addresses and removed after them.
-  - For NAT, routes the answers of a service back through the directors.
+  - For NAT, routes the responses of a service back through the directors.
   - Writes units that do the same at boot, the addresses before the network starts, and that restore within seconds
     whatever is removed.
   - For TUN, limits the size of TCP segments to what fits into the tunnel, and opens the host's firewall for it.
@@ -32,7 +32,7 @@ options:
     default: default
   virtual_ipaddress:
     description:
-      - The virtual addresses, IPv4 or IPv6. A prefix length is optional and must be the full length.
+      - The VIPs, IPv4 or IPv6. A prefix length is optional and must be the full length.
       - O(state=present) requires one of O(virtual_ipaddress), O(clusters) and O(derive).
     type: list
     elements: str
@@ -110,7 +110,7 @@ options:
             choices: [DR, TUN, NAT]
             default: DR
           virtual_ipaddress:
-            description: The virtual addresses, for V(DR) and V(TUN).
+            description: The VIPs, for V(DR) and V(TUN).
             type: list
             elements: str
             default: []
@@ -118,11 +118,11 @@ options:
             description:
               - The host's own address, as in the C(real_server) block.
               - Required for V(NAT). For V(TUN), it selects the type of tunnel if its family differs from that of the
-                virtual address.
+                VIP.
             type: str
           port:
             description:
-              - The port of the service, for V(NAT). Only answers from this port are routed through the director.
+              - The port of the service, for V(NAT). Only responses from this port are routed through the director.
             type: int
           protocol:
             description: The protocol of O(clusters[].services[].port).
@@ -147,7 +147,7 @@ options:
     description:
       - Find O(clusters) on the controller, from C(lvs_cluster) or C(director_config) of the hosts in the group
         C(directors), and from this host's addresses in the inventory (C(lvs_address), else C(ansible_host)).
-      - A host that is in no description is restored.
+      - A host that is in no cluster configuration is restored.
     type: bool
     default: false
   unchanged:
@@ -157,13 +157,13 @@ options:
     type: dict
   route:
     description:
-      - How the answers of NAT services get back to the director.
-      - V(policy) routes only these answers through the director, with a routing table and rules of their own. Clients
-        in networks that the host reaches without its default route get their answers directly, so they cannot use the
+      - How the responses of NAT services get back to the director.
+      - V(policy) routes only these responses through the director, with a routing table and rules of their own. Clients
+        in networks that the host reaches without its default route get their responses directly, so they cannot use the
         service through the director.
       - V(default) sends everything through the director that the host would send by its default route. That route stays
         in place. Only one gateway for each address family is possible.
-      - V(none) changes no routes. The host's own network configuration must send the answers to the director.
+      - V(none) changes no routes. The host's own network configuration must send the responses to the director.
     type: str
     choices: [policy, default, none]
     default: policy
@@ -220,15 +220,15 @@ options:
         type: int
         default: 10
       figures:
-        description: The figures to measure, each in percent of the host's capacity. The default is V(processor).
+        description: The resources to measure, each in percent of the host's capacity. The default is V(processor).
         type: list
         elements: dict
         default: []
         suboptions:
           name:
             description:
-              - The figure to measure.
-              - V(processor) is the processor usage. V(memory) is the memory that is not available to programs.
+              - The resource to measure.
+              - V(processor) is the CPU usage. V(memory) is the memory that is not available to programs.
                 V(run_queue) is the number of runnable processes. V(connections) is the number of established
                 connections to a port. V(command) is a number from 0 to 100 that a command prints.
             type: str
@@ -236,12 +236,12 @@ options:
             required: true
           importance:
             description:
-              - The weight of this figure in the average of all figures. With V(0), it only counts above its threshold.
+              - The weight of this measurement in the average of all. With V(0), it only counts above its threshold.
                 The default is V(1).
             type: float
           threshold:
             description:
-              - The percentage above which the figure gets a larger weight. At 100 percent, only this figure counts. The
+              - The percentage above which the measurement gets a larger weight. At 100 percent, only it counts. The
                 default is V(90).
             type: float
           port:
@@ -250,7 +250,7 @@ options:
           most:
             description:
               - The value that counts as 100 percent. For V(connections) it is their number, for V(run_queue) the number
-                of processes per processor, which is V(4) by default.
+                of processes per CPU, which is V(4) by default.
             type: float
           run:
             description:
@@ -274,7 +274,7 @@ EXAMPLES = r"""
   lvs.cluster.real_server:
     virtual_ipaddress: [192.0.2.80]
 
-- name: Set up the host from the descriptions in the inventory
+- name: Set up the host from the cluster configuration in the inventory
   lvs.cluster.real_server:
     derive: true
 
@@ -293,7 +293,7 @@ EXAMPLES = r"""
     derive: true
     phase: add
 
-- name: Report the load to the directors, by processors and connections
+- name: Report the load to the directors, by CPU usage and connections
   lvs.cluster.real_server:
     derive: true
     load_agent:
@@ -309,7 +309,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 virtual_ipaddress:
-  description: The virtual addresses that the host has now, each with its prefix length and link.
+  description: The VIPs that the host has now, each with its prefix length and link.
   type: list
   elements: str
   returned: success

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: real_server_health_info
-short_description: Examine a host that is no director (playbook step)
+short_description: (Playbook step) Examine a host that is no director
 version_added: 1.0.0
 description:
   - What M(lvs.cluster.cluster_health_info) runs on a host that is no director, because it is smaller. Use that

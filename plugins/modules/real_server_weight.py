@@ -142,8 +142,8 @@ def main() -> None:
     present = ask_agent("weights") or {}
     if not present.get("ok"):
         reason = (
-            "no lvs-agent that sets weights at run time answers here, and keepalived has none: change the weight in the"
-            " description, or run lvs.cluster.upgrade with director_engine: agent"
+            "no lvs-agent that sets weights at run time responds here, and keepalived has none: change the weight in"
+            " the configuration, or run lvs.cluster.upgrade with director_engine: agent"
         )
         refuse(module, list_places_of_file(), target, reason)
     answers = send_requests(module, [plan.format_server(each, target.port) for each in target.servers], dry_run=True)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: segment_capture
-short_description: Capture what directors say to each other and who answers for the virtual addresses (playbook step)
+short_description: (Playbook step) Capture what directors say to each other and who answers for the VIPs
 version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.segment). Use the playbook instead of this module.
@@ -40,8 +40,8 @@ options:
     required: true
   interface:
     description:
-      - The interface on the network of the virtual addresses.
-      - By default the one in the cluster's description on a director, and the one towards the directors on other
+      - The interface on the network of the VIPs.
+      - By default the one in the cluster configuration on a director, and the one towards the directors on other
         hosts.
     type: str
   near:
@@ -50,7 +50,7 @@ options:
     elements: str
     default: []
   address:
-    description: The virtual addresses, IPv4 or IPv6.
+    description: The VIPs, IPv4 or IPv6.
     type: list
     elements: str
     required: true

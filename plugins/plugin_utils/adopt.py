@@ -308,7 +308,7 @@ def _real_server_findings(host: str, view: View, services: set[str]) -> Iterator
         int(value) for name, value in view["sysctls"].items() if name.endswith(".arp_ignore") and value.isdigit()
     ]
     if any("." in address and _link(view, address) == "lo" for address in held) and not max(ignores, default=0):
-        yield f"{host}: arp_ignore is 0, so it answers for the virtual address: the first play corrects that"
+        yield f"{host}: arp_ignore is 0, so it answers for the VIP: the first play corrects that"
 
 
 def _link(view: View, address: str) -> str:

@@ -27,11 +27,11 @@ _INET = 1  # NFPROTO_INET
 _UNTRACKED = "lvs_untracked"
 _LOADING_FILES = (f"{paths.SETTINGS_FOLDER}/{_UNTRACKED}.nft", f"{paths.SETTINGS_FOLDER}/firewall-director")
 """The table's rules and the script that loads them. The loss of one of them may be the cause."""
-_NO_WAY_BACK = ("forwarding-off", "no answer of a NAT server reaches its client", paths.DIRECTOR_SYSCTL_FILE)
+_NO_WAY_BACK = ("forwarding-off", "no response of a NAT server reaches its client", paths.DIRECTOR_SYSCTL_FILE)
 _SYSCTLS = {
     "net.ipv4.ip_forward": _NO_WAY_BACK,
     "net.ipv6.conf.all.forwarding": _NO_WAY_BACK,
-    "net.ipv4.vs.conntrack": ("answers-blocked", "the answers of NAT servers are lost", paths.FIREWALL_SYSCTL_FILE),
+    "net.ipv4.vs.conntrack": ("answers-blocked", "the responses of NAT servers are lost", paths.FIREWALL_SYSCTL_FILE),
 }
 """The code of the problem, its effect, and the file that switches the sysctl on."""
 

@@ -42,10 +42,10 @@ def main(arguments: list[str]) -> int:
     try:
         outcome = run_blocking(endpoint, conversation)
     except OSError as error:
-        print(f"no answer from {endpoint.name}: {error.strerror or error}", file=sys.stderr)
+        print(f"no response from {endpoint.name}: {error.strerror or error}", file=sys.stderr)
         return 1
     if not page.header:
-        print(f"no answer from {endpoint.name}: {outcome.text}", file=sys.stderr)
+        print(f"no response from {endpoint.name}: {outcome.text}", file=sys.stderr)
         return 1
     if options.verbose:
         print(page.report())

@@ -226,7 +226,7 @@ class StreamTask(Task[StreamCheckT_co]):
         outcome = self.conversation.on_timeout() if self.conversation is not None else None
         duration = now - (self.started or now)
         if now - self.last_data_at < self.timeout / 2 or duration > MAX_TIMEOUTS * self.timeout:
-            text = f"the answer does not end within {duration:.3g} s"
+            text = f"the response does not end within {duration:.3g} s"
         else:
             text = f"{'no connection' if self.conversation is None else 'silence'} within {self.timeout:g} s"
         self.close(outcome or Outcome(False, text))

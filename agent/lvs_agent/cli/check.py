@@ -96,7 +96,7 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
     p.add_argument(
         "--as-start",
         action="store_true",
-        help="fail only if a start would fail; mistakes that only a reload refuses become warnings",
+        help="fail only if a start would fail; errors that only a reload refuses become warnings",
     )
     add_format(p)
     p.add_argument("--cluster", action="store_true", help="the files are those of all directors: compare them as well")

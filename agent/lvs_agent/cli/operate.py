@@ -98,13 +98,13 @@ def _try_request(
         print(f"lvs-agent: only root and members of socket_group may use {path}", file=sys.stderr)
         return None
     except (TimeoutError, socket.timeout):  # two errors until Python 3.10
-        print(f"lvs-agent: the agent behind {path} does not answer; see journalctl -u lvs-agent", file=sys.stderr)
+        print(f"lvs-agent: the agent behind {path} does not respond; see journalctl -u lvs-agent", file=sys.stderr)
         return None
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or error
         others = [record for record in agents.list_running() if record.socket_path != path]
         advice = agents.format_choices(others) or "; see systemctl status lvs-agent"
-        print(f"lvs-agent: no agent answers at {path} ({reason}){advice}", file=sys.stderr)
+        print(f"lvs-agent: no agent responds at {path} ({reason}){advice}", file=sys.stderr)
         return None
 
 
@@ -112,7 +112,7 @@ def status(arguments: list[str]) -> int:
     """Print the status once, or repeatedly: on a terminal as a refreshed screen, else one after the other."""
     p = request_parser("status", "Show the running agent's problems, virtual routers and servers.")
     p.epilog = (
-        "exit status: 0 the agent answered, also if it has problems; 3 it did not."
+        "exit status: 0 the agent responded, also if it has problems; 3 it did not."
         " With --check: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (no response)"
     )
     p.add_argument("--check", action="store_true", help="act as a Nagios plugin: print only the problems")
@@ -195,7 +195,7 @@ def _watch(path: str, seconds: float, *, as_json: bool) -> int:
             try:
                 document = unix.ask({"command": "status"}, path)["status"]
             except (OSError, ValueError) as error:
-                text = json.dumps({"error": str(error)}) if as_json else f"no agent answers at {path}: {error}"
+                text = json.dumps({"error": str(error)}) if as_json else f"no agent responds at {path}: {error}"
             else:
                 text = json.dumps(document, separators=(",", ":")) if as_json else _screen(document)
             if redraws:
@@ -223,7 +223,7 @@ def reload(kind: str, arguments: list[str]) -> int:
         ),
     }[kind]
     p = request_parser(kind, text)
-    p.epilog = "exit status: 0 done, 2 refused, 3 the agent does not answer"
+    p.epilog = "exit status: 0 done, 2 refused, 3 the agent does not respond"
     path = p.parse_args(arguments).socket
     answer = send_request({"command": kind}, path)
     if answer is None:
@@ -260,7 +260,7 @@ def drain(kind: str, arguments: list[str]) -> int:
     p = request_parser(kind, f"{text} Directors with a peer link share it; without one, use lvs.cluster.drain.")
     p.add_argument("server", nargs="?" if kind == "drain" else None, help=SERVER_HELP)
     if kind == "drain":
-        p.epilog = "exit status: 0 done, 1 connections remain after --wait, 2 refused, 3 the agent does not answer"
+        p.epilog = "exit status: 0 done, 1 connections remain after --wait, 2 refused, 3 the agent does not respond"
         p.add_argument(
             "--cut-after",
             "--deadline",

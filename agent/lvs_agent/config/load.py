@@ -164,7 +164,7 @@ def _record_input(inputs: dict[str, str], kind: str, path: str, content: str | S
             octets(content) if isinstance(content, str) else None
         )
     if kind == "pattern" or (kind == "file" and "_ENV" in (content or "")):
-        inputs["wildcards in folders, or variables of the environment"] = prepared_table.NEVER
+        inputs["wildcards in directories, or variables of the environment"] = prepared_table.NEVER
 
 
 def unsupported(document: model.Document, path: str, supported: SupportCache | None = None) -> list[conf.Finding]:
@@ -224,7 +224,7 @@ def _plan_failure(path: str, text: str, config_id: str | None, error: Exception)
     line = text.split("\n")[number - 1]
     column = len(line) - len(line.lstrip()) + 1
     message = f"lvs-agent fails at this line: {type(error).__name__}: {error}"
-    help_text = "a mistake of lvs-agent, please report it; until it is fixed, write the line another way"
+    help_text = "a bug in lvs-agent, please report it; until it is fixed, write the line another way"
     if isinstance(error, md5.Unavailable):
         message, help_text = str(error), "check this server in another way, such as by status_code, regex or MISC_CHECK"
     finding = conf.Finding(conf.ERROR, "unsupported", message, help_text, path, number, column, line)

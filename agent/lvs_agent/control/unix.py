@@ -103,7 +103,7 @@ class Server:
             if idle:
                 self.drop(min(idle, key=_since))
             else:
-                client.refuse(f"{MAX_CLIENTS} clients wait for answers already; try again")
+                client.refuse(f"{MAX_CLIENTS} clients wait for responses already; try again")
 
     def _limit_unread(self) -> None:
         """Disconnect the clients that have not read for longest, while more than MAX_UNREAD bytes wait."""
@@ -139,7 +139,7 @@ def ask(request: Mapping[str, object], path: str = PATH, timeout: float = 10.0) 
     """Send one request to a running agent and return its answer. Raises OSError if none runs, TimeoutError."""
     answer: dict[str, Any] | None = json.loads(ask_text(request, path, timeout))
     if not isinstance(answer, dict):
-        raise ConnectionError("the agent's answer is not an object")
+        raise ConnectionError("the agent's response is not an object")
     return answer
 
 
@@ -159,6 +159,6 @@ def ask_text(request: Mapping[str, object], path: str = PATH, timeout: float = 1
         while not inbox.endswith(b"\n"):
             part = sock.recv(_CHUNK_SIZE)
             if not part:
-                raise ConnectionError("the agent closed the connection without an answer")
+                raise ConnectionError("the agent closed the connection without a response")
             inbox += part
     return inbox.decode()

@@ -227,9 +227,12 @@ def _convert_file(name: str, source: Source, names: Names, keepalived: bool) -> 
     refusals = {
         "keepalived": (
             "this is a keepalived.conf already",
-            "add --to yaml to get the roles' description, or check the file with lvs-agent check",
+            "add --to yaml to get a cluster configuration, or check the file with lvs-agent check",
         ),
-        "description": ("this is a description in YAML already", "put it into the group_vars of the directors"),
+        "description": (
+            "this is a cluster configuration in YAML already",
+            "put it into the group_vars of the directors",
+        ),
         "listing": ("this is a listing, not a saved table", "ipvsadm -S -n writes one"),
     }
     message, remedy = refusals.get(

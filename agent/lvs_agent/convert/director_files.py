@@ -159,7 +159,7 @@ def _report_shared_includes(files: dict[str, _File]) -> None:
 def _report_host_variables(file: _File) -> None:
     for name, text in {file.source.file: file.source.text, **file.included}.items():
         for match in _HOST_VARIABLE.finditer(text):
-            message = f"{match[1].lstrip('${')} gets its value on the director; the description has a fixed one"
+            message = f"{match[1].lstrip('${')} gets its value on the director; the YAML has a fixed one"
             line = text.count("\n", 0, match.start(1)) + 1
             Source(name, text, file.source.findings).warn(OPEN, line, message, "check the value")
 
@@ -173,7 +173,7 @@ def _read_director(file: _File, name: str) -> cluster.Director:
             findings.append(_reclassify(finding, ERROR, REFUSED, finding.message))
             raise RefusedError(finding.message)
         if finding.code == "include-not-read":
-            message = f"{finding.message}, so the description lacks its content"
+            message = f"{finding.message}, so the YAML lacks its content"
             findings.append(_reclassify(finding, WARNING, LOST, message, _INCLUDE_HELP))
         elif finding.tolerated:
             findings.append(_reclassify(finding, WARNING, DIFFERENT, f"a start passes over this: {finding.message}"))

@@ -118,7 +118,7 @@ def _report_unconverted(source: Source, commands: list[Command], converted_lines
     for command in commands:
         writes_sysctl = _SYSCTL_FILE.search(source.lines[command.line - 1].partition(" #")[0])
         if writes_sysctl or any(word.rpartition("/")[2] in _HOST_COMMANDS for word in command.words[:2]):
-            help_text = "a virtual address belongs into vrrp_instances or the host's network settings"
+            help_text = "a VIP belongs into vrrp_instances or the host's network settings"
             source.warn(LOST, command.line, "addresses, routes, filter rules and sysctls are not converted", help_text)
 
 

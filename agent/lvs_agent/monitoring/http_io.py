@@ -68,7 +68,7 @@ def make_text_response(status: int, line: str, *headers: str) -> Response:
     return Response(status, octets(f"{line}\n"), headers=headers)
 
 
-_BUSY = make_text_response(503, "too many others wait for their answers; try again")
+_BUSY = make_text_response(503, "too many others wait for their responses; try again")
 
 
 class _Client:

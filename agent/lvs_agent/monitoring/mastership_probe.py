@@ -16,7 +16,7 @@ def judge(status: Status, name: str) -> tuple[bool, str]:
     """Whether this director is the master of an instance or sync group, and a line that says so or why not."""
     vrrp = status.get("vrrp")
     if not vrrp:
-        return False, "the VRRP process does not answer" if "vrrp" in status["processes"] else "VRRP does not run"
+        return False, "the VRRP process does not respond" if "vrrp" in status["processes"] else "VRRP does not run"
     one: Instance | Group | None = vrrp["instances"].get(name) or vrrp["groups"].get(name)
     if one is None:
         return False, f"no vrrp_instance or vrrp_sync_group is named {printable(name)}"

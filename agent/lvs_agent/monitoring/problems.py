@@ -51,7 +51,7 @@ def _of_parent(status: Status) -> Iterator[Finding]:
         yield make_finding("reload-refused", "", text)
     for name, process in status["processes"].items():
         if process.get("silent") or not process["pid"]:
-            yield make_finding("process-down", name, f"the {name} child does not answer")
+            yield make_finding("process-down", name, f"the {name} child does not respond")
             continue
         if not process.get("ready", True):
             yield make_finding("process-starting", name, f"the {name} process is starting")
@@ -102,7 +102,7 @@ def _of_link(status: Status) -> Iterator[Finding]:
         yield make_finding("return-waits", "", text)
     for name, director in (peers.get("directors") or {}).items():
         if not director["answers"]:
-            text = f"the director {name} does not answer: {director['trouble']}"
+            text = f"the director {name} does not respond: {director['trouble']}"
             yield make_finding("director-silent", name, text)
         elif not director["same_services"]:
             text = f"the director {name} has other virtual services: connections are not handed over"
@@ -118,7 +118,7 @@ def _of_link(status: Status) -> Iterator[Finding]:
     if peers.get("port", "ok") != "ok":
         yield make_finding("link-no-port", "", f"the port for the other directors cannot be opened: {peers['port']}")
     if peers.get("gives_way"):
-        text = f"this director reaches {peers['reached']} of {peers['ping_nodes']} ping nodes, and gives way"
+        text = f"this director reaches {peers['reached']} of {peers['ping_nodes']} ping nodes, and yields"
         yield make_finding("ping-nodes-lost", "", text)
     for address, share in (peers.get("shares") or {}).items():
         if share["trouble"]:

@@ -64,7 +64,7 @@ class Supervision:
         self._silence = liveness.observe(self._silence, processes_io.sample(scripts.pid), SAMPLE_INTERVAL)
         reason = liveness.diagnose(self._silence, LIMITS)
         if reason:
-            log.error("the helper that runs scripts does not answer (%s): killed", reason)
+            log.error("the helper that runs scripts does not respond (%s): killed", reason)
             self._silence = Silence()
             with contextlib.suppress(ProcessLookupError):
                 os.kill(scripts.pid, signal.SIGKILL)

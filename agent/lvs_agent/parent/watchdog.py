@@ -99,7 +99,7 @@ class Watchdog:
         watch.silence = liveness.observe(watch.silence, processes_io.sample(child.pid), SAMPLE_INTERVAL)
         reason = liveness.diagnose(watch.silence, choose_limits(child, self._advert_int()))
         if reason:
-            log.error("%s child does not answer (%s): killed", child.name, reason)
+            log.error("%s child does not respond (%s): killed", child.name, reason)
             watch.killed_at = now
             os.kill(child.pid, signal.SIGKILL)
 

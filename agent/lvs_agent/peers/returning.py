@@ -74,7 +74,7 @@ def takeover_blockers(
         if not is_alive(peer, now):
             may_serve = not serving and (peer.state.master or peer.has_stalled)
             if now - since < FIRST_ANSWER_TIMEOUT or (awaits_silent and may_serve):
-                blockers.append(f"an answer from {name}")
+                blockers.append(f"a response from {name}")
         elif peer.state.master:
             if peer.state.services != here.services:
                 blockers.append(f"the same virtual services as {name} has")
@@ -83,7 +83,7 @@ def takeover_blockers(
         elif not (serving or here.master or peer.state.returning):
             blockers.append("the election of a MASTER")
     if serving and pings:
-        blockers.append("the answers of the ping nodes")
+        blockers.append("the responses of the ping nodes")
     if serving and syncs and here.syncid < 0:
         blockers.insert(0, "the sync daemon of this host")
     if serving and not here.settled:

@@ -282,7 +282,7 @@ class Directors:
         before, self.reach = self.reach, reach.judge(self.reach, here.reached, able, now)
         gives = self.reach.gives_way
         if gives is not before.gives_way:
-            what = "gives way to one that reaches more" if gives else "reaches as many as the others again"
+            what = "yields to one that reaches more" if gives else "reaches as many as the others again"
             log.warning("this director reaches %d of %d ping nodes: %s", here.reached, len(cluster.plan.nodes), what)
         if gives or before.gives_way:
             self._send(messages.GiveWay(gives))

@@ -87,7 +87,7 @@ class Streams:
         caller = self._find_caller(peer)
         if caller is None:
             return "this director has no key"
-        return self.malformed.get(peer) or caller.trouble or "no answer yet"
+        return self.malformed.get(peer) or caller.trouble or "no response yet"
 
     def is_stalled(self, peer: str) -> bool:
         """Return whether a director's host accepted the last connection, and its agent did not answer."""

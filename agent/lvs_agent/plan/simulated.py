@@ -90,7 +90,7 @@ class _Simulation:
                 self.failed.append(key)
             else:
                 server = format_server(self.service.destinations[key])
-                self.notes.append(f"{server} has no check, so it stays in the table and its clients get no answer")
+                self.notes.append(f"{server} has no check, so it stays in the table and its clients get no response")
 
     def after(self, before: pool_state.State) -> pool_state.State:
         """The pool after all events."""
@@ -185,9 +185,9 @@ def _build_service(service: Service, *, drained: bool) -> servers.Service:
 
 def _notes(service: Service) -> Iterable[str]:
     if service.services[0].timeout:
-        yield "persistence_timeout: the figures are for clients whose time is over; the others stay with their server"
+        yield "persistence_timeout: the results are for clients whose time is over; the others stay with their server"
     if any(each.upper for each in service.destinations.values()):
-        yield "uthreshold: not counted; the figures are for servers below it"
+        yield "uthreshold: not counted; the results are for servers below it"
 
 
 def clients(kernel: ipvs.Service, count: int, network: str | None = None) -> list[servers.Client]:

@@ -100,7 +100,7 @@ def _own_interfaces(block: model.VrrpInstance, family: int) -> Iterator[tuple[st
     elif (
         block.use_ipvlan is not None and block.use_ipvlan.address and (":" in block.use_ipvlan.address) != (family == 6)
     ):
-        yield ERROR, f"use_ipvlan {block.use_ipvlan.address} is of another family than the virtual addresses"
+        yield ERROR, f"use_ipvlan {block.use_ipvlan.address} is of another family than the VIPs"
 
 
 def _static(document: model.Document) -> Iterator[tuple[str, str]]:

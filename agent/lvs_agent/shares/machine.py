@@ -48,7 +48,7 @@ class Situation(enum.Enum):
     PROPOSED = "that leader waits for confirmations"
     OWN_AGREED = "this director leads, and all have confirmed"
     OWN_PROPOSED = "this director leads, and waits for confirmations"
-    ELECTION = "no master is heard, neither on the link nor otherwise"
+    ELECTION = "no master is heard, neither on the peer link nor otherwise"
     UNSHARED = "a master serves alone, none has been heard for too long, or this director cannot take part"
 
 

@@ -138,7 +138,7 @@ class Subagent:
         if self._session is None:
             return
         if self._session.silent:
-            self._connection.give_up("it does not answer")
+            self._connection.give_up("it does not respond")
             return
         self._connection.send(self._session.retry_registrations() or self._session.ping())
         self.loop.wake("snmp ping", now + PING_INTERVAL, self._ping)

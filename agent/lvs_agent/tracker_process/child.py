@@ -132,7 +132,9 @@ class Tracker:
         for condition in polled:
             if (name, condition) in self._unanswered:
                 unit = isinstance(condition, UnitCondition)
-                text = f"systemd does not answer {self._units.error}".strip() if unit else "the checker does not answer"
+                text = (
+                    f"no response from systemd {self._units.error}".strip() if unit else "no response from the checker"
+                )
                 self._verdicts.record_silence(name, condition, text, now)
                 self._report()
             self._unanswered.add((name, condition))

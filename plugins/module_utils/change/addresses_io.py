@@ -96,7 +96,7 @@ class Bridge:
         lines = [f"address replace {one} dev lo {lifetime}{' nodad' if ':' in one else ''}\n" for one in self._added]
         status, _out, error = run_tool(["ip", "-batch", "-"], "".join(lines))
         if status:
-            raise OSError(f"the virtual addresses cannot be kept on lo during the change: {error.strip()}")
+            raise OSError(f"the VIPs cannot be kept on lo during the change: {error.strip()}")
         for address, place in self.places.items():
             announce(place.below, address)
 

@@ -345,7 +345,7 @@ def _find_silent_services(before: View, after: View, expected: ExpectedState) ->
         if has_it and probe in expected.direct:
             continue
         if before.reached.get(probe) and not after.reached.get(probe) and not moved:
-            yield make_finding("service-lost", str(probe), f"{address} {probe.port} answers no more")
+            yield make_finding("service-lost", str(probe), f"{address} {probe.port} no longer responds")
 
 
 def _is_waiting(server: str, waiting: frozenset[str]) -> bool:

@@ -82,7 +82,7 @@ class Expression:
             now = time.thread_time()
             end = end or now + SECONDS
             if now > end:
-                raise ValueError(f"{SECONDS} s of processor time are used up")
+                raise ValueError(f"{SECONDS} s of CPU time are used up")
         return None
 
 

@@ -43,7 +43,7 @@ def prove(address: str, probe: tuple[str, int], token: str, host: str, limit: fl
                     break
                 if time.monotonic() > until:
                     raise ProverError(
-                        f"the probe at {probe[0]} port {probe[1]} does not answer {address}: its way to that address"
+                        f"the probe at {probe[0]} port {probe[1]} does not reply to {address}: its route there"
                         " does not lead to this cluster, or a firewall drops UDP between them"
                     )
 

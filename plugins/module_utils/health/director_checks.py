@@ -210,7 +210,7 @@ def _check_service(service: Service, facts: Facts) -> Iterator[Finding]:
     is_selective = service["family"] == 4 and "1" in settings
     if _has_remote(service, "NAT", facts) and facts.sysctls.get(forwarding) == "0" and not is_selective:
         remedy = f"sysctl -w {forwarding.replace('/', '.')}=1"
-        yield Finding(ERROR, "forwarding-off", "forwarding is off, so no NAT answer reaches a client", remedy, name)
+        yield Finding(ERROR, "forwarding-off", "forwarding is off, so no NAT response reaches a client", remedy, name)
     elif facts.not_forwarded:
         yield from _check_interfaces_forward(service, facts)
     if service["snat"]:

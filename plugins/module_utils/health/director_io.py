@@ -143,7 +143,7 @@ def _read_revision(path: str, digest: str) -> tuple[str, list[Finding]]:
         return "", [Finding(WARNING, "file-edited", cause, "run lvs.cluster.site, which writes it again")]
     if revision and digest != confirmed:
         cause = f"{path} was changed after revision {revision}, and the next play will overwrite it"
-        return "", [Finding(WARNING, "file-edited", cause, "put the change into the description, or drop it")]
+        return "", [Finding(WARNING, "file-edited", cause, "put the change into the cluster configuration, or drop it")]
     return revision, []
 
 

@@ -48,7 +48,7 @@ def _explain_faults(instance: Mapping[str, Any]) -> list[str]:
 def list_stuck_parts(status: Status | None) -> Iterator[Finding]:
     """List the parts of a running agent that do not work. status None: the agent does not respond."""
     if status is None:
-        yield make_finding("engine-stuck", "", "lvs-agent does not answer on its socket")
+        yield make_finding("engine-stuck", "", "lvs-agent does not respond on its socket")
         return
     for name, process in status.get("processes", {}).items():
         if process.get("silent") or not process.get("ready"):

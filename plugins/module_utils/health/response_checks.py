@@ -57,7 +57,9 @@ def check_responses(service: Service, director: Forwarder) -> Iterator[Finding]:
         remedy = f"run `{_format_rule(table, chain, service, servers)}`, and save that rule with the firewall's others"
         if not _find_dropping_chain(service, servers[0], director, ("established",)):
             remedy = _TRACK_CONNECTIONS if "firewalld" in name else f"{remedy}; or {_TRACK_CONNECTIONS}"
-        yield Finding(ERROR, "answers-blocked", f"{name} drops the answers of the NAT servers", remedy, service["name"])
+        yield Finding(
+            ERROR, "answers-blocked", f"{name} drops the responses of the NAT servers", remedy, service["name"]
+        )
 
 
 def _list_states(service: Service, director: Forwarder) -> tuple[str, ...]:

@@ -53,7 +53,7 @@ def check_snat(service: Service, tables: Sequence[ruleset.Table] | None, *, is_t
     packet = ruleset.Packet(service["family"], service["protocol"].lower(), vaddr=address, mark=service["fwmark"] or -1)
     packets = [packet._replace(vport=port) for port in list_ports(service) or [0]]
     if tables is not None and any(ruleset.SNAT not in ruleset.predict(own, "postrouting", one) for one in packets):
-        cause = "no rule replaces the clients' addresses, so the real servers' answers miss the director"
+        cause = "no rule replaces the clients' addresses, so the real servers' responses miss the director"
         yield Finding(ERROR, "snat-missing", cause, _suggest_loading(SNAT_TABLE), name)
     elif not is_tracked:
         cause = "net.ipv4.vs.conntrack is 0, so the rule for snat has no effect"

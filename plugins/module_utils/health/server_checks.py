@@ -71,7 +71,7 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
     if _may_translate(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port, iif=ingress)):
         return []
     if address not in own and not is_within(address, host.local):
-        return [Finding(ERROR, "address-missing", f"it does not have the virtual address {address}", _RUN_SITE)]
+        return [Finding(ERROR, "address-missing", f"it does not have the VIP {address}", _RUN_SITE)]
     findings = (
         [*_check_tunnel(host, service), *_check_outer(host, service, server)] if server["method"] == "TUN" else []
     )
@@ -94,9 +94,9 @@ def _check_reply_source(host: Host, address: str, port: int) -> Iterator[Finding
     """A UDP socket on all addresses answers from the host's own, unless the program chooses one (IP_PKTINFO)."""
     bound = {one for one, number in host.listeners.get("udp", ()) if number == port}
     if address not in bound and bound & {"::", "::" if ":" in address else "0.0.0.0"}:
-        cause = f"port {port}/udp is bound to all addresses, so answers may not come from {address}, as clients require"
+        cause = f"port {port}/udp is bound to all addresses, so replies may not come from {address}, as clients require"
         remedy = (
-            f"bind the service to {address} and to the host's own address; if clients do get answers, or need none,"
+            f"bind the service to {address} and to the host's own address; if clients do get replies, or need none,"
             " add udp-wildcard to lvs_ignore_findings"
         )
         yield Finding(WARNING, "udp-wildcard", cause, remedy)

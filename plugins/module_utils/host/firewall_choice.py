@@ -108,7 +108,7 @@ def _forwarding(
     table = forwarded.build_notrack_rules(direct, nat)
     if not firewall_host.can_load(run, table):
         lost = (
-            "ends of connections, and the answers of NAT"
+            "ends of connections, and the responses of NAT"
             if nat and host.backend == "firewalld"
             else "ends of connections"
         )

@@ -324,7 +324,7 @@ def _list_rows(run: Run, version: str, *words: str) -> list[dict[str, Any]]:
     try:
         rows = json.loads(out or "[]") if status == 0 else []
     except ValueError as error:
-        raise HostError(f"ip -json {' '.join(words)} answered no JSON: {error}") from error
+        raise HostError(f"ip -json {' '.join(words)} printed no JSON: {error}") from error
     return [row for row in rows if "dst" in row or "src" in row]
 
 

@@ -128,7 +128,7 @@ def check_together(services: Sequence[Service], desired_sets: Sequence[Desired])
         one for desired in desired_sets for one in desired if one.kind is Kind.ROUTE and gateway(one) in addresses
     ):
         raise AddressError(
-            f"{gateway(route)} is the gateway of a NAT service and also a virtual address of DR or TUN on this host,"
+            f"{gateway(route)} is the gateway of a NAT service and also a VIP of DR or TUN on this host,"
             " which cannot route through itself: give the directors another address as the gateway"
         )
     checksums: dict[str, str] = {}
@@ -182,7 +182,7 @@ def one_way(desired_sets: Iterable[Desired], route: str) -> None:
         if len(gateways) > 1:
             listing = " and by ".join(sorted(gateways))
             raise AddressError(
-                f"route: default leads all IPv{family} to one director, but the way back is by {listing}: use policy"
+                f"route: default leads all IPv{family} to one director, but the return path is by {listing}: use policy"
             )
 
 
@@ -201,9 +201,8 @@ def _address(text: str) -> tuple[str, int]:
     address = interface.ip
     if interface.network.prefixlen != address.max_prefixlen:
         raise AddressError(
-            f"{text!r}: a virtual address on a real server has /{address.max_prefixlen}, its network is"
-            " the real server's own"
+            f"{text!r}: a VIP on a real server has /{address.max_prefixlen}, its network is the real server's own"
         )
     if address.is_loopback or address.is_multicast or address.is_unspecified:
-        raise AddressError(f"{text!r} cannot be a virtual address")
+        raise AddressError(f"{text!r} cannot be a VIP")
     return f"{address}/{address.max_prefixlen}", address.version

@@ -139,7 +139,7 @@ CODES = (
         "acquire-unverified",
         WARNING,
         Source.AGENT,
-        "A master cannot tell where its VIPs lead: `acquire` still runs, or `verify` no longer gets an answer.",
+        "A master cannot tell where its VIPs lead: `acquire` still runs, or `verify` no longer gets a result.",
         "`lvs-agent status` shows the end of the output; a failover would probably fail too",
     ),
     Code(

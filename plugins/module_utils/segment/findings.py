@@ -316,7 +316,7 @@ def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
             continue
         if cluster.roles.get(row["host"]) != DIRECTOR:
             message = (
-                f"VRID {row['vrid']} is spoken by a stranger: {row['source']} ({row['mac']}), version {row['version']},"
+                f"VRID {row['vrid']} is also used by {row['source']} ({row['mac']}), version {row['version']},"
                 f" priority {row['priority']}, for {in_words(row['addresses'])}; ours is {own_router['host']}'s"
             )
             remedy = f"give one of the two another virtual_router_id; free here: {_free(senders)}"
@@ -359,7 +359,7 @@ def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
                 f"through {way['via']}" if way.get("via") else "straight, through no gateway" if way else "nowhere"
             )
             message = (
-                f"real server {host} sends its answers {gateway}, not through {in_words(allowed)}: NAT is not undone"
+                f"real server {host} sends its responses {gateway}, not through {in_words(allowed)}: NAT is not undone"
             )
             findings.append(
                 make_finding("route-back", "", message, f"ip route replace default via {allowed[0]}", host=host)

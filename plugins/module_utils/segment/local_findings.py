@@ -108,13 +108,13 @@ def _answers(own: Own, view: View, router: Router, address: str, peers: list[Adv
         besides = "which this director has too" if _has(view, address) else "and sends no adverts"
         host = own.others.get(mac, "")
         holder = f"{host} ({mac})" if host else mac
-        message = f"{holder} answers for {address}, {besides}: a director whose daemon is gone or frozen, or a stranger"
+        message = (
+            f"{holder} answers for {address}, {besides}: a director whose engine is gone or frozen, or another host"
+        )
         remedy = f"ip address del {address} there; the switch says at which port that MAC address is"
         findings.append(make_finding("unknown-holder", address, message, remedy, host=host))
     if not macs and not peers and not _has(view, address) and view["asked"]:
-        message = (
-            f"nobody answers for {address}, nobody sends adverts with VRID {router.vrid}, and {own.name} has it not"
-        )
+        message = f"nobody answers for {address}, nobody sends adverts with VRID {router.vrid}, and {own.name} lacks it"
         findings.append(
             make_finding("no-holder", address, message, "look at the state of the directors' VRRP instances")
         )
@@ -171,7 +171,7 @@ def _clash(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list
         if set(peer["addresses"]) == set(router.addresses):
             continue
         message = (
-            f"VRID {router.vrid} is spoken by {peer['source']} ({peer['mac']}), version {peer['version']}, priority"
+            f"VRID {router.vrid} is also used by {peer['source']} ({peer['mac']}), version {peer['version']}, priority"
             f" {peer['priority']}, for {in_words(peer['addresses'])}; {own.name}'s file says"
             f" {in_words(router.addresses)}"
         )

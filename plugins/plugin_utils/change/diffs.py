@@ -115,7 +115,7 @@ def cut_connection_warnings(changes: Iterable[TableChange]) -> list[str]:
             service = f"firewall mark {key.fwmark}" if key.fwmark else format_endpoint(key.address, key.port)
             warnings.append(
                 f"{format_endpoint(*server.key)} leaves {service} with {active} active connections, which are cut:"
-                f" drain it before it leaves the description (lvs.cluster.drain -e drain_server={server.address})"
+                f" drain it before it leaves the configuration (lvs.cluster.drain -e drain_server={server.address})"
             )
     return warnings
 

@@ -154,6 +154,6 @@ def choose_rollback(standings: Standings) -> str:
         kept = "; ".join(f"{host} has {', '.join(names)}" for host, names in zip(known, histories))
         raise RefusalError(
             f"the directors have no other confirmed revision in common ({kept or 'none has any'}). Restore the earlier"
-            " description and run lvs.cluster.site"
+            " configuration and run lvs.cluster.site"
         )
     return common[0]

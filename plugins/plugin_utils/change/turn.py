@@ -180,7 +180,7 @@ def check_confirmation(documents: Iterable[Mapping[str, Any]], token: str, quote
     """
     states = [document for document in documents if "state" in document and "reasons" in document]
     if not states:
-        raise TurnError(f"the guard does not answer: {quoted_output}")
+        raise TurnError(f"the guard does not respond: {quoted_output}")
     state = states[-1]
     if state["state"] == watch.BACK:
         raise make_rejection(state["reasons"])

@@ -74,7 +74,7 @@ def _content(item: object) -> object:
 
 def _names_file(dest: str) -> str:
     if posixpath.basename(dest) in ("", ".", ".."):
-        raise schema.Invalid(InvalidValue(f"'{dest}' is a folder", "add the name of the file"))
+        raise schema.Invalid(InvalidValue(f"'{dest}' is a directory", "add the name of the file"))
     return dest
 
 

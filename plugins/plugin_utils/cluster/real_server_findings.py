@@ -126,7 +126,7 @@ def _unknown_servers(document: model.Document, inventory: Inventory) -> Iterator
             ):
                 unknown.setdefault(forwarding.method, {})[address] = None
     for method, addresses in unknown.items():
-        missing = "route back through the directors" if method == "NAT" else "virtual address"
+        missing = "route back through the directors" if method == "NAT" else "VIP"
         yield (
             f"{', '.join(addresses)}: warning[unknown-real-server]: no host of the inventory has these addresses, so"
             f" they get no {missing} for {method}, and clients time out unless it is set up elsewhere\n"

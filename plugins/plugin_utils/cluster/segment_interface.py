@@ -40,7 +40,7 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
     if near:
         return Place("", near)
     raise ValueError(
-        f"interface is not set, and no description of a cluster has {' and '.join(addresses)} on one interface: nothing"
+        f"interface is not set, and no cluster configuration has {' and '.join(addresses)} on one interface: nothing"
         " was asked"
     )
 

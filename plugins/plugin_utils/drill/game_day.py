@@ -125,7 +125,7 @@ def _line(row: Drill) -> str:
     measured = report["measured"]
     where = report["scenario"]["target"]
     text = (
-        f"{row['scenario']} on {where}: {row['verdict']}, {measured['blackout']:.2f} s without an answer,"
+        f"{row['scenario']} on {where}: {row['verdict']}, {measured['blackout']:.2f} s without a response,"
         f" {measured['lost']} of {measured['requests']} requests lost"
     )
     change = changed(row, "blackout")

@@ -189,7 +189,7 @@ def _server_lanes(attempts: Sequence[Attempt], scale: Scale, width: float) -> li
         shapes = [_rectangle(round(LEFT + c * width, 2), 0, width, 13, "server") for c in sorted(columns[server])]
         note = str(sum(columns[server].values()))
         lanes.append(
-            {"label": _label("answered by", server), "note": note, "height": 13.0, "shapes": _merge_columns(shapes)}
+            {"label": _label("served by", server), "note": note, "height": 13.0, "shapes": _merge_columns(shapes)}
         )
     return _group_lanes(lanes)
 
@@ -306,7 +306,7 @@ def _bands(report: Report, scale: Scale) -> list[Band]:
         return []
     x = scale(begin)
     width = max(round(scale(end) - x, 2), 2)
-    label = f"{measured['blackout']:.2f} s" + (" without an answer" if width > 260 else "")
+    label = f"{measured['blackout']:.2f} s" + (" without a response" if width > 260 else "")
     return [{"x": x, "w": width, "label": label}]
 
 

@@ -344,7 +344,7 @@ def _address_help(text: str) -> str:
 def _probe(drill: Mapping[str, Any]) -> Mistakes:
     """What the probe would refuse."""
     if not drill.get("address"):
-        need = "the virtual address to test: address in the plan, or drill_address in the inventory"
+        need = "the VIP to test: address in the plan, or drill_address in the inventory"
         yield "address", InvalidValue("it is missing", need, code="missing-keyword")
         return
     names = ("address", "port", "protocol", "path", "virtualhost", "interval", "udp_port", "mark_port")
@@ -365,7 +365,7 @@ def _limit(drill: Mapping[str, Any]) -> Mistakes:
         wrong = f"no drill can keep this limit: two requests are {interval:g} seconds apart (interval)"
         yield "max_blackout", InvalidValue(wrong, f"more than {interval:g}", code="contradiction")
     elif limit > drill["abort_after"]:
-        wrong = f"the drill ends before that, after {drill['abort_after']:g} seconds without an answer (abort_after)"
+        wrong = f"the drill ends before that, after {drill['abort_after']:g} seconds without a response (abort_after)"
         yield "max_blackout", InvalidValue(wrong, "a lower limit, or a longer abort_after", code="contradiction")
     elif limit >= observed:
         wrong = f"no drill can break this limit: it observes {observed:g} seconds from the failure on (hold and after)"

@@ -25,18 +25,18 @@ FORMAT = "lvs.cluster drill report"
 VERSION = 1
 
 MEANINGS: Mapping[str, str] = {
-    "blackout": "longest time between two answers on new connections, from the fault until it was put back",
+    "blackout": "longest time between two responses on new connections, from the fault until it was put back",
     "return_blackout": "the same from the putting back until the end",
     "detection": "from the fault until the first advert of another director",
-    "vip_move": "from the fault until another MAC address answered for, or announced, the virtual address",
-    "first_answer": "from the fault until the first answer after the blackout, when there was one",
+    "vip_move": "from the fault until another MAC address answered for, or announced, the VIP",
+    "first_answer": "from the fault until the first response after the blackout, when there was one",
     "requests": "new connections opened",
-    "lost": "new connections without a good answer in time",
+    "lost": "new connections without a good response in time",
     "held": "connections held open when the fault came",
     "kept": "those of them that were answered again after the blackout, or closed in order",
     "broken": "those of them that were lost",
-    "silent": "those of them that were still waiting for an answer when the observation ended",
-    "held_pause": "longest time without an answer on a held connection that was kept",
+    "silent": "those of them that were still waiting for a response when the observation ended",
+    "held_pause": "longest time without a response on a held connection that was kept",
     "datagrams": "numbered datagrams sent",
     "datagrams_lost": "datagrams without an echo",
 }

@@ -48,14 +48,14 @@ def judge_address(survey: Survey, address: str, routers: Mapping[str, Router], *
     others = [owner for owner in owners if owner.kind != SERVER and owner.name not in examined]
     if holders:
         masters = holders + [owner.name for owner in others if owner.kind == DIRECTOR and owner.name in survey.missing]
-        text = f"held by {' and '.join(masters)}"
+        text = f"master: {' and '.join(masters)}"
         problems += _check_split_brain(survey, address, router, masters, others)
     elif (others and not problems) or _is_unobserved(survey, address, examined):
         names = " and ".join(owner.name for owner in others) or " or ".join(survey.missing)
-        text = f"held by {names}, which was not examined"
+        text = f"master: {names}, which was not examined"
         problems += _check_unknown_master(survey, address, router, others)
     else:
-        return Holding([], "held by nobody", [_explain_vacancy(address, router, states), *problems])
+        return Holding([], "no director has it", [_explain_vacancy(address, router, states), *problems])
     for host in holders:
         problems += _check_trackers(survey, host, routers[host], address)
     problems += _check_backups(states, routers)

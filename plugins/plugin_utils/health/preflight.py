@@ -66,7 +66,7 @@ def _check_new_addresses(survey: Survey) -> Iterator[Problem]:
             continue
         for owner in survey.list_owners(address, routers[new[0]]):
             if owner.kind == STRANGER:
-                cause = f"the new virtual address {address} is in use: {owner.name} answers for it"
+                cause = f"the new VIP {address} is in use: {owner.name} answers for it"
                 remedy = (
                     "choose a free address, or remove it from that host; to take it from that host on purpose, run the"
                     " play with -e lvs_ignore_findings=address-in-use"

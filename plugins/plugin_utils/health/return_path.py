@@ -34,9 +34,9 @@ def check_nat(survey: Survey, host: str, path: Path, server: Server, serving: li
     if not serving or (not is_own and (addresses & set(path["routes"]) or not is_within(server["address"], networks))):
         return None  # it has a route for some clients, or a router between them may lead to the director
     way = f"go to {gateway}{', an address of its own,' if is_own else ''}" if gateway else "have no gateway"
-    cause = f"its answers {way} and do not pass {' or '.join(serving)}, as NAT needs"
+    cause = f"its responses {way} and do not pass {' or '.join(serving)}, as NAT needs"
     remedy = (
-        f"the directors need a virtual address without services in the network of {server['address']} as the gateway,"
+        f"the directors need a VIP without services in the network of {server['address']} as the gateway,"
         f" and this host needs {server['address']} in its lvs_address; then run lvs.cluster.site"
     )
     return [Finding(ERROR, "no-way-back", cause, remedy)]

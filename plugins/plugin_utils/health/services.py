@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verdict on each virtual service: how many servers are up, and whether the clients' path works on them; pure."""
+"""The verdict on each virtual service: how many servers are up, and whether the data path works on them; pure."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ Paths = dict[tuple[str, str], tuple[str, "Path"]]
 
 
 class Result(NamedTuple):
-    """text: the service's line without its name. unchecked: servers whose clients' path is not known."""
+    """text: the service's line without its name. unchecked: servers whose data path is not known."""
 
     text: str
     problems: list[Problem]
@@ -272,7 +272,7 @@ def _judge_paths(
         title = _find_title(service, server, paths)
         is_broken = any(one.level == ERROR for one in findings)
         (broken if is_broken else good if is_known and not findings else unchecked).append(title)
-    results = [("clients' path BROKEN on", broken), ("clients' path OK on", good), ("path not checked on", unchecked)]
+    results = [("data path BROKEN on", broken), ("data path OK on", good), ("path not checked on", unchecked)]
     return problems, results
 
 

@@ -40,7 +40,7 @@ class ServiceHealth(NamedTuple):
 
 
 class Verdict(NamedTuple):
-    """serves None: no director was examined. unchecked: the servers on which the clients' path is not known."""
+    """serves None: no director was examined. unchecked: the servers on which the data path is not known."""
 
     serves: bool | None
     lines: list[str]
@@ -198,8 +198,8 @@ def _compare_files(survey: Survey) -> Iterator[Problem]:
     """Directors may not run the description, as after a rollback."""
     for host, report in survey.directors.items():
         if report["revision"] and host in survey.digests and report["digest"] != survey.digests[host]:
-            cause = f"it runs revision {report['revision']}, whose file is not that of the description"
-            remedy = "after a rollback, restore the description of that revision; otherwise run lvs.cluster.site"
+            cause = f"it runs revision {report['revision']}, whose file is not that of the cluster configuration"
+            remedy = "after a rollback, restore the configuration of that revision; otherwise run lvs.cluster.site"
             yield Problem(host, Finding(WARNING, "not-applied", cause, remedy))
 
 

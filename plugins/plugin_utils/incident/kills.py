@@ -22,7 +22,7 @@ _EXIT = re.compile(
     r"(?P<engine>lvs-agent|keepalived)\.service: Main process exited, code=(?:killed|dumped), status=\d+/(\w+)"
 )
 _CAUSES = (
-    (re.compile(r"Watchdog timeout \(limit (.+?)\)"), "it did not answer systemd's watchdog for {0}"),
+    (re.compile(r"Watchdog timeout \(limit (.+?)\)"), "it did not respond to systemd's watchdog for {0}"),
     (re.compile(r"killed by the OOM killer"), "the host or the unit was out of memory"),
     (re.compile(r"State 'stop[\w-]*' timed out\. (?:Killing|Aborting)"), "it did not stop in time"),
 )

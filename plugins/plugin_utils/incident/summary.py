@@ -62,7 +62,7 @@ def summary(document: Report) -> list[str]:
     hosts = sorted({one["host"] for one in document["masters"] if one["assumed"]})
     if hosts:
         lines.append(
-            f"the virtual addresses of that time are not in the log of {' and '.join(hosts)}, and the file may have"
+            f"the VIPs of that time are not in the log of {' and '.join(hosts)}, and the file may have"
             ' changed since: "now" marks those of the present file'
         )
     return lines

@@ -13,7 +13,7 @@ argument_specs:
     options:
       lvs_cluster:
         description:
-          - The description of the whole cluster, the same for all its directors. Set it in group_vars. Required
+          - The cluster configuration, the same for all directors. Set it in group_vars. Required
             unless O(director_config) is set or O(director_state=absent).
           - A mapping with the keywords of C(keepalived.conf). Blocks that can occur several times are lists, with
             the plural as their name. C(docs/reference.md) lists all keywords, C(docs/keepalived.schema.json) is for
@@ -33,7 +33,7 @@ argument_specs:
             directors. C(unicast_src_ip) is then the host's own address.
           - C(peer_link=true) links the directors and synchronises their connections. The role creates the key, and
             copies it from director to director.
-          - C(announce) lists the routers to which all directors announce the virtual addresses by BGP, with the AS
+          - C(announce) lists the routers to which all directors announce the VIPs by BGP, with the AS
             numbers. BIRD 2 is then installed and configured.
           - C(virtual_servers[].real_servers) can be the name of a group or host, or a list that contains names. To
             give such servers options like C(weight), use an item with C(group) or C(host) instead of C(address), or
@@ -48,7 +48,7 @@ argument_specs:
       director_config:
         description:
           - >-
-            Another configuration for this director instead of O(lvs_cluster): the same kind of description,
+            Another configuration for this director instead of O(lvs_cluster): a mapping of the same kind,
             or the text of its C(keepalived.conf).
           - >-
             A text with C(include) lines is given as a mapping: C(content) is the text, and C(includes) has the text of
@@ -93,7 +93,7 @@ argument_specs:
           - Sysctls to set in addition to those that the configuration needs, by their name with dots.
           - Leave C(net.ipv4.vs.conntrack) to O(director_firewall); set alone, it stops DR and TUN behind a firewall.
             C(net.ipv4.vs.expire_nodest_conn) ends connections to a removed server at once; without it a client that
-            uses the same port again gets no answer until the old entry expires. It is set if there is a UDP service.
+            uses the same port again gets no reply until the old entry expires. It is set if there is a UDP service.
         type: dict
         default: {}
       director_scripts:
@@ -103,7 +103,7 @@ argument_specs:
             C(dest) is its name in C(/etc/keepalived) by default,
             C(owner) and C(group) are C(root), and C(mode) is C("0755").
           - The play fails before the configuration changes if the director would not run one of them, for example
-            because of C(enable_script_security) and a folder that others can write to.
+            because of C(enable_script_security) and a directory that others can write to.
         type: list
         elements: dict
         default: []

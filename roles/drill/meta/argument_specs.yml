@@ -5,7 +5,7 @@ argument_specs:
     short_description: A failover drill with a measured blackout
     version_added: 1.0.0
     description:
-      - Causes one failure in a healthy cluster, requests the virtual address from a client many times a second,
+      - Causes one failure in a healthy cluster, requests the VIP from a client many times a second,
         repairs the cluster, and writes a report (JSON, JUnit, one HTML page).
       - Apply it to directors and real servers together. The hosts repair themselves after O(drill_hold) seconds,
         even if the controller fails.
@@ -26,7 +26,7 @@ argument_specs:
         type: str
         default: ""
       drill_address:
-        description: The virtual address to test.
+        description: The VIP to test.
         type: str
         required: true
       drill_port:
@@ -34,7 +34,7 @@ argument_specs:
         type: int
         default: 80
       drill_protocol:
-        description: With V(tcp) an established connection counts as an answer, with V(http) the response to a GET.
+        description: With V(tcp) an established connection counts as served, with V(http) the response to a GET.
         type: str
         choices: [http, tcp]
         default: http
@@ -68,8 +68,8 @@ argument_specs:
         elements: str
       drill_interface:
         description:
-          - The interface of directors and real servers on the network of the virtual address. By default the one in
-            the description of each director, and on real servers the one towards the directors.
+          - The interface of directors and real servers on the network of the VIP. By default the one in
+            the configuration of each director, and on real servers the one towards the directors.
         type: str
       drill_probe_host:
         description:
@@ -89,11 +89,11 @@ argument_specs:
         type: str
       drill_probe_interface:
         description:
-          - The probing host's interface on the network of the virtual address; without it ARP and VRRP packets are
+          - The probing host's interface on the network of the VIP; without it ARP and VRRP packets are
             not recorded. By default this variable of O(drill_probe_host).
         type: str
       drill_mark_port:
-        description: The UDP port for these reports.
+        description: The UDP port to which hosts report the time of a failure.
         type: int
         default: 8749
       drill_engine:
@@ -125,7 +125,7 @@ argument_specs:
         type: float
         default: 8
       drill_abort_after:
-        description: Seconds without an answer after which the drill ends early and the failure is repaired at once.
+        description: Seconds without a response after which the drill ends early and the failure is repaired at once.
         type: float
         default: 30
       drill_window:
@@ -133,7 +133,7 @@ argument_specs:
         type: str
         default: ""
       drill_max_blackout:
-        description: The drill fails if the service does not answer for more seconds than this.
+        description: The drill fails if the service does not respond for more seconds than this.
         type: float
       drill_max_lost:
         description: The drill fails if more requests are lost than this.
@@ -144,12 +144,12 @@ argument_specs:
         elements: str
         default: []
       drill_allowed_macs:
-        description: MAC addresses of other hosts that may answer for the virtual address.
+        description: MAC addresses of other hosts that may answer for the VIP.
         type: list
         elements: str
         default: []
       drill_gateways:
-        description: For NAT, a list of addresses for each real server through which it may send its answers, by host.
+        description: For NAT, a list of addresses for each real server through which it may send its responses, by host.
         type: dict
         default: {}
       drill_route_to:
@@ -157,8 +157,8 @@ argument_specs:
         type: str
       drill_dest:
         description:
-          - The folder on the controller for reports; each report gets a folder of its own. By default
-            C(drill-reports) in the current folder.
+          - The directory for reports on the controller; each gets a subdirectory. By default
+            C(drill-reports) in the current directory.
         type: str
       drill_previous:
         description: An earlier C(report.json) to compare with.
@@ -174,7 +174,7 @@ argument_specs:
     short_description: A game day, which is a list of drills
     description:
       - Plays the drills of a plan one after the other, and writes one report with a row for each of them.
-      - Fails before any host is contacted if the plan has mistakes. Ends at the first drill that fails.
+      - Fails before any host is contacted if the plan has errors. Ends at the first drill that fails.
     author:
       - lvs.cluster authors (@lvs-cluster)
     options:

@@ -56,7 +56,7 @@
 - name: Check that a scenario for real servers has one
   ansible.builtin.assert:
     that: drill_what.where not in ('real_server', 'real_servers') or drill_target | length > 0 or drill_real_servers | length > 0
-    fail_msg: "{{ drill_scenario }} needs real servers, and the inventory has none. For a floating address, use service_killed"
+    fail_msg: "{{ drill_scenario }} needs real servers, and the inventory has none. For a floating IP, use service_killed"
     quiet: true
   run_once: true
 

@@ -5,8 +5,8 @@ argument_specs:
     short_description: A real server of an LVS cluster
     version_added: 1.0.0
     description:
-      - For DR and TUN, gives the host the cluster's virtual addresses in such a way that it never answers ARP for
-        them. For NAT, routes its answers back through the directors. Both also after each boot.
+      - For DR and TUN, gives the host the cluster's VIPs in such a way that it never answers ARP for
+        them. For NAT, routes its responses back through the directors. Both also after each boot.
       - >-
         Finds the host's services in C(lvs_cluster) or C(director_config) of the directors, by the host's
         address: its variable C(lvs_address) (one address, or a list with one IPv4 and one IPv6 address), else
@@ -25,7 +25,7 @@ argument_specs:
         default: default
       real_server_virtual_ipaddress:
         description:
-          - The virtual addresses, IPv4 or IPv6, instead of those in the directors' descriptions.
+          - The VIPs, IPv4 or IPv6, instead of those in the cluster configuration.
           - Required if the directors are not in the inventory.
         type: list
         elements: str
@@ -33,7 +33,7 @@ argument_specs:
       real_server_clusters:
         description:
           - All clusters of the host, in the form of RV(lvs.cluster.cluster_check#module:real_servers). The playbook
-            C(lvs.cluster.site) sets it, so that the descriptions are read once and not for each host.
+            C(lvs.cluster.site) sets it, so that the configurations are read once and not for each host.
         type: list
         elements: dict
       real_server_lvs_method:
@@ -46,7 +46,7 @@ argument_specs:
         default: DR
       real_server_route:
         description:
-          - How answers of NAT services return to the director. V(policy) routes only these answers there, by a
+          - How responses of NAT services return to the director. V(policy) routes only these responses there, by a
             routing table and rules of its own. V(default) routes everything there that the host would send by its
             default route; the default route itself stays, and all services need the same gateway. V(none) leaves
             routing to the host's network settings.
@@ -91,8 +91,8 @@ argument_specs:
         default: false
       real_server_load_agent_settings:
         description:
-          - Its port, the addresses that it answers besides the directors, and the figures that count as load, as in
-            O(lvs.cluster.real_server#module:load_agent). By default it reports the use of the processors on port
+          - Its port, the hosts that may ask besides the directors, and what counts as load, as in
+            O(lvs.cluster.real_server#module:load_agent). By default it reports the CPU usage on port
             3333.
         type: dict
         default: {}

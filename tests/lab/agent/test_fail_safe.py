@@ -41,7 +41,7 @@ def test_a_stuck_vrrp_process_is_replaced_and_one_director_has_the_address(segme
     master.up(instance(150))
     master.expect(lambda: backup.is_ready() and segment.holders() == [master])
     os.kill(master.pid("vrrp"), signal.SIGSTOP)
-    master.expect(lambda: "vrrp child does not answer (stopped" in master.log(), 3)
+    master.expect(lambda: "vrrp child does not respond (stopped" in master.log(), 3)
     master.expect(lambda: master.is_ready() and segment.holders() == [master])
     assert "process-died" in master.problems()
 

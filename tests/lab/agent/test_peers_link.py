@@ -160,7 +160,7 @@ def test_the_director_that_reaches_the_gateway_serves(pair, gateway):
     d2.up(peer="10.0.0.1", priority=100, more=node)
     assert wait(lambda: d2.has(VIP), 30) is not None
     d1.up(peer="10.0.0.2", priority=150, more=node)
-    assert wait(lambda: "gives way" in d1.log() and not d1.status()["vrrp"]["returning"], 40, 0.2) is not None
+    assert wait(lambda: "nodes: yields" in d1.log() and not d1.status()["vrrp"]["returning"], 40, 0.2) is not None
     assert "-> MASTER" not in d1.log()
     assert any("reaches 0 of 1 ping nodes" in line for line in status_text.list_problems(d1.status()))
     drop(gateway, "")

@@ -377,7 +377,7 @@ def test_genhash_says_when_there_is_nothing_to_hash(servers, capsys):
     assert genhash.main(["-s", "127.0.0.10", "-p", "99", "-u", "/"]) == 1
     assert genhash.main(["-s", "127.0.0.10", "-p", "82", "-u", "/"]) == 1
     assert genhash.main(["-S", "-s", "127.0.0.10", "-p", "80", "-u", "/"]) == 1
-    assert "no answer from [127.0.0.10]:99: Connection refused" in capsys.readouterr().err
+    assert "no response from [127.0.0.10]:99: Connection refused" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("fault", FAULTS)

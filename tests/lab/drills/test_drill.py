@@ -289,7 +289,7 @@ def test_not_begun_on_a_sick_cluster(lab):
     assert "answers-for-vip on r1: real server r1" in re.sub(r"\s+", " ", looked.stdout)
     ways = {"r1": ["192.168.140.254"], "r2": ["192.168.140.254"]}  # nobody is there: this is no NAT
     looked = lab.play("segment.yml", segment_address=VIP, segment_gateways=ways, segment_client="198.51.100.7")
-    assert "route-back on r1: real server r1 sends its answers" in re.sub(r"\s+", " ", looked.stdout)
+    assert "route-back on r1: real server r1 sends its responses" in re.sub(r"\s+", " ", looked.stdout)
     looked = lab.play("segment.yml", segment_address=VIP)
     assert looked.returncode == 0, looked.stdout
     assert f"nothing is wrong; {VIP} is at d1" in re.sub(r"\s+", " ", looked.stdout)

@@ -217,7 +217,7 @@ def test_only_the_answers_of_nat_go_by_the_gateway(hosts):
     assert way(server, "198.51.100.1") == "10.1.0.3"
     two = [*clusters, {"name": "mail", "services": [{**NAT, "gateway": "10.1.0.3"}]}]
     refused = play(server, clusters=two, route="default")[0]["msg"]
-    assert "the way back is by 10.1.0.1 and by 10.1.0.3" in refused
+    assert "the return path is by 10.1.0.1 and by 10.1.0.3" in refused
     assert changes(server, clusters=[])
     assert (state(server), *ways(server)) == before
     server.batch("address del fd01::2/64 dev eth0", "route del default via 10.1.0.254")

@@ -96,7 +96,7 @@ def test_verify_passes_for_a_served_port_though_a_director_is_unreachable(direct
         director, tmp_path, PLAYBOOKS / "verify.yml", "-e", "lvs_verify_ports=80", more={"d3": UNREACHABLE}
     )
     assert status == 0, output
-    assert f"{VIP}: held by d1" in output
+    assert f"{VIP}: master: d1" in output
     assert "not examined: d3" in output
 
 
@@ -159,4 +159,4 @@ def test_segment_finds_a_nat_server_that_answers_past_the_director(director, tmp
     finally:
         server.close()
     assert status == 2
-    assert f"route-back on r1: TCP {VIP}:80: its answers go to 10.8.0.254 and do not pass d1" in output, output
+    assert f"route-back on r1: TCP {VIP}:80: its responses go to 10.8.0.254 and do not pass d1" in output, output

@@ -149,5 +149,5 @@ def test_a_probe_does_not_wait_for_a_stuck_process(director) -> None:
     pid = fetch_status(D1)["processes"]["vrrp"]["pid"]
     with trying(Row("metrics", "time for the VRRP process to answer a probe"), 1, director.program.pid):
         os.kill(pid, signal.SIGSTOP)
-        assert fetch(D1, "/master/WEB") == (503, "the VRRP process does not answer\n")
+        assert fetch(D1, "/master/WEB") == (503, "the VRRP process does not respond\n")
     becomes(lambda: fetch(D1, "/master/WEB").status, 200, 20)

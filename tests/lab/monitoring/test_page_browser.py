@@ -291,7 +291,7 @@ MISC_CHECK {{\nmisc_path "/bin/false {SECRETS[4]}"\n}}
 def test_stuck_processes_are_not_green(lab) -> None:
     processes = fetch_status(D1)["processes"]
     with stopped(processes["vrrp"]["pid"]):
-        assert fetch(D1, "/master/WEB") == (503, "the VRRP process does not answer\n")
+        assert fetch(D1, "/master/WEB") == (503, "the VRRP process does not respond\n")
     becomes(lambda: fetch(D1, "/master/WEB").status, 200, 20)
     with stopped(processes["checker"]["pid"]):
         assert fetch(D1, "/master/WEB").status == 200
@@ -305,9 +305,9 @@ def test_a_page_without_its_agent_is_not_green(lab) -> None:
         shows(browser, "#stale", "The present state is unknown")
     shows(browser, "#verdict", "of WEB")
     lab.d1.kill()
-    shows(browser, "#stale", "The agent does not answer")
+    shows(browser, "#stale", "The agent does not respond")
     assert browser.read("#verdict") == ""
-    assert browser.evaluate("document.title") == "? d1: The agent does not answer"
+    assert browser.evaluate("document.title") == "? d1: The agent does not respond"
     colours = "[...document.querySelectorAll('.badge.good, .badge.quiet')].map(each => getComputedStyle(each).color)"
     assert set(browser.evaluate(colours)) == {"rgb(69, 81, 94)"}
     photograph(browser, "gone")

@@ -45,7 +45,7 @@ def test_verify_judges_what_runs_if_the_description_was_not_applied(site):
     assert "not-applied" not in site.start("verify").output
     run = site.start("verify", lvs_cluster={"vrrp_instances": [{**INSTANCE, "virtual_ipaddress": ["10.8.0.90/24"]}]})
     assert run.good, run.output
-    assert "10.8.0.80: held by d1" in run.output
+    assert "10.8.0.80: master: d1" in run.output
     assert "d1: warning[not-applied]" in run.output
 
 

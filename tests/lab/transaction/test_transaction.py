@@ -61,7 +61,7 @@ def test_a_rollback_is_joint_too_and_includes_the_real_servers(site):
     with site.undisturbed(lost=IN_FLIGHT):
         play = site.start("rollback")
         assert play.good, play.output + site.journals()
-    assert "1 of 1 servers up; clients'' path OK on r1" in play.output, play.output
+    assert "1 of 1 servers up; data path OK on r1" in play.output, play.output
     site.variables.update(instance={}, servers=["r1"])
     assert site.revision() != before
     assert site.prepared() == ["r1"]

@@ -92,14 +92,14 @@ AILING = replace(
         # What the new file no longer names may go; what it alone names has no past.
         (replace(HEALTHY, up={WEB: names("a:80", "b:80", "gone:80")}), HEALTHY, None, 0),
         (replace(HEALTHY, up={}), replace(HEALTHY, up={}), None, 0),
-        (HEALTHY, replace(HEALTHY, reached={WEB: False}), f"{VIP} 80 answers no more", 2.5),
+        (HEALTHY, replace(HEALTHY, reached={WEB: False}), f"{VIP} 80 no longer responds", 2.5),
         (replace(HEALTHY, reached={}), replace(HEALTHY, reached={WEB: False}), None, 0),
         # Through its peer it reached a DR service that it holds itself now, or the other way round.
         (replace(HEALTHY, holders={ETH0: names(MAC)}), replace(HEALTHY, reached={}), None, 0),
         # It had the answers of itself.
         (replace(HEALTHY, local=names(WEB)), replace(HEALTHY, reached={}), None, 0),
         (HEALTHY, replace(HEALTHY, local=names(WEB), reached={}), None, 0),
-        (HEALTHY, replace(HEALTHY, local=names(ServiceKey.parse("TCP 192.0.2.80:81")), reached={}), f"{VIP} 80 answers no more", 2.5),
+        (HEALTHY, replace(HEALTHY, local=names(ServiceKey.parse("TCP 192.0.2.80:81")), reached={}), f"{VIP} 80 no longer responds", 2.5),
         # Nobody served before: a first start is measured by itself.
         (View(), HEALTHY, None, 0),
     ],

@@ -147,7 +147,7 @@ def test_an_endless_response_fails_at_its_time_limit(context, monkeypatch, behav
         check = HttpCheck(Endpoint("127.0.0.1", port, 2.0), (Url("/"),), tls=Tls() if secured else None)
         outcome = outcome_of(check, seconds_per_turn=0.05)
     assert outcome.ok is False, outcome
-    assert f"the answer does not end within {seconds}" in outcome.text
+    assert f"the response does not end within {seconds}" in outcome.text
 
 
 @pytest.mark.needs("openssl")

@@ -109,7 +109,7 @@ def test_the_proxy_header():
         (SETTINGS + frame(1, 5, b"\xff" * 9), False, "not valid"),
         (SETTINGS + frame(1, 1) + frame(9, 0) * 100, False, "not valid"),
         (b"HTTP/1.1 200 OK\r\n\r\n", False, "not HTTP/2"),
-        (b"", False, "closed without an answer"),
+        (b"", False, "closed without a response"),
     ],
 )
 def test_answers_in_http2(answer, ok, text, size):
@@ -124,8 +124,8 @@ def test_answers_in_http2(answer, ok, text, size):
         ("000000000a1201081d080208020801", "grpc-status=0", "SERVING"),
         ("0000000000", "grpc-status=0", "UNKNOWN"),
         ("00000000020801", "grpc-status=14", "gRPC status 14 UNAVAILABLE"),
-        ("00000000020801", "other=0", "answer is not gRPC"),
-        *((body, "grpc-status=0", "answer is not that of the health service") for body in (
+        ("00000000020801", "other=0", "response is not gRPC"),
+        *((body, "grpc-status=0", "response is not that of the health service") for body in (
             "", "01000000020801", "00000000030801", "00000000020881", "000000000408011205", "00000000020801" * 2
         )),
     ],

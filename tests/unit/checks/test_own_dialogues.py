@@ -53,7 +53,7 @@ IMAP_SAID = b'a1 LOGIN "m\\"e" "p\\\\w"\r\na2 LOGOUT\r\n'
         (FTP, (GREETED, b"230 in\r\n", b"200 I\r\n", b"213 5\r\n", None), FTP_SAID.replace(b"PASS pw\r\n", b""), True, "has the file"),
         (FTP, (GREETED, b"331 pw?\r\n", b"530 no\r\n"), FTP_SAID[:18], False, "PASS: 530 no"),
         (FTP, (b"421 busy\r\n",), b"", False, "greeting: 421 busy"),
-        (FTP, (b"220", None), b"", False, "closed instead of answering greeting"),
+        (FTP, (b"220", None), b"", False, "closed without a response to greeting"),
         (FTP, (b"x\r\n" * 30000,), b"", False, "reply without an end"),
         (FTP, (b"x" * (MAX_REPLY_SIZE + 1),), b"", False, "reply without an end"),
         (IMAP, (b"* OK hi\r\n", b"* CAPABILITY X\r\na1 OK in\r\n", b"* BYE\r\na2 OK\r\n"), IMAP_SAID, True, "takes the login"),
@@ -101,9 +101,9 @@ LDAP = ldap.LdapCheck(END, "dc=lab", receive=Expression("dc=l.b"))
         (LDAP, (BOUND, ENTRY + ENTRY + done(0)), False, "search: 2 entries"),
         (LDAP, (BOUND, done(32)), False, "search: noSuchObject"),
         (LDAP, (done(49, 0x61, 1),), False, "bind: invalidCredentials"),
-        (LDAP, (ENTRY[:1] + b"\x00",), False, "answer is not LDAP: no message"),
-        (LDAP, (b"\x30\x84\x7f\xff\xff\xff",), False, "answer is not LDAP: an element of 2147483647 bytes"),
-        (LDAP, (BOUND, None), False, "closed without an answer"),
+        (LDAP, (ENTRY[:1] + b"\x00",), False, "response is not LDAP: no message"),
+        (LDAP, (b"\x30\x84\x7f\xff\xff\xff",), False, "response is not LDAP: an element of 2147483647 bytes"),
+        (LDAP, (BOUND, None), False, "closed without a response"),
     ],
 )
 def test_ldap(check, answers, ok, text):
@@ -144,8 +144,8 @@ COLUMN = mysql.encode_packet(1, b"\x01") + mysql.encode_packet(2, b"\x03def") + 
         (SQL, (hello(b"caching_sha2_password"), mysql.encode_packet(2, b"\x01\x04"), REFUSED), False, "login: caching_sha2_password wants TLS once; log in by another client before"),
         (SQL, (hello(), mysql.encode_packet(2, b"\xfemysql_native_password\0" + bytes(21)), LOGGED, COLUMN + mysql.encode_packet(4, b"\x011")), True, "the query gives a row"),
         (SQL, (hello(), mysql.encode_packet(2, b"\xfedialog\0" + bytes(21)), REFUSED), False, "login: the server wants dialog, which this check has not"),
-        (SQL, (mysql.encode_packet(0, b""),), False, "answer is not MySQL's: b''"),
-        (SQL, (None,), False, "closed without an answer"),
+        (SQL, (mysql.encode_packet(0, b""),), False, "response is not MySQL's: b''"),
+        (SQL, (None,), False, "closed without a response"),
     ],
 )  # fmt: skip
 def test_mysql(check, answers, ok, text):
@@ -175,7 +175,7 @@ PG = pgsql.PgsqlCheck(END, "md5_user", "secret", "shop", "SELECT 1")
         (PG, (kind(b"R", b"\0\0"),), False, None),
         (PG, (kind(b"R", b"\0\0\0\x0bv=AAAA"),), False, None),
         (PG, (b"HTTP/1.0 400 Bad\r\n",), False, None),
-        (PG, (None,), False, "closed without an answer"),
+        (PG, (None,), False, "closed without a response"),
     ],
 )  # fmt: skip
 def test_postgresql(check, answers, ok, text):

@@ -36,7 +36,7 @@ def test_radius_takes_the_rfc_s_answer_and_no_forged_one():
     assert asked().received(ACCEPT) == Outcome(True, "Access-Accept")
     forged = asked().received(ACCEPT[:-1] + b"\x04")
     assert forged is not None
-    assert forged[:2] == (False, "the answer is not signed with our secret")
+    assert forged[:2] == (False, "the response is not signed with our secret")
     assert asked(1).received(ACCEPT) is None
     for cut in range(len(ACCEPT)):
         outcome = asked().received(ACCEPT[:cut])

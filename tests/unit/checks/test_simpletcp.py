@@ -29,13 +29,13 @@ def talk(receive: str, *pieces: bytes):
 @pytest.mark.parametrize(
     ("receive", "pieces", "ok", "text"),
     [
-        ("^220 ", (b"220 ready\r\n",), True, "the answer matches"),
-        ("^220 .*dy", (b"220 r", b"ea", b"dy"), True, "the answer matches"),
-        ("^220 ", (b"421 busy\r\n",), False, "the answer does not match: '421 busy\\r\\n'"),
-        ("^220 ", (), False, "closed without an answer"),
+        ("^220 ", (b"220 ready\r\n",), True, "the response matches"),
+        ("^220 .*dy", (b"220 r", b"ea", b"dy"), True, "the response matches"),
+        ("^220 ", (b"421 busy\r\n",), False, "the response does not match: '421 busy\\r\\n'"),
+        ("^220 ", (), False, "closed without a response"),
         ("x", (b"-" * MAX_ANSWER_SIZE, b"-"), False, "no match in 65536 bytes"),
-        ("\\xff", (b"\xff",), True, "the answer matches"),
-        ("^[[:digit:]]{3} ", (b"220 ready\r\n",), True, "the answer matches"),
+        ("\\xff", (b"\xff",), True, "the response matches"),
+        ("^[[:digit:]]{3} ", (b"220 ready\r\n",), True, "the response matches"),
         (r"^(\w+\s?)*$", (b"x" * 30 + b"!",), False, "the search for a match is given up: match limit exceeded"),
     ],
 )

@@ -24,9 +24,9 @@ GOOD = ["220 mail.example ESMTP Postfix\r\n", "250 mail.example\r\n", "221 2.0.0
         (["2200 mail\r\n"], [], False, "greeting: 2200 mail"),
         (["HTTP/1.0 400 Bad Request\r\n"], [], False, "greeting: HTTP/1.0 400 Bad Request"),
         ([GOOD[0], "501 who?\r\n"], ["HELO me\r\n"], False, "HELO: 501 who?"),
-        ([], [], False, "closed instead of answering greeting"),
-        (GOOD[:1], ["HELO me\r\n"], False, "closed instead of answering HELO"),
-        (GOOD[:2], ["HELO me\r\n", "QUIT\r\n"], False, "closed instead of answering QUIT"),
+        ([], [], False, "closed without a response to greeting"),
+        (GOOD[:1], ["HELO me\r\n"], False, "closed without a response to HELO"),
+        (GOOD[:2], ["HELO me\r\n", "QUIT\r\n"], False, "closed without a response to QUIT"),
     ],
 )
 def test_visit(replies, commands, ok: bool, text: str, cut: int):

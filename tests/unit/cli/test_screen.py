@@ -148,7 +148,7 @@ def test_a_picture_fits_the_terminal_and_is_drawn_over_the_one_before() -> None:
         (("config", "last_refusal"), ["k.conf:3:1: error[x]: y"], "refused"),
         (("processes", "vrrp", "deaths"), 2, "died 2 times"),
         (("processes", "vrrp", "deaths"), 1, "died once"),
-        (("processes", "checker", "silent"), True, "does not answer"),
+        (("processes", "checker", "silent"), True, "does not respond"),
         (("vrrp", "instances", "VI_1", "faults"), ["interface eth0 is down"], "VI_1 is in FAULT: interface eth0"),
         (("checker", "kernel"), "no IPVS", "cannot be used: no IPVS"),
         (("checker", "refused"), ["-A -t x"], "refuses -A -t x"),

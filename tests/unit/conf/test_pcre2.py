@@ -142,7 +142,7 @@ LONG = b"x" * 100_000
         (r"(*NO_JIT)^(\w+\s?)*$", b"x" * 30 + b"!", "match limit exceeded"),
         (r"(*LIMIT_MATCH=4000000000)^(\w+\s?)*$", b"x" * 30 + b"!", "match limit exceeded"),
         (r"(?:(*COMMIT)|)(\w\s?)+[0-3]z?\d", LONG, "match limit exceeded"),
-        (r"(\w\s?)+[0-3]z?\d", b"-" * 60_000 + LONG, "0.25 s of processor time are used up"),
+        (r"(\w\s?)+[0-3]z?\d", b"-" * 60_000 + LONG, "0.25 s of CPU time are used up"),
         (r"(*UTF)(?:é\s?)+[0-3]z?\d", "é".encode() * 20_000, "match limit exceeded"),
         (r"(?R)|x", LONG, "JIT stack limit reached"),
     ],

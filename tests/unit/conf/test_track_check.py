@@ -43,7 +43,7 @@ def text(lines, name="web"):
         ("quorum_of 10.0.0.9 80", "there is no virtual_server 10.0.0.9 80"),
         ("quorum_of nonsense", "there is no virtual_server nonsense"),
         ("TCP_CHECK {\nconnect_timeout 1\n}", "no port"),
-        ("TCP_CHECK {\nconnect_port 80\nconnect_ip 10.0.0.9\n}", "its own virtual address"),
+        ("TCP_CHECK {\nconnect_port 80\nconnect_ip 10.0.0.9\n}", "its own VIP"),
         ("TCP_CHECK {\nconnect_port 80\ndata_path\n}", "data_path"),
         ("MISC_CHECK {\nmisc_path /bin/true\n}", "only checks over the network"),
         ("SIMPLETCP_CHECK {\nconnect_port 80\nreceive (\n}", "no regular expression"),

@@ -102,7 +102,10 @@ def test_what_heartbeat_makes_of_nice_failback(text: str, failback: bool) -> Non
         (["vrrp_instance VI_1 {\n}\n"], "keepalived.conf already"),
         (["hello\n"], "no tool is known"),
         (["\n"], "the file is empty"),
-        (["---\nlvs_cluster:\n  virtual_servers:\n    - address: 192.0.2.80\n"], "a description in YAML already"),
+        (
+            ["---\nlvs_cluster:\n  virtual_servers:\n    - address: 192.0.2.80\n"],
+            "a cluster configuration in YAML already",
+        ),
         (["-A -t 10.0.0.1:80 -s rr\n-a -t 10.0.0.1:80 -r web1:80 -g\n"], "has no address here"),
         ([LVS_CF.replace("port = 80", "port=80")], "knows no 'port=80'"),
     ],

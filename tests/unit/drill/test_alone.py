@@ -78,7 +78,7 @@ def test_healthy(healthy) -> None:
             view((), BOTH, [advert(), advert("10.1.0.9", STRANGE, 1, addresses=("10.1.0.200",))], [HEARD]),
             "vrid-clash",
             "dir1",
-            "VRID 51 is spoken by 10.1.0.9",
+            "VRID 51 is also used by 10.1.0.9",
         ),
     ],
 )

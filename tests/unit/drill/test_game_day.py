@@ -65,7 +65,7 @@ def test_differences():
     assert game_day.changed(now["drills"][1], "blackout")["judgement"] == "same"
     assert now["drills"][2]["comparison"] is None
     assert game_day.summary(now)[0] == (
-        "1. kill on d1: passed, 3.51 s without an answer, 350 of 1000 requests lost; last time 0.41 s (worse)"
+        "1. kill on d1: passed, 3.51 s without a response, 350 of 1000 requests lost; last time 0.41 s (worse)"
     )
 
 

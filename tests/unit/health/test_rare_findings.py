@@ -73,7 +73,10 @@ def test_the_firewall_is_not_blamed_for_a_service_that_does_not_listen():
 
 @pytest.mark.parametrize(
     ("status", "cause"),
-    [(None, "does not answer"), ({"checker": {"kernel": "Operation not permitted"}}, "table: Operation not permitted")],
+    [
+        (None, "does not respond"),
+        ({"checker": {"kernel": "Operation not permitted"}}, "table: Operation not permitted"),
+    ],
 )
 def test_an_agent_that_runs_and_cannot_work_is_an_error(status, cause):
     (finding,) = engine_state.check_status(status)

@@ -22,8 +22,8 @@ def judge(cluster, without=(), ignored=(), **options):
 def test_a_cluster_that_serves_has_four_lines():
     assert judge_cluster(Cluster().survey()).lines == [
         "the cluster serves",
-        f"{VIP}: held by d1; backup: d2",
-        f"{WEB} (DR): 2 of 2 servers up; clients' path OK on r1, r2",
+        f"{VIP}: master: d1; backup: d2",
+        f"{WEB} (DR): 2 of 2 servers up; data path OK on r1, r2",
         f"not measured, only inferred: {WEB} (the probe is off)",
     ]
 
@@ -153,7 +153,7 @@ def test_a_service_on_an_address_of_the_director_itself():
 def test_a_floating_address_follows_its_trackers():
     cluster = Cluster(SCRIPT + router(TRACKING))
     cluster.instance("d2")["failed"] = ["script primary"]
-    assert judge_cluster(cluster.survey()).lines[1] == f"{VIP}: held by d1; backup: d2 (its script primary fails)"
+    assert judge_cluster(cluster.survey()).lines[1] == f"{VIP}: master: d1; backup: d2 (its script primary fails)"
     cluster.instance("d2").update(state="FAULT", faults=["script primary"])
     assert judge(cluster) == (True, ["d2 warning no-backup"])
     cluster.instance("d1")["failed"] = ["script primary"]
@@ -189,7 +189,7 @@ def test_a_missing_way_back_is_a_warning_while_the_server_is_down():
 def test_a_server_that_was_not_examined_is_named():
     verdict = judge_cluster(Cluster().survey(without=["r2"]))
     assert (verdict.serves, verdict.unchecked) == (True, ["192.0.2.12:80"])
-    assert verdict.lines[2].endswith("clients' path OK on r1; path not checked on 192.0.2.12:80")
+    assert verdict.lines[2].endswith("data path OK on r1; path not checked on 192.0.2.12:80")
 
 
 @pytest.mark.parametrize(
@@ -256,7 +256,7 @@ def test_a_drained_server_is_not_called_down():
     master["reasons"][f"{WEB} 192.0.2.11:80"] = "port 80: connection refused"
     master["drained"] = [f"{WEB} {server}" for server in master["table"][WEB]]
     master["table"][WEB]["192.0.2.11:80"] = 0
-    assert "1 of 2 servers up; drained: r1; clients' path OK on r2" in judge_cluster(cluster.survey()).lines[2]
+    assert "1 of 2 servers up; drained: r1; data path OK on r2" in judge_cluster(cluster.survey()).lines[2]
     master["table"][WEB] = {}
     ((_host, finding),) = judge_cluster(cluster.survey()).problems
     assert finding.cause.endswith("r1 (drained), r2 (drained)")

@@ -79,7 +79,7 @@ def test_a_repeated_event_has_the_time_of_the_first(real):
 def test_the_summary_names_directors_and_has_every_kill_and_revert(real):
     assert all(re.search(r"\bd[12]\b", line) for line in real["summary"] if re.search(r" at \d\d:", line))
     (kill,) = (line for line in real["summary"] if "was killed" in line)
-    assert kill.endswith(": it did not answer systemd's watchdog for 30s")
+    assert kill.endswith(": it did not respond to systemd's watchdog for 30s")
     assert sum("was reverted" in line for line in real["summary"]) == 6
 
 

@@ -23,7 +23,7 @@ SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
     ("here", "peer", "now", "expected"),
     [
         # nobody there, keepalived, an older agent: looked for, then as if there was no link
-        (HERE, Peer(), FIRST_ANSWER_TIMEOUT - 0.1, ("an answer from d2",)),
+        (HERE, Peer(), FIRST_ANSWER_TIMEOUT - 0.1, ("a response from d2",)),
         (HERE, Peer(), FIRST_ANSWER_TIMEOUT, ()),
         (HERE, Peer(SERVES, heard_at=1.0), 1.0 + SILENCE, ()),
         # one that serves
@@ -61,7 +61,7 @@ def test_waits(here: PeerState, peer: Peer, now: float, expected: tuple[str, ...
 
 def test_of_several_each_is_waited_for() -> None:
     peers = {"d2": Peer(SERVES, 1.0, has_sent_connections=True), "d3": Peer(SERVES, 1.0), "d4": Peer()}
-    assert takeover_blockers(HERE, peers, 0.0, 1.0) == ("the connections of d3", "an answer from d4")
+    assert takeover_blockers(HERE, peers, 0.0, 1.0) == ("the connections of d3", "a response from d4")
 
 
 def test_the_election_is_named_once() -> None:
@@ -82,9 +82,9 @@ def test_a_sync_daemon_that_does_not_run_yet() -> None:
 @pytest.mark.parametrize(
     ("peers", "expected"),
     [
-        ({"d2": Peer(SERVES, 1.0)}, ("an answer from d2",)),
-        ({"d2": Peer(SERVES, 1.0, has_sent_connections=True)}, ("an answer from d2",)),
-        ({"d2": Peer(has_stalled=True)}, ("an answer from d2",)),
+        ({"d2": Peer(SERVES, 1.0)}, ("a response from d2",)),
+        ({"d2": Peer(SERVES, 1.0, has_sent_connections=True)}, ("a response from d2",)),
+        ({"d2": Peer(has_stalled=True)}, ("a response from d2",)),
         ({"d2": Peer()}, ()),
         ({"d2": Peer(PeerState(), 1.0)}, ()),
         ({"d2": Peer(SERVES, 1.0), "d3": Peer(SERVES, 30.0, has_sent_connections=True)}, ()),

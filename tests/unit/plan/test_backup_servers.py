@@ -205,8 +205,8 @@ def test_the_guard_complains_of_failed_servers_only(head, before, after, lost):
 @pytest.mark.parametrize(
     ("serving", "line"),
     [
-        (R1, "1 of 1 servers up; 1 of 1 backup servers ready; clients' path OK on r1"),
-        (R2, "1 of 1 BACKUP servers up; 1 of 1 primary servers ready; clients' path OK on r2"),
+        (R1, "1 of 1 servers up; 1 of 1 backup servers ready; data path OK on r1"),
+        (R2, "1 of 1 BACKUP servers up; 1 of 1 primary servers ready; data path OK on r2"),
     ],
 )
 def test_the_verdict_counts_the_pools_apart(serving, line):

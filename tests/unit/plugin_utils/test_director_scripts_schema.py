@@ -48,7 +48,7 @@ def test_accepted(text) -> None:
         ("[{src: a, mode: 789}]", "[0].mode", "'789' is no mode", '"0755"'),
         ("[{src: a, content: secret}]", "[0]", "a script has both src and content", "remove one"),
         ("[{content: {a: secret}, dest: /a}]", "[0].content", "a mapping does not belong here", "to_json"),
-        ("[{src: a, dest: /etc/}]", "[0].dest", "'/etc/' is a folder", "name of the file"),
+        ("[{src: a, dest: /etc/}]", "[0].dest", "'/etc/' is a directory", "name of the file"),
         ("[null]", "[0]", "the value is missing", "src: check.sh"),
     ],
 )

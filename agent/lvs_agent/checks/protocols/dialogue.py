@@ -71,7 +71,7 @@ class Dialogue(Conversation):
         turn = self._turns[self._index]
         if turn.good is ANY:
             return Outcome(True, self._verdict)
-        return Outcome(False, f"closed instead of answering {turn.name}")
+        return Outcome(False, f"closed without a response to {turn.name}")
 
     def on_read_error(self, text: str) -> Outcome:
         """Fail, unless the server resets the connection in response to QUIT or LOGOUT."""

@@ -85,12 +85,12 @@ class _Answer:
         if http_status != b"200":
             return Outcome(False, f"HTTP status code {http_status[:3].decode('ascii', 'replace')}")
         if not code.isdigit() or not fields.get(b"content-type", b"").startswith(b"application/grpc"):
-            return Outcome(False, "answer is not gRPC")
+            return Outcome(False, "response is not gRPC")
         if code != b"0":
             return Outcome(False, f"gRPC status {code[:3].decode()} {_ERRORS.get(code, '')}".rstrip())
         status = _decode_status(self._body)
         if status is None:
-            return Outcome(False, "answer is not that of the health service")
+            return Outcome(False, "response is not that of the health service")
         return Outcome(status == _SERVING, _STATUSES.get(status, f"health status {status}"))
 
 

@@ -179,7 +179,7 @@ class HttpConversation(Conversation):
         if self._body is None:
             if self.header_size:
                 return Outcome(False, "closed after an interim response")
-            return Outcome(False, "answer is not HTTP" if self._header else "closed without an answer")
+            return Outcome(False, "response is not HTTP" if self._header else "closed without a response")
         url = self._url
         outcome = evaluate_response(url, self._status, self.hexdigest(), self._content)
         fault = self._body.find_fault()
@@ -268,7 +268,7 @@ def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcom
         if low <= status <= high:
             break
     else:
-        return Outcome(False, describe_status(url.path, status) if status else f"{url.path}: answer is not HTTP")
+        return Outcome(False, describe_status(url.path, status) if status else f"{url.path}: response is not HTTP")
     if url.digest and digest != url.digest.lower():
         return Outcome(False, f"{url.path}: MD5 digest is {digest}")
     fault = url.match.find_mismatch(body) if url.match is not None else ""

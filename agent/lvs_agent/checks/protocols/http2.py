@@ -80,12 +80,12 @@ class Http2Conversation(Conversation):
                 self._connection.close_connection()
         except (H2Error, ValueError) as error:  # ValueError: a field that should be a number
             reason = str(error).partition(":")[0][:80]  # what follows may quote the value of a header
-            outcome = Outcome(False, f"answer is not valid HTTP/2: {type(error).__name__} ({reason})")
+            outcome = Outcome(False, f"response is not valid HTTP/2: {type(error).__name__} ({reason})")
         return self._connection.data_to_send(), outcome
 
     def ended(self) -> Outcome:
         """The server closed the connection before the stream."""
-        return Outcome(False, "closed before the end of the answer" if self._greeted else "closed without an answer")
+        return Outcome(False, "closed before the end of the response" if self._greeted else "closed without a response")
 
     def _read_frames(self) -> Outcome | None:
         """Pass the frames on one by one (4.1), but not a GOAWAY that promises our answer (6.8): h2 would refuse all
@@ -95,7 +95,7 @@ class Http2Conversation(Conversation):
         while len(buffer) - start >= _FRAME_HEADER_SIZE:
             size, kind = int.from_bytes(buffer[start : start + 3], "big"), buffer[start + 3]
             if size > _MAX_FRAME_SIZE or not (self._greeted or kind in (_SETTINGS, _GOAWAY)):
-                return Outcome(False, "answer is not HTTP/2")
+                return Outcome(False, "response is not HTTP/2")
             end = start + _FRAME_HEADER_SIZE + size
             if end > len(buffer):
                 break
@@ -114,7 +114,7 @@ class Http2Conversation(Conversation):
             fields = [(name, value.strip(b" \t")) for name, value in event.headers]
             fault = _find_malformed_field(fields, is_trailer=isinstance(event, events.TrailersReceived))
             if fault:
-                return Outcome(False, f"answer is not valid HTTP/2: {fault}")
+                return Outcome(False, f"response is not valid HTTP/2: {fault}")
             self._fields.update(fields)
         elif isinstance(event, events.DataReceived):
             self._response.add_body(event.data)

@@ -172,11 +172,11 @@ class _Session(Conversation):
                 if outcome is not None:
                     return reply, outcome
         except ValueError as error:
-            return b"", Outcome(False, f"answer is not LDAP: {error}")
+            return b"", Outcome(False, f"response is not LDAP: {error}")
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return Outcome(False, "closed without an answer")
+        return Outcome(False, "closed without a response")
 
     def _message(self, operation: Element) -> Step:
         if operation.tag == _ENTRY:

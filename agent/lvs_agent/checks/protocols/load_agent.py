@@ -100,7 +100,7 @@ class _Session(Conversation):
 
     def ended(self) -> Outcome:
         """A line without an end is invalid, because the missing rest could change its meaning."""
-        return Outcome(False, "closed before the end of the line" if self._received else "closed without an answer")
+        return Outcome(False, "closed before the end of the line" if self._received else "closed without a response")
 
 
 def _outcome(line: bytes) -> Outcome:

@@ -119,14 +119,14 @@ class _Session(Conversation):
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return self._known_outcome or Outcome(False, "closed without an answer")
+        return self._known_outcome or Outcome(False, "closed without a response")
 
     def on_timeout(self) -> Outcome | None:
         """A greeting counts even if the server delays its answer to the login (MySQL's connection_control)."""
         return self._known_outcome
 
     def _refuse(self, data: bytes) -> Outcome:
-        return Outcome(False, f"answer is not MySQL's: {make_excerpt(data, 40, self._check.passwd)!r}")
+        return Outcome(False, f"response is not MySQL's: {make_excerpt(data, 40, self._check.passwd)!r}")
 
     def _greeting(self, number: int, content: bytes) -> Step:
         if content[0] == _ERROR:

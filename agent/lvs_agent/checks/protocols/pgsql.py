@@ -126,10 +126,10 @@ class _Greeting(Conversation):
     def received(self, data: bytes) -> Step:
         if data in (b"S", b"N"):
             return b"", Outcome(True, "answers")
-        return b"", Outcome(False, f"answer is not PostgreSQL's: {data[:40]!r}")
+        return b"", Outcome(False, f"response is not PostgreSQL's: {data[:40]!r}")
 
     def ended(self) -> Outcome:
-        return Outcome(False, "closed without an answer")
+        return Outcome(False, "closed without a response")
 
 
 def message(kind: bytes, content: bytes) -> bytes:
@@ -161,7 +161,7 @@ class _Session(Conversation):
             (size,) = struct.unpack_from("!I", self._buffer, 1)
             if not 4 <= size <= MAX_MESSAGE_SIZE:
                 excerpt = make_excerpt(self._buffer, 40, self._check.passwd)
-                return b"", Outcome(False, f"answer is not PostgreSQL's: {excerpt!r}")
+                return b"", Outcome(False, f"response is not PostgreSQL's: {excerpt!r}")
             if len(self._buffer) < size + 1:
                 break
             kind, content = self._buffer[:1], self._buffer[5 : size + 1]
@@ -177,7 +177,7 @@ class _Session(Conversation):
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return Outcome(False, "closed without an answer")
+        return Outcome(False, "closed without a response")
 
     def _message(self, kind: bytes, content: bytes) -> Step:
         if kind == b"E":

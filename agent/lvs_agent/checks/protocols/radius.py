@@ -89,19 +89,19 @@ class _AccessRequest(Exchange):
         data, secret = data[:size], octets(self._check.secret)
         signed_data = data[:4] + self._authenticator + data[_HEADER.size :]
         if not hmac.compare_digest(hashlib.md5(signed_data + secret, usedforsecurity=False).digest(), authenticator):
-            return Outcome(False, "the answer is not signed with our secret")
+            return Outcome(False, "the response is not signed with our secret")
         offset = _find(data, _MESSAGE_AUTHENTICATOR)
         if offset:
             bare = signed_data[:offset] + _EMPTY_AUTHENTICATOR + signed_data[offset + 16 :]
             if not hmac.compare_digest(_sign(bare, offset, secret), signed_data):
-                return Outcome(False, "the answer's Message-Authenticator is wrong")
+                return Outcome(False, "the response's Message-Authenticator is wrong")
         if code != _ACCEPT:
-            return Outcome(False, _CODES.get(code, f"answer of code {code}"))
+            return Outcome(False, _CODES.get(code, f"response of code {code}"))
         return Outcome(True, "Access-Accept")
 
     def silence(self) -> Outcome:
         """No answer: the server is down, or does not accept requests from this host."""
-        return Outcome(False, "no answer (is the secret right, and this host one of its clients?)")
+        return Outcome(False, "no response (is the secret right, and this host one of its clients?)")
 
 
 def _attribute(kind: int, value: bytes) -> bytes:

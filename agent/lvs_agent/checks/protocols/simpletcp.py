@@ -54,7 +54,7 @@ class _Session(Conversation):
         self._answer += data
         try:
             if self._receive.search(self._answer[:MAX_ANSWER_SIZE]) is not None:
-                return b"", Outcome(True, "the answer matches")
+                return b"", Outcome(True, "the response matches")
         except ValueError as error:
             return b"", Outcome(False, f"the search for a match is given up: {error}")
         if len(self._answer) > MAX_ANSWER_SIZE:
@@ -64,4 +64,6 @@ class _Session(Conversation):
     def ended(self) -> Outcome:
         """The answer is complete and does not match."""
         excerpt = self._answer[:60].decode("ascii", "backslashreplace")
-        return Outcome(False, f"the answer does not match: {excerpt!r}" if self._answer else "closed without an answer")
+        return Outcome(
+            False, f"the response does not match: {excerpt!r}" if self._answer else "closed without a response"
+        )

@@ -73,7 +73,7 @@ def evaluate_response(answer: bytes, call: str) -> Outcome | None:
     """Evaluate the header of an answer; None for a provisional one, or one to another request."""
     status = _STATUS.match(answer)
     if status is None:
-        return Outcome(False, f"answer is not SIP: {answer[:40]!r}")
+        return Outcome(False, f"response is not SIP: {answer[:40]!r}")
     call_id = _CALL.search(answer)
     if call_id is None or call_id.group(1) != octets(f"{call}@lvs-agent") or status.group(1)[:1] == b"1":
         return None
@@ -97,7 +97,7 @@ class _DatagramRequest(Exchange):
 
     def silence(self) -> Outcome:
         """No answer."""
-        return Outcome(False, "no answer")
+        return Outcome(False, "no response")
 
 
 class _StreamRequest(Conversation):
@@ -131,4 +131,4 @@ class _StreamRequest(Conversation):
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return Outcome(False, "closed without an answer")
+        return Outcome(False, "closed without a response")

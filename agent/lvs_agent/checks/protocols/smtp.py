@@ -69,7 +69,7 @@ class _Session(Conversation):
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return Outcome(False, f"closed instead of answering {_SCRIPT[self._index][0]}")
+        return Outcome(False, f"closed without a response to {_SCRIPT[self._index][0]}")
 
     def _answer(self, line: bytes) -> Step:
         name, code = _SCRIPT[self._index]

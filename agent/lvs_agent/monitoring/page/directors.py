@@ -53,7 +53,7 @@ def render(status: Status) -> Iterator[Html]:
         yield render_unknown("directors", "Other directors", "peers")
     if peers and peers["shares"]:
         rows = [_describe_share(*each) for each in peers["shares"].items()]
-        yield section("shares", "Shared addresses", _sort_table((("Address", "name"), ("Clients", "text")), rows))
+        yield section("shares", "Shared VIPs", _sort_table((("Address", "name"), ("Clients", "text")), rows))
     announced = read_announced(status)
     if announced:
         yield section("announced", "Routes", _sort_table((("Name", "name"), ("Kind", "text")), _list_routes(announced)))
@@ -61,7 +61,7 @@ def render(status: Status) -> Iterator[Html]:
 
 def render_unknown(name: str, heading: str, process: str) -> Html:
     """A section whose process does not answer."""
-    return section(name, heading, tag("p", f"Unknown: the {process} process does not answer.", class_="unknown"))
+    return section(name, heading, tag("p", f"Unknown: the {process} process does not respond.", class_="unknown"))
 
 
 def _sort_table(columns: Sequence[tuple[str, str]], rows: Sequence[Row]) -> Html:

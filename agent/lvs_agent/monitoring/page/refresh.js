@@ -39,11 +39,11 @@ function showAge() {
 async function refresh() {
   clearTimeout(timer);
   const number = ++latest, askedAt = Date.now();
-  let page, failure = "The agent does not answer";
+  let page, failure = "The agent does not respond";
   try {
     const response = await fetch(location.href, {cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MS)});
     if (response.ok) page = new DOMParser().parseFromString(await response.text(), "text/html");
-    else failure = `The agent answers with status ${response.status}`;
+    else failure = `The agent responds with status ${response.status}`;
   } catch {
     // shown as the failure
   }
@@ -51,7 +51,7 @@ async function refresh() {
   timer = setTimeout(refresh, INTERVAL_MS);
   trouble = page?.getElementById("verdict") ? "" : failure;
   if (!trouble) {
-    // Behind a virtual address another director may answer now, so the name is replaced too.
+    // Behind a VIP another director may respond now, so the name is replaced too.
     showClockTimes(page);
     for (const part of ["h1", "#top", "#bottom", "#foot"]) patch(document.querySelector(part), page.querySelector(part));
     [title, readAt] = [page.title, askedAt - 1000 * page.body.dataset.age];

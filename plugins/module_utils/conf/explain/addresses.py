@@ -22,7 +22,7 @@ The instance has no addresses, so its master serves nothing. If that is intended
 + }
 
 @ unusable-address
-This address cannot be a virtual address, because it is unspecified, loopback, multicast or broadcast.
+This address cannot be a VIP, because it is unspecified, loopback, multicast or broadcast.
 - vrrp_instance VI_1 {
 -     virtual_router_id 51
 -     virtual_ipaddress {
@@ -74,9 +74,9 @@ The first address in an IPv6 advert must be a link-local address (RFC 9568 secti
 + }
 
 @ address-is-source
-With DR and TUN, the real servers have the virtual address themselves. If an IPv6 address has the prefix length of
+With DR and TUN, the real servers have the VIP themselves. If an IPv6 address has the prefix length of
 its network, the director may use it as its source address (RFC 6724 section 5; among several, the newest one). The
-answers of the real servers to health checks then never leave the real servers, and all of them go down at the
+responses of the real servers to health checks then never leave the real servers, and all of them go down at the
 first takeover. With /128, both engines mark the address as deprecated, so that it is never used as a source. For
 other prefix lengths, preferred_lft 0 does the same.
 - vrrp_instance VI_1 {

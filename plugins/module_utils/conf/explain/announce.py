@@ -34,8 +34,8 @@ scheduler usually another one, which ends the connection.
 + }
 
 @ announced-nat
-With NAT, the answers of a real server pass the director that has the connection. Behind several directors there is no
-route back that fits all connections. With DR and TUN the real servers answer the clients themselves.
+With NAT, the responses of a real server pass the director that has the connection. Behind several directors there is no
+route back that fits all connections. With DR and TUN the real servers respond to clients directly.
 - global_defs {
 -     @lvs_agent announce_table 9651
 - }

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 CATALOGUE = r"""
 @ bad-regex
-PCRE2 cannot compile the regular expression for a body or an answer, or does not accept its options, so the check
+PCRE2 cannot compile the regular expression for a body or a response, or does not accept its options, so the check
 could never succeed. This is a warning if PCRE2 is not installed on the machine (such as a controller), because the
 expression cannot be tested there. An agent without PCRE2 refuses the file, because no other engine treats all
 expressions in the same way.
@@ -71,7 +71,7 @@ virtual server for a group or a firewall mark has no port. Without any of the th
 @ no-data-path
 With data_path, a check connects to the virtual server's own address, and a private IPVS service with its own
 firewall mark forwards the packets to this one real server, in the same way as the packets of clients. That also
-detects a server that has lost the virtual address. It requires a real server that has the address (DR or TUN, not
+detects a server that has lost the VIP. It requires a real server that has the address (DR or TUN, not
 NAT), a single address and port, and a source address of the same family.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP

@@ -1041,7 +1041,7 @@ Sync daemons with a different ID, multicast group or port do not receive each ot
 + }
 
 @ nat-without-gateway
-Real servers behind NAT answer through the director. The address that is their gateway must move together with the
+Real servers behind NAT respond through the director. The address that is their gateway must move together with the
 service address, so it must be in the same instance or sync group.
 - # director d1
 - vrrp_instance VI_1 {

@@ -9,7 +9,7 @@ from __future__ import annotations
 CATALOGUE = r"""
 @ unknown-keyword
 No release of keepalived has this keyword in this block. keepalived reports it and skips the line, and the whole
-block if the line opens one. A typing mistake can therefore disable a setting.
+block if the line opens one. A typo can therefore disable a setting.
 - global_defs {
 -     rooter_id lb1
 - }

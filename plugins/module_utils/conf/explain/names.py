@@ -250,7 +250,7 @@ A password for the mail server is only sent over TLS.
 + }
 
 @ peer-without-key
-The link between directors is authenticated with a key that all of them share. Without a key, the link is not used.
+The peer link is authenticated with a key that all of them share. Without a key, the link is not used.
 - global_defs {
 -     @lvs_agent peer 192.0.2.3
 - }
@@ -260,7 +260,7 @@ The link between directors is authenticated with a key that all of them share. W
 + }
 
 @ ping-node-alone
-Directors compare which ping nodes each of them can reach. They need the link between directors for that.
+Directors compare which ping nodes each of them can reach. They need the peer link for that.
 - global_defs {
 -     @lvs_agent ping_node 192.0.2.1
 - }

@@ -9,7 +9,7 @@ from __future__ import annotations
 CATALOGUE = r"""
 @ ports-incomplete
 The rule that sets a firewall mark needs the mark, its ip_family, ports, ports_address and ports_protocol. In a
-description, write address, protocol and ports, and no port; the rest is derived.
+cluster configuration, write address, protocol and ports, and no port; the rest is derived.
 - virtual_server fwmark 1 {
 -     lvs_sched rr
 -     lvs_method DR
@@ -97,7 +97,7 @@ ports in a virtual_server_group, or as services of their own.
 
 @ mark-shared
 A service with ports has the firewall mark of another service, so the kernel would have one service for both. In a
-description the number is derived; set another one with fwmark.
+cluster configuration the number is derived; set another one with fwmark.
 - virtual_server fwmark 1 {
 -     lvs_sched rr
 -     lvs_method DR
@@ -160,7 +160,7 @@ answer. snat_address has no effect without snat.
 + }
 
 @ snat-address
-The real servers answer to snat_address, so the director that has the service's address must have it too. It cannot be
+The real servers respond to snat_address, so the director that has the service's address must have it too. It cannot be
 the address of a DR or TUN service, because those servers have it themselves.
 - vrrp_instance V {
 -     interface eth0

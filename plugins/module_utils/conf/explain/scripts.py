@@ -64,7 +64,7 @@ verify could only fail.
 + }
 
 @ no-packet-filter
-vrrp_strict, strict_mode and no_accept drop packets to the virtual addresses on a director that does not own them.
+vrrp_strict, strict_mode and no_accept drop packets to the VIPs on a director that does not own them.
 The agent needs nft for that, from the package nftables, which is not installed on this machine. Its instances stay
 in FAULT until it is installed. keepalived needs no such program.
 - global_defs {

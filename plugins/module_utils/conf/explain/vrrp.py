@@ -690,7 +690,7 @@ moves to another director.
 + }
 
 @ shared-with-nat
-With NAT, a real server's answers must pass the director that has the connection. They all go to one default gateway,
+With NAT, a real server's responses must pass the director that has the connection. They all go to one default gateway,
 but with active_active each director has other connections.
 - global_defs {
 -     lvs_sync_daemon eth0 VI_1

@@ -72,7 +72,7 @@ class TcpCheck(NetworkCheck):
 
 @declared
 class PingCheck(NetworkCheck):
-    """PING_CHECK { ... }: an ICMP echo is answered."""
+    """PING_CHECK { ... }: an ICMP echo gets a reply."""
 
     keyword: ClassVar[str] = "PING_CHECK"
     ip_protocol: ClassVar[str] = "icmp"
@@ -95,7 +95,7 @@ class UdpCheck(NetworkCheck):
 
 @declared
 class DnsCheck(NetworkCheck):
-    """DNS_CHECK { ... }: a query is answered without error and with an answer."""
+    """DNS_CHECK { ... }: a query gets a response with an answer record and no error."""
 
     keyword: ClassVar[str] = "DNS_CHECK"
     ip_protocol: ClassVar[str] = "udp"
@@ -140,7 +140,7 @@ class MiscCheck(Check):
 
 @declared
 class HttpUrl(Declared):
-    """url { ... } in HTTP_GET."""
+    """url { ... } in HTTP_GET: a page to request."""
 
     path: str | None = key(Word(), "path to request, with its query", default="/", required=True)
     digest: str | None = key(Word(), "MD5 checksum of the body in hexadecimal, as genhash prints it", first=True)
@@ -170,14 +170,14 @@ class HttpUrl(Declared):
 
 @declared
 class SslUrl(HttpUrl):
-    """url { ... } in SSL_GET."""
+    """url { ... } in SSL_GET: a page to request."""
 
     tls_compliant: bool | None = key(OnOff(), "the server closes TLS connections according to the RFC", since="2.2.8")
 
 
 @declared
 class HttpGet(NetworkCheck):
-    """HTTP_GET { ... }: every url is answered with the right status, digest or text."""
+    """HTTP_GET { ... }: every url has the right status, digest or text."""
 
     keyword: ClassVar[str] = "HTTP_GET"
     ip_protocol: ClassVar[str] = "tcp"

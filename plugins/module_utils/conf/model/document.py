@@ -22,7 +22,7 @@ from .vrrp import VrrpInstance, VrrpSyncGroup
 
 @declared
 class Document(Declared):
-    """Everything one keepalived.conf says. Several blocks of one kind keep their order."""
+    """A whole keepalived.conf. Several blocks of one kind keep their order."""
 
     linkbeat_use_polling: bool | None = key(
         Flag(), "ask the driver for the link state of all interfaces", ignored="the kernel's link state is used"
@@ -63,7 +63,9 @@ class Document(Declared):
         "interfaces whose driver is asked for the link state",
         ignored="the kernel's link state is used",
     )
-    interface_up_down_delays: tuple[UpDownDelay, ...] = key(DelayLines(), "delays of interface changes")
+    interface_up_down_delays: tuple[UpDownDelay, ...] = key(
+        DelayLines(), "delays before an interface counts as down, and as up"
+    )
     garp_groups: tuple[GarpGroup, ...] = key(
         Blocks(GarpGroup), "rate of gratuitous ARPs on some interfaces", word="garp_group", many=True
     )

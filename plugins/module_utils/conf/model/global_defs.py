@@ -45,9 +45,9 @@ class GlobalDefs(Declared):
         Flag(), "name the child processes keepalived_vrrp, keepalived_lvs and keepalived_bfd"
     )
     process_name: str | None = key(Word(), "name of the parent process")
-    vrrp_process_name: str | None = key(Word(), "name of the VRRP process")
-    checker_process_name: str | None = key(Word(), "name of the checker process", legacy=("lvs_process_name",))
-    bfd_process_name: str | None = key(Word(), "name of the BFD process")
+    vrrp_process_name: str | None = key(Word(), "name of that process")
+    checker_process_name: str | None = key(Word(), "name of that process", legacy=("lvs_process_name",))
+    bfd_process_name: str | None = key(Word(), "name of that process")
     use_symlink_paths: bool | None = key(
         OnOff(),
         "run scripts by their configured path, without resolving symbolic links",
@@ -59,7 +59,7 @@ class GlobalDefs(Declared):
     )
     router_id: str | None = key(Word(), "name of this machine in mails (default: the host name)")
     notification_email_from: str | None = key(Word(), "sender of the mails")
-    smtp_server: HostPort | None = key(HostPortLine(), "mail server: host name or address, optional port")
+    smtp_server: HostPort | None = key(HostPortLine(), "mail server, and its port or service name (default: 25)")
     smtp_helo_name: str | None = key(Word(), "name given in HELO (default: the host name)")
     smtp_connect_timeout: int | None = key(Int(0, 4294), "seconds to wait for the mail server", default=30)
     cluster: str | None = key(Word(), "name of the cluster: the label `cluster` of every metric", agent=True)
@@ -80,7 +80,7 @@ class GlobalDefs(Declared):
     )
     segment_watch: float | None = key(
         Seconds(10, 86400),
-        "interval in seconds for checking which other hosts have the addresses or send adverts",
+        "interval of the check for other hosts that have the VIPs or send adverts",
         agent=True,
     )
     ipvs_optional: bool | None = key(
@@ -106,7 +106,7 @@ class GlobalDefs(Declared):
     )
     peer_wait: float | None = key(
         Seconds(1, 3600),
-        "longest time in seconds that a returning director waits for the connections of its peer",
+        "longest wait for the peer's connections at a failback",
         default=60.0,
         agent=True,
     )
@@ -128,7 +128,7 @@ class GlobalDefs(Declared):
     )
     announce_delay: float | None = key(
         Seconds(0, 15),
-        "longest time in seconds for which a stopping agent serves on after it has withdrawn its addresses",
+        "longest time that a stopping agent serves on after withdrawing its VIPs",
         default=10.0,
         agent=True,
     )
@@ -181,7 +181,7 @@ class GlobalDefs(Declared):
     default_interface: str | None = key(Word(15), "interface of static addresses without dev", default="eth0")
     disable_local_igmp: bool | None = key(Flag(), "no IGMP reports for link-local groups")
     v3_checksum_as_v2: bool | None = key(Flag(), "IPv4 VRRPv3 checksum without the pseudo header", since="2.2.8")
-    lvs_timeouts: LvsTimeouts | None = key(LvsTimeoutsLine(), "IPVS timeouts: tcp, tcpfin, udp seconds")
+    lvs_timeouts: LvsTimeouts | None = key(LvsTimeoutsLine(), "IPVS timeouts in seconds (default: the kernel's)")
     lvs_flush: bool | None = key(Flag(), "at start, remove the IPVS services that the file does not name")
     lvs_flush_on_stop: str | None = key(
         Choice(("VS",), bare="ALL"),
@@ -217,12 +217,10 @@ class GlobalDefs(Declared):
     vrrp_min_garp: bool | None = key(OnOff(), "one gratuitous ARP, no second set, no refresh")
     vrrp_garp_extra_if: GarpExtraIf | None = key(
         GarpExtraLine(1),
-        "also send gratuitous ARPs of VMACs on other interfaces, with this interval in seconds",
+        "also send gratuitous ARPs of VMACs on other interfaces at this interval; all: also on those without a VMAC",
         legacy=("vrrp_vmac_garp_intvl",),
     )
-    vrrp_lower_prio_no_advert: bool | None = key(
-        OnOff(), "a MASTER sends no advert in answer to one with a lower priority"
-    )
+    vrrp_lower_prio_no_advert: bool | None = key(OnOff(), "a MASTER sends no advert in response to a lower priority")
     vrrp_higher_prio_send_advert: bool | None = key(OnOff(), "a MASTER sends one more advert before it steps down")
     vrrp_version: int | None = key(Int(2, 3), "VRRP version of IPv4 instances", default=2)
     vrrp_iptables: tuple[str, ...] | None = key(
@@ -246,12 +244,12 @@ class GlobalDefs(Declared):
     vrrp_check_unicast_src: bool | None = key(Flag(), "adverts must come from a configured unicast peer", guard=True)
     vrrp_skip_check_adv_addr: bool | None = key(OnOff(), "check the addresses in adverts only once for each master")
     vrrp_strict: bool | None = key(OnOff(), "refuse what the RFCs do not define")
-    vrrp_priority: int | None = key(_NICE, "nice value of the VRRP process", default=0)
+    vrrp_priority: int | None = key(_NICE, "nice value of that process", default=0)
     vrrp_no_swap: bool | None = key(
         Flag(), "lock the VRRP process in memory", ignored="the VRRP process is always locked in memory"
     )
-    vrrp_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the VRRP process")
-    vrrp_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of the VRRP process")
+    vrrp_rt_priority: int | None = key(_REAL_TIME, "real-time priority of that process")
+    vrrp_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of that process")
     vrrp_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", default=10000, legacy=("vrrp_rlimit_rtime",)
     )
@@ -260,30 +258,32 @@ class GlobalDefs(Declared):
         "mark packets of virtual server groups in this nftables table (bare: keepalived_ipvs)",
         first=True,
     )
-    nftables_ipvs_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "its priority")
-    nftables_ipvs_start_fwmark: int | None = key(Int(1, _U32), "lowest firewall mark it uses", default=1000)
+    nftables_ipvs_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "priority of that table")
+    nftables_ipvs_start_fwmark: int | None = key(Int(1, _U32), "lowest firewall mark of that table", default=1000)
     nftables_counters: bool | None = key(Flag(), "counters in the nftables rules")
     notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets all state changes")
-    notify_fifo_script: Script | None = key(ScriptLine(), "script that reads the pipe, which is its last argument")
+    notify_fifo_script: Script | None = key(ScriptLine(), "script that reads that pipe, which is its last argument")
     vrrp_notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets VRRP state changes")
-    vrrp_notify_fifo_script: Script | None = key(ScriptLine(), "script that reads it")
+    vrrp_notify_fifo_script: Script | None = key(
+        ScriptLine(), "script that reads that pipe, which is its last argument"
+    )
     vrrp_notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
     fifo_write_vrrp_states_on_reload: bool | None = key(Flag(), "write all VRRP states to the pipes on reload")
     lvs_notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets virtual and real server changes")
-    lvs_notify_fifo_script: Script | None = key(ScriptLine(), "script that reads it")
-    checker_priority: int | None = key(_NICE, "nice value of the checker process", default=0)
+    lvs_notify_fifo_script: Script | None = key(ScriptLine(), "script that reads that pipe, which is its last argument")
+    checker_priority: int | None = key(_NICE, "nice value of that process", default=0)
     checker_no_swap: bool | None = key(Flag(), "lock the checker process in memory")
-    checker_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the checker process")
-    checker_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of the checker process")
+    checker_rt_priority: int | None = key(_REAL_TIME, "real-time priority of that process")
+    checker_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of that process")
     checker_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("checker_rlimit_rtime",)
     )
-    bfd_priority: int | None = key(_NICE, "nice value of the BFD process", default=0)
+    bfd_priority: int | None = key(_NICE, "nice value of that process", default=0)
     bfd_no_swap: bool | None = key(
         Flag(), "lock the BFD process in memory", ignored="BFD runs where VRRP runs, which is locked in memory"
     )
-    bfd_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the BFD process")
-    bfd_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of the BFD process")
+    bfd_rt_priority: int | None = key(_REAL_TIME, "real-time priority of that process")
+    bfd_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of that process")
     bfd_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("bfd_rlimit_rtime",)
     )
@@ -304,37 +304,49 @@ class GlobalDefs(Declared):
         Seconds(0.001, 30), "oldest real server statistics given to SNMP", default=5.0, since="2.3.0"
     )
     enable_dbus: bool | None = key(Flag(), "DBus interface")
-    dbus_service_name: str | None = key(Word(), "its name", default="org.keepalived.Vrrp1")
+    dbus_service_name: str | None = key(Word(), "name on D-Bus", default="org.keepalived.Vrrp1")
     dbus_no_interface_name: str | None = key(
         Word(),
         "name to use if an instance has no interface",
         default="none",
         since="2.3.0",
     )
-    script_user: UserGroup | None = key(UserLine(), "user and group that scripts run as")
+    script_user: UserGroup | None = key(
+        UserLine(), "user and group that scripts run as; :GROUP adds the supplementary groups"
+    )
     enable_script_security: bool | None = key(
         Flag(), "do not run a script as root if other users can write to any part of its path", guard=True
     )
     vrrp_netlink_cmd_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of the VRRP command socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
     )
-    vrrp_netlink_cmd_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    vrrp_netlink_cmd_rcv_bufs_force: bool | None = key(
+        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+    )
     vrrp_netlink_monitor_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of the VRRP monitor socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
     )
-    vrrp_netlink_monitor_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    vrrp_netlink_monitor_rcv_bufs_force: bool | None = key(
+        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+    )
     process_monitor_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of the process monitor socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
     )
-    process_monitor_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    process_monitor_rcv_bufs_force: bool | None = key(
+        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+    )
     lvs_netlink_cmd_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of the checker command socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
     )
-    lvs_netlink_cmd_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    lvs_netlink_cmd_rcv_bufs_force: bool | None = key(
+        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+    )
     lvs_netlink_monitor_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of the checker monitor socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
     )
-    lvs_netlink_monitor_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    lvs_netlink_monitor_rcv_bufs_force: bool | None = key(
+        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+    )
     rs_init_notifies: bool | None = key(OnOff(), "run notify_up for real servers that start up")
     no_checker_emails: bool | None = key(OnOff(), "no mails about checkers, only about quorum and servers")
     vrrp_rx_bufs_policy: tuple[str, ...] | None = key(
@@ -345,7 +357,7 @@ class GlobalDefs(Declared):
     )
     vrrp_startup_delay: float | None = key(Seconds(0.001, 4294), "wait before VRRP starts")
     vrrp_delay_after_boot: float | None = key(
-        Seconds(0.001, 4294), "smallest time in seconds after boot before VRRP starts", since="2.4.0"
+        Seconds(0.001, 4294), "shortest time after boot before VRRP starts", since="2.4.0"
     )
     log_unknown_vrids: bool | None = key(Flag(), "log adverts of virtual routers not configured here")
     vrrp_owner_ignore_adverts: bool | None = key(

@@ -31,7 +31,7 @@ class RealServer(Declared):
     address: str
     port: int | None
     weight: int | None = key(Int(0, _U31), "weight in the IPVS table", default=1)
-    lvs_method: Forwarding | None = key(ForwardingLine(), "NAT, DR or TUN", legacy=("lb_kind",))
+    lvs_method: Forwarding | None = key(ForwardingLine(), "forwarding method", legacy=("lb_kind",))
     uthreshold: int | None = key(Int(0, _U32), "largest number of connections (0: no limit)", default=0)
     lthreshold: int | None = key(Int(0, _U32), "connections below which it gets new ones again", default=0)
     inhibit_on_failure: bool | None = key(OnOff(), "weight 0 instead of removal when down")
@@ -125,20 +125,24 @@ class VirtualServer(Declared):
     lvs_sched: str | None = key(Scheduler(SCHEDULERS), "scheduler", default="wlc", legacy=("lb_algo",))
     hashed: bool | None = key(Flag(), "obsolete, without effect", ignored="it has no effect in keepalived either")
     ops: bool | None = key(Flag(), "one packet scheduling (UDP)")
-    flag_1: bool | None = key(Flag(), "first flag of the scheduler", word="flag-1")
-    flag_2: bool | None = key(Flag(), "second flag of the scheduler", word="flag-2")
-    flag_3: bool | None = key(Flag(), "third flag of the scheduler", word="flag-3")
-    sh_port: bool | None = key(Flag(), "sh: the source port counts too", word="sh-port")
-    sh_fallback: bool | None = key(Flag(), "sh: another server when the chosen one is down", word="sh-fallback")
-    mh_port: bool | None = key(Flag(), "mh: the source port counts too", word="mh-port")
-    mh_fallback: bool | None = key(Flag(), "mh: another server when the chosen one is down", word="mh-fallback")
-    lvs_method: Forwarding | None = key(
-        ForwardingLine(), "NAT, DR or TUN, default of its real servers", legacy=("lb_kind",)
+    flag_1: bool | None = key(Flag(), "flag for the scheduler", word="flag-1")
+    flag_2: bool | None = key(Flag(), "flag for the scheduler", word="flag-2")
+    flag_3: bool | None = key(Flag(), "flag for the scheduler", word="flag-3")
+    sh_port: bool | None = key(Flag(), "that scheduler hashes the source port too", word="sh-port")
+    sh_fallback: bool | None = key(
+        Flag(), "that scheduler picks another server if the hashed one is down", word="sh-fallback"
     )
+    mh_port: bool | None = key(Flag(), "that scheduler hashes the source port too", word="mh-port")
+    mh_fallback: bool | None = key(
+        Flag(), "that scheduler picks another server if the hashed one is down", word="mh-fallback"
+    )
+    lvs_method: Forwarding | None = key(ForwardingLine(), "forwarding method of its real servers", legacy=("lb_kind",))
     persistence_engine: str | None = key(Word(15), "persistence engine (sip)")
-    persistence_timeout: int | None = key(Int(1, 2678400, bare=360), "seconds a client stays on its server")
+    persistence_timeout: int | None = key(
+        Int(1, 2678400, bare=360), "sticky sessions: seconds that a client stays on its server"
+    )
     persistence_granularity: str | None = key(GranularityLine(), "netmask (IPv4) or prefix length (IPv6) of a client")
-    protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "protocol; UDP if not set", default="UDP")
+    protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "transport protocol", default="UDP")
     ha_suspend: bool | None = key(Flag(), "no checks while the host does not have the address")
     smtp_alert: bool | None = key(OnOff(), "mail when servers go up or down or the quorum changes")
     virtualhost: str | None = key(Word(), "Host header of HTTP checks")
@@ -152,7 +156,7 @@ class VirtualServer(Declared):
     weight: int | None = key(Int(0, _U31), "default of its real servers", default=1)
     sorry_server: AddressPort | None = key(AddressPortLine(), "server to use when the quorum is lost")
     sorry_server_inhibit: bool | None = key(Flag(), "weight 0 instead of removal when it is not needed")
-    sorry_server_lvs_method: Forwarding | None = key(ForwardingLine(), "NAT, DR or TUN for the sorry server")
+    sorry_server_lvs_method: Forwarding | None = key(ForwardingLine(), "forwarding method of the sorry server")
     snat: bool | None = key(
         Flag(), "NAT replaces the client's address too; the role director writes the rule, for both engines", agent=True
     )
@@ -164,7 +168,7 @@ class VirtualServer(Declared):
     ports_protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "protocol of these ports", agent=True)
     slow_start: float | None = key(
         Seconds(0, 86400),
-        "time in seconds in which a returning server reaches its full weight",
+        "time in which a returning server reaches its full weight",
         default=0.0,
         agent=True,
     )
@@ -201,7 +205,7 @@ class VirtualServer(Declared):
         agent=True,
     )
     failover_up: Script | None = key(ScriptLine(), "script run when the backup servers take over", agent=True)
-    failover_down: Script | None = key(ScriptLine(), "script run when the backup servers give way", agent=True)
+    failover_down: Script | None = key(ScriptLine(), "script run when the backup servers yield", agent=True)
     backup_real_servers: tuple[RealServer, ...] = key(
         Blocks(RealServer),
         "servers with the keywords of real_server that take the place of those, before the sorry server",

@@ -58,7 +58,7 @@ class SimpletcpCheck(TlsCheck):
     keyword: ClassVar[str] = "SIMPLETCP_CHECK"
 
     request: str | None = key(Word(), "text to send after connecting; can contain \\r, \\n and \\xNN")
-    receive: str | None = key(Word(), "regular expression that the answer must match", required=True)
+    receive: str | None = key(Word(), "regular expression that the response must match", required=True)
 
 
 @declared
@@ -127,14 +127,14 @@ class SqlCheck(StreamCheck):
 
 @declared
 class MysqlCheck(SqlCheck):
-    """MYSQL_CHECK { ... }: MySQL or MariaDB greets, accepts a login, and answers a query."""
+    """MYSQL_CHECK { ... }: MySQL or MariaDB greets, accepts a login, and returns a row."""
 
     keyword: ClassVar[str] = "MYSQL_CHECK"
 
 
 @declared
 class PgsqlCheck(SqlCheck):
-    """PGSQL_CHECK { ... }: PostgreSQL answers, accepts a login, and answers a query."""
+    """PGSQL_CHECK { ... }: PostgreSQL responds, accepts a login, and returns a row."""
 
     keyword: ClassVar[str] = "PGSQL_CHECK"
 
@@ -153,7 +153,7 @@ class RadiusCheck(OwnCheck):
 
 @declared
 class SipCheck(TlsCheck):
-    """SIP_CHECK { ... }: OPTIONS is answered with 200."""
+    """SIP_CHECK { ... }: OPTIONS gets the response 200."""
 
     keyword: ClassVar[str] = "SIP_CHECK"
     ip_protocol: ClassVar[str] = ""
@@ -166,7 +166,7 @@ class SipCheck(TlsCheck):
 
 @declared
 class GrpcCheck(TlsCheck):
-    """GRPC_CHECK { ... }: the gRPC health service answers SERVING."""
+    """GRPC_CHECK { ... }: the gRPC health service reports SERVING."""
 
     keyword: ClassVar[str] = "GRPC_CHECK"
 

@@ -103,13 +103,13 @@ class VrrpInstance(Declared):
     """vrrp_instance NAME { ... }: one virtual router."""
 
     name: str
-    use_vmac: UseVmac | None = key(
-        VmacLine(), "virtual MAC on a macvlan: name, MAC, netlink_notify_msg, group", joint=True
-    )
-    use_vmac_addr: bool | None = key(Flag(), "virtual MAC also for addresses on other interfaces", joint=True)
+    use_vmac: UseVmac | None = key(VmacLine(), "use a macvlan with a virtual MAC (default: the RFC's)", joint=True)
+    use_vmac_addr: bool | None = key(Flag(), "virtual MAC also for VIPs on other interfaces", joint=True)
     vmac_xmit_base: bool | None = key(Flag(), "send adverts from the interface below the VMAC")
-    use_ipvlan: UseIpvlan | None = key(IpvlanLine(), "ipvlan: name, address, bridge|private|vepa, group", joint=True)
-    unicast_peer: tuple[UnicastPeer, ...] = key(PeerLines(), "peers that get the adverts by unicast", joint=True)
+    use_ipvlan: UseIpvlan | None = key(IpvlanLine(), "use an ipvlan, with this source address", joint=True)
+    unicast_peer: tuple[UnicastPeer, ...] = key(
+        PeerLines(), "peers that get the adverts by unicast, and the TTL that theirs must have", joint=True
+    )
     unicast_fault_no_peer: bool | None = key(Flag(), "without a unicast peer, enter FAULT instead of using multicast")
     check_unicast_src: bool | None = key(Flag(), "adverts must come from a configured peer", guard=True)
     old_unicast_checksum: str | None = key(
@@ -149,7 +149,7 @@ class VrrpInstance(Declared):
     virtual_ipaddress_excluded: tuple[VirtualAddress, ...] = key(
         AddressLines("virtual"), "VIPs that are not in the adverts"
     )
-    no_virtual_ipaddress: bool | None = key(Flag(), "the instance intentionally has no addresses", since="2.2.8")
+    no_virtual_ipaddress: bool | None = key(Flag(), "the instance intentionally has no VIPs", since="2.2.8")
     promote_secondaries: bool | None = key(Flag(), "keep secondary addresses when the primary one is removed")
     linkbeat_use_polling: bool | None = key(
         Flag(), "ask the driver for the link state", ignored="the kernel's link state is used"
@@ -159,22 +159,22 @@ class VrrpInstance(Declared):
     )
     virtual_routes: tuple[Route, ...] = key(RouteLines("virtual"), "routes added while MASTER")
     virtual_rules: tuple[Rule, ...] = key(RuleLines("virtual"), "routing rules added while MASTER")
-    accept: bool | None = key(Flag(), "accept packets to the addresses without being their owner")
-    no_accept: bool | None = key(Flag(), "drop packets to the addresses without being their owner", guard=True)
+    accept: bool | None = key(Flag(), "accept packets to the VIPs without being their owner")
+    no_accept: bool | None = key(Flag(), "drop packets to the VIPs without being their owner", guard=True)
     skip_check_adv_addr: bool | None = key(OnOff(), "check the addresses in adverts only once for each master")
     strict_mode: bool | None = key(OnOff(), "refuse what the RFCs do not define (default: vrrp_strict)")
     active_active: int | None = key(
         Int(1, 10, bare=1),
-        "all directors serve the addresses at the same time, each a part of the clients by this weight",
+        "all directors serve the VIPs, and share the clients by this weight",
         agent=True,
     )
     preempt: bool | None = key(Flag(), "take over from a lower priority (the default)")
     nopreempt: bool | None = key(Flag(), "do not take over from a lower priority")
     preempt_delay: float | None = key(Seconds(0, 1000), "seconds to wait before taking over", default=0.0)
     debug: int | None = key(Int(0, 4), "debug level, not used")
-    notify_backup: Script | None = key(ScriptLine(), "script run when becoming BACKUP")
-    notify_master: Script | None = key(ScriptLine(), "script run when becoming MASTER")
-    notify_fault: Script | None = key(ScriptLine(), "script run when entering FAULT")
+    notify_backup: Script | None = key(ScriptLine(), "script run on entering that state")
+    notify_master: Script | None = key(ScriptLine(), "script run on entering that state")
+    notify_fault: Script | None = key(ScriptLine(), "script run on entering that state")
     notify_stop: Script | None = key(ScriptLine(), "script run when VRRP stops")
     notify_deleted: Script | None = key(
         ScriptLine(bare=True), "script run when a reload removes the instance; bare: the notify script gets DELETED"
@@ -226,7 +226,7 @@ class VrrpInstance(Declared):
         "also send gratuitous ARPs on other interfaces, with this interval in seconds",
         legacy=("vmac_garp_intvl",),
     )
-    lower_prio_no_advert: bool | None = key(OnOff(), "do not send an advert in answer to one with a lower priority")
+    lower_prio_no_advert: bool | None = key(OnOff(), "do not send an advert in response to a lower priority")
     higher_prio_send_advert: bool | None = key(OnOff(), "send one more advert before stepping down")
     owner_ignore_adverts: bool | None = key(OnOff(), "an address owner ignores adverts", since="2.3.3")
     kernel_rx_buf_size: int | None = key(_COUNT, "receive buffer of the socket, bytes")

@@ -22,7 +22,7 @@ def shared_addresses_can_be_served(context: RuleContext) -> None:
         if not instance.active_active:
             continue
         if not (glob.peers and glob.peer_key):
-            message = "the directors divide the clients over the link between them, and this file has none"
+            message = "the directors divide the clients over the peer link, and this file has none"
             help_text = "in global_defs: @lvs_agent peer ADDRESS for each other director, and @lvs_agent peer_key KEY"
             context.error("shared-without-link", message, instance, "active_active", help_text=help_text)
         reason = _obstacle(instance)
@@ -66,7 +66,7 @@ def shared_addresses_have_no_nat(context: RuleContext) -> None:
             continue
         methods = {effective.forwarding(server, real).method for real in server.server_blocks}
         if "NAT" in methods:
-            message = "all directors serve this address, and with NAT the answers would pass only one of them"
+            message = "all directors serve this address, and with NAT the responses would pass only one of them"
             context.error("shared-with-nat", message, server, "lvs_method", help_text="lvs_method DR or TUN")
 
 

@@ -31,8 +31,8 @@ def directors_choose_alike(context: RuleContext) -> None:
             help_text = "lvs_sched mh with mh-port, so that every director chooses the same real server"
             context.warning("announced-scheduler", message, server, "lvs_sched", help_text=help_text)
         if any(effective.forwarding(server, real).method == "NAT" for real in server.server_blocks):
-            message = f"{name(server)}: with NAT, answers must pass the director that the router has chosen"
-            help_text = "lvs_method DR or TUN, so that real servers answer the clients themselves"
+            message = f"{name(server)}: with NAT, responses must pass the director that the router has chosen"
+            help_text = "lvs_method DR or TUN, so that real servers respond to clients directly"
             context.warning("announced-nat", message, server, "lvs_method", help_text=help_text)
 
 

@@ -54,7 +54,7 @@ def peers_have_a_key(context: RuleContext) -> None:
     """The link between directors needs a key."""
     glob = effective.global_defs(context.document)
     if glob.peers and not glob.peer_key:
-        message = "the link to the other director has no key: whoever reaches its port could speak for it"
+        message = "the peer link has no key: whoever reaches its port could speak for it"
         context.error("peer-without-key", message, glob, "peers", help_text="@lvs_agent peer_key 32 to 64 characters")
     if glob.ping_nodes and not glob.peers:
         message = "ping nodes are compared with another director's, and there is none"

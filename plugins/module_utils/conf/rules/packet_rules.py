@@ -108,7 +108,7 @@ def snat_can_work(context: RuleContext) -> None:
             context.error("snat-obstacle", "snat does not work with ops", server, "ops", help_text="take ops away")
         reason = _find_source_obstacle(context, server) if server.snat_address else ""
         if reason:
-            message = f"the real servers' answers to {server.snat_address} would be lost: {reason}"
+            message = f"the real servers' responses to {server.snat_address} would be lost: {reason}"
             help_text = "use an address of the service's vrrp_instance that no DR or TUN service has, or none"
             context.error("snat-address", message, server, "snat_address", help_text=help_text)
 

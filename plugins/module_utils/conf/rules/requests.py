@@ -34,7 +34,7 @@ def requests_are_valid(context: RuleContext, _server: model.VirtualServer, real:
             _report_reserved(context, url, {**_RESERVED, **login})
             _report_login(context, url)
             if url.method == "HEAD" and (url.digest or url.regex):
-                message = "the answer to HEAD has no body for digest or regex"
+                message = "the response to HEAD has no body for digest or regex"
                 context.error("bad-request", message, url, "method", help_text="use GET, or test only status_code")
 
 

@@ -98,7 +98,7 @@ def checks_do_not_need_the_address(context: RuleContext) -> None:
         for line in instance.track_check:
             for check in blocks[line.name].checks if line.name in blocks else ():
                 if getattr(check, "connect_ip", None) in own:
-                    message = f"{instance.name} tracks its own virtual address: once no host has it, none takes it"
+                    message = f"{instance.name} tracks its own VIP: once no host has it, none takes it"
                     help_text = "check this host's own address, or leave connect_ip out"
                     context.error("bad-track-check", message, check, "connect_ip", help_text=help_text)
 

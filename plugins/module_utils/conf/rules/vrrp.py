@@ -288,7 +288,7 @@ def peers_fit(context: RuleContext) -> None:
         for position, peer in enumerate(instance.unicast_peer):
             where = peer.address
             if (":" in where) != version6:
-                message = f"{where} is of another family than the virtual addresses"
+                message = f"{where} is of another family than the VIPs"
                 context.tolerated("family-mismatch", message, instance, "unicast_peer", item=position)
             elif where in own:
                 message = f"{where} is this machine's own address: it would send adverts to itself"
@@ -307,7 +307,7 @@ def _source(context: RuleContext, instance: model.VrrpInstance, *, version6: boo
     for word in ("unicast_src_ip", "mcast_src_ip", "mcast_dst_ip"):
         where = getattr(instance, word)
         if where is not None and instance.virtual_ipaddress and (":" in where) != version6:
-            message = f"{where} is of another family than the virtual addresses"
+            message = f"{where} is of another family than the VIPs"
             context.tolerated("family-mismatch", message, instance, word)
     if instance.unicast_peer:
         if instance.mcast_dst_ip is not None:
