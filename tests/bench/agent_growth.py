@@ -7,7 +7,7 @@
 
 In namespaces of this machine, without ip_vs: the agent says so once and does everything else. The file also has a
 vrrp_instance at 0.1 s, whose adverts a witness at real-time priority counts while nothing is asked and while the status
-is asked for without a pause. Medians; the factor is that of the step to ten times as many servers.
+is asked for without a pause. Medians.
 """
 
 from __future__ import annotations
@@ -159,9 +159,8 @@ def main() -> int:
     rows = []
     for what in columns[0]:
         values = [column[what] for column in columns]
-        factors = [f"{after / before:.1f}" if before else "" for before, after in zip(values, values[1:])]
-        rows.append((what, *(f"{value:.1f}" for value in values), *factors))
-    head = ("", *(f"{each:,} servers" for each in sizes), *(f"factor to {each:,}" for each in sizes[1:]))
+        rows.append((what, *(f"{value:.1f}" for value in values)))
+    head = ("", *(f"{each:,} servers" for each in sizes))
     print(stage.table(head, rows))
     witness.close()
     return 0

@@ -79,7 +79,7 @@ def one(content: str, seconds: float, director: Director, witness: Witness) -> d
     director.ended()
     return {
         "checks a second": (later - checks) / took,
-        "processor, percent of one core": 100 * used / took,
+        "CPU, percent of one core": 100 * used / took,
         "advert interval, median ms": statistics.median(adverts),
         "advert interval, longest ms": max(adverts),
     }

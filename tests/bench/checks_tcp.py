@@ -129,7 +129,7 @@ def print_medians(figures: dict[tuple[str, str], list[tuple[float, float]]]) -> 
         mine, other = (statistics.median(one[0] for one in figures[kind, engine]) for engine in stage.ENGINES)
         rows.append((name, f"{mine:.3f}", f"{other:.3f}", f"{mine / other:.2f}"))
         if kind == "HTTP":
-            show(Headline("processor time for 10,000 HTTP checks", mine, other, "s"))
+            show(Headline("CPU time for 10,000 HTTP checks", mine, other, "s"))
     print(stage.table(("check", "lvs-agent, s", "keepalived, s", "agent / keepalived"), rows))
 
 

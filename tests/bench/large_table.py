@@ -100,7 +100,7 @@ def main() -> None:
         for one in returns
     ]
     head = (f"connections, {kernel}", "one reading of the list, s", "start to takeover, s")
-    head += ("processor time: serving director, s", "returning director, s", "missing connections", "failed requests")
+    head += ("CPU time: serving director, s", "returning director, s", "missing connections", "failed requests")
     print(stage.table(head, rows))
     show_targets(returns, kernel, is_linear=options.kernel == "new")
 

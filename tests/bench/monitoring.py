@@ -132,10 +132,13 @@ def main() -> None:
     together = Kind(
         "\n".join(kind.lines for kind in KINDS.values()), lambda one: [kind.ask(one) for kind in KINDS.values()]
     )
-    print("| switched on | processes | memory, MB | processor time of a quiet minute, s | of one request, ms |")
+    print("| switched on | processes | added memory, MB | CPU time of a quiet minute, s | of one request, ms |")
     print("| --- | --- | --- | --- | --- |")
+    baseline = None  # the memory with the first kind, which has nothing switched on
     for name, kind in {**KINDS, "all": together}.items():
-        print(f"| {name} | " + " | ".join(measure(each, kind, options)) + " |", flush=True)
+        count, megabytes, *times = measure(each, kind, options)
+        baseline = baseline or float(megabytes)
+        print(f"| {name} | {count} | {float(megabytes) - baseline:.1f} | {' | '.join(times)} |", flush=True)
     each.close()
 
 

@@ -81,7 +81,7 @@ def main() -> None:
         print(engine, "failed requests by cause:", [one["failed"] for one in each])
     head = ("engine", "pause, ms: median / maximum", "requests", "failed", "delayed by over 0.5 s", "stops")
     print(stage.table(head, rows))
-    show(Headline("pause at a planned stop, with the link", *medians, "ms"))
+    show(Headline("pause at a planned stop, with the peer link", *medians, "ms"))
     failed = sum(sum(one["failed"].values()) for one in stops["agent"])
     show(Target(f"requests lost by planned stops, at {options.rate} a second", failed, 0))
     show(Target("pause at a planned stop", medians[0] / medians[1], 0.05, "times keepalived's", strict=True))

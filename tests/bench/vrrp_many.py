@@ -100,7 +100,7 @@ def main() -> None:
     worst = {key: [max(column) for column in zip(*each)] for key, each in starts.items()}
     rows = [(*key, *(f"{one:.2f}" for one in values)) for key, values in worst.items()]
     routers = f"{2 * options.interfaces} virtual routers"
-    head = (f"{routers} with", "engine", "longest silence, s", "first to last master, s", "processor time, s")
+    head = (f"{routers} with", "engine", "longest silence, s", "first to last master, s", "CPU time, s")
     print(stage.table(head, rows))
     what = f"longest silence while {routers} start"
     show(Headline(what, *(max(worst[name, engine][0] for name in CASES) for engine in ENGINES), "s"))

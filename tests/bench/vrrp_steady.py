@@ -101,20 +101,23 @@ def main() -> int:
         for engine in engines if number % 2 else engines[::-1]:
             turn(engine, options.minutes * 60, options.instances, witness, pair, totals[engine])
             print(f"turn {number + 1} {engine}: {totals[engine]}", flush=True)
-    rows = []
+    rows, shares = [], []
     for engine, total in totals.items():
         share = [f"{100 * each / total.seconds:.1f} %" for each in total.cpu.values()]
         pace = total.adverts / total.seconds / options.instances * TIMING.advert_int
         row = (engine, f"{total.seconds / 60:.1f}", str(total.episodes), f"{total.longest * 1000:.0f}", f"{pace:.3f}")
-        rows.append((*row, *share))
+        rows.append(row)
+        shares.append((engine, *share))
     print(f"{options.instances} virtual routers, {TIMING}, {options.load} busy processes a core")
     head = ("engine", "minutes", "false failovers", "longest silence, ms", "adverts per interval")
-    print(stage.table((*head, "processor: master", "processor: backup"), rows))
+    if options.minutes * options.turns >= 1:  # a shorter run says nothing about false failovers
+        print(stage.table(head, rows), end="\n\n")
+    print(stage.table(("engine", "CPU: master", "CPU: backup"), shares))
     if {"lvs-agent", "keepalived rt"} <= set(totals):
         ours, theirs = (
             100 * totals[name].cpu["backup"] / totals[name].seconds for name in ("lvs-agent", "keepalived rt")
         )
-        what = f"processor time of a backup with {options.instances} virtual routers"
+        what = f"CPU time of a backup with {options.instances} virtual routers"
         show(Headline(what, ours, theirs, "%"))
         show(Target(what, ours / theirs, 2, "times keepalived's"))
     return 0

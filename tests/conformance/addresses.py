@@ -24,7 +24,7 @@ SIX = Facts(vrid=101, family=6, garp_once=True)
 V2 = Facts(vrid=101, version=2, interval=1, garp_once=True)
 VMAC = ("use_vmac", {"vmac": True})
 NO_ACCEPT = ("no_accept", {"accept": False})
-NO_OWNER = {"frr": "the owner's role cannot be configured (see T10)"}
+NO_OWNER = {"frr": "no owner role"}
 
 
 def virtual(stage: Stage) -> str:

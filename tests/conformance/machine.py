@@ -22,7 +22,7 @@ SECOND = Facts(interval=1, garp_once=True)
 HALF = Facts(interval=0.5, garp_once=True)
 QUICK = Facts(garp_once=True)
 V2 = Facts(version=2, interval=1, garp_once=True)
-NO_OWNER = {"frr": "the owner's role cannot be configured (see T10)"}
+NO_OWNER = {"frr": "no owner role"}
 
 
 def takeover(stage: Stage, last: float, limit: float | None = None) -> float:

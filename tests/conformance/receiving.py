@@ -28,7 +28,7 @@ V2 = Facts(garp_once=True, version=2, interval=1)
 Change = Callable[[Stage], Says]
 
 
-STARVED = "refused, yet each puts off its own next advert (silent for {:.2f} s while they came)"
+STARVED = "silenced for {:.2f} s"
 
 
 def taken_in(stage: Stage, says: Says) -> bool:
@@ -358,7 +358,7 @@ def untouched_by_stranger(stage: Stage) -> str | None:
 
 NO_UNICAST = {"frr": "no unicast mode"}
 NO_AUTH = {"frr": "no authentication"}
-NO_OWNER = {"frr": "the owner's role cannot be configured (see T10)"}
+NO_OWNER = {"frr": "no owner role"}
 PASS = V2.but(password="sesame12")
 OWNER = Facts(garp_once=True, priority=255, master=True)
 

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from itertools import zip_longest
 from typing import TYPE_CHECKING
 
 from .engine import AGENT, ENGINES
@@ -18,6 +19,8 @@ if TYPE_CHECKING:
 STATE = re.compile(r'(?:INSTANCE|GROUP) "([^"]*)" (\S+).*')
 SERVICE = re.compile(r"-[Aa] -[tuf] (\S+)(?: -r (\S+))?.*?(?: -w (\d+).*)?$")
 FAULT = "**not on purpose**"
+SAME = ("same", "same")
+STARTS = "V BACKUP, V MASTER"
 PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifier: GPL-3.0-or-later -->
 # keepalived and lvs-agent, side by side
 
@@ -26,19 +29,19 @@ compares what an operator can see: VRRP states in their order, addresses, routes
 notify scripts with their arguments, mails, exit status, and who is served. `make parity` generates it;
 `tests/parity/README.md` explains how to add a row.
 
+The tables show only what differs between two programs:
+
 | in the tables | means |
 |---|---|
-| `→` | the next event; the text behind it is what changed after that event |
+| `→` | the next event, followed by what changed after it |
+| same | for one or more events, both did the same |
 | V MASTER | the instance or group V entered this state |
+| starts | V became BACKUP, then MASTER |
+| serves | it also set the VIP 10.0.0.100/24 on eth0 |
 | `+`, gone, back | an address, route, rule, interface or real server was added, was removed, or returned |
-| nothing | no visible change |
 
 {count} rows: {same} the same, {different} different. Debian 12 has keepalived {old}, Debian 13 {new}; the agent counts as the same
 if it does what one of the two does.{missing}
-
-On this page:
-
-{contents}
 
 ## What is different
 
@@ -71,15 +74,11 @@ def render(seen: dict[str, Played]) -> str:
             count=len(seen),
             same=len(seen) - len(unlike),
             missing=_missing(seen),
-            contents="\n".join(
-                _link(title)
-                for title in ("What is different", "Where keepalived's versions differ", "What is the same")
-            ),
             different=len(unlike),
             old=ENGINES["debian12"].title.split()[-1],
             new=ENGINES["debian13"].title.split()[-1],
-            differences="\n".join(_difference(played) for played in unlike.values()),
-            versions="\n".join(_row(played) for played in seen.values() if _versions_differ(played)),
+            differences=format_rows([_difference(played) for played in unlike.values()]),
+            versions=format_rows([_row(played) for played in seen.values() if _versions_differ(played)]),
         )
     ]
     for subject, rows in SUBJECTS.items():
@@ -88,9 +87,41 @@ def render(seen: dict[str, Played]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _link(title: str) -> str:
-    anchor = re.sub(r"[^\w ]", "", title.lower()).replace(" ", "-")
-    return f"- [{title}](#{anchor})"
+def format_rows(rows: Iterable[Sequence[str]]) -> str:
+    """A table's body, of (name, what happens, one story, the other, remark). Rows with the same result are joined."""
+    joined: dict[tuple[str, ...], list[tuple[str, str]]] = {}
+    for name, what, first, second, remark in rows:
+        joined.setdefault((*contrast(first, second), remark), []).append((name, what))
+    lines = []
+    for result, cases in joined.items():
+        names = ", ".join(f"`{name}`" for name, _what in cases)
+        cells = (names, ". ".join(what for _name, what in cases), *result)
+        lines.append(f"| {' | '.join(map(_cell, cells))} |")
+    return "\n".join(lines)
+
+
+def contrast(first: str, second: str) -> tuple[str, str]:
+    """Two stories without what they have in common."""
+    steps: list[tuple[str, str]] = []
+    for one, other in zip_longest(first.split(" → "), second.split(" → "), fillvalue="nothing"):
+        if one != other:
+            steps.append((_subtract(one, other), _subtract(other, one)))
+        elif steps[-1:] != [SAME]:
+            steps.append(SAME)
+    if steps == [SAME]:
+        return first, second
+    if steps[-1] == SAME:
+        steps.pop()
+    return " → ".join(one for one, _other in steps), " → ".join(other for _one, other in steps)
+
+
+def _subtract(step: str, other: str) -> str:
+    news = step.split("; ")
+    own = [item for item in news if item not in other.split("; ")]
+    text = "; ".join(own) or "nothing else"
+    if text == f"{STARTS}; + 10.0.0.100/24 eth0":
+        return "serves"
+    return "starts" if text == STARTS else text
 
 
 def _missing(seen: dict[str, Played]) -> str:
@@ -103,14 +134,13 @@ def _versions_differ(played: Played) -> bool:
     return {"debian12", "debian13"} <= set(played.seen) and bool(played.unlike("debian13", "debian12"))
 
 
-def _row(played: Played) -> str:
+def _row(played: Played) -> tuple[str, ...]:
     row = ROWS[played.row]
-    ours = "different" if played.differences() else f"as {ENGINES[played.reference].title}"
-    cells = (f"`{row.name}`", row.what, _story(played.seen["debian12"]), _story(played.seen["debian13"]), ours)
-    return f"| {' | '.join(map(_cell, cells))} |"
+    ours = "different" if played.differences() else f"as {ENGINES[played.reference].title.split()[-1]}"
+    return row.name, row.what, _story(played.seen["debian12"]), _story(played.seen["debian13"]), ours
 
 
-def _difference(played: Played) -> str:
+def _difference(played: Played) -> tuple[str, ...]:
     row = ROWS[played.row]
     aspects = {aspect for _step, aspect in played.differences()}
     theirs, ours = (
@@ -120,7 +150,7 @@ def _difference(played: Played) -> str:
         for engine in (played.reference, AGENT)
     )
     why = row.differs.why if row.differs and aspects <= {*row.differs.aspects} else FAULT
-    return f"| {' | '.join(map(_cell, (f'`{row.name}`', row.what, theirs, ours, why)))} |"
+    return row.name, row.what, theirs, ours, why
 
 
 def _cell(text: str) -> str:
@@ -151,7 +181,7 @@ def _news(snapshot: Snapshot, before: Snapshot) -> list[str]:
         news += [_change(line, there=True) for line in now if line not in then]
         news += [_change(line, there=False) for line in then if line not in now]
     if snapshot.get("status") != before.get("status") and "status" in snapshot:
-        news.append(f"ends with {' '.join(snapshot['status'])}")
+        news.append(f"exit {' '.join(snapshot['status'])}")
     news += [f"`{' / '.join(snapshot['said'])}`"] if "said" in snapshot else []
     return news
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Puts results into the text of page.md, in the place of each line `<!-- NAME -->`. Pure.
 
-NAME is that of a section, or `headlines`, `machine` or `contents`.
+NAME is that of a section, or `headlines` or `machine`.
 """
 
 from __future__ import annotations
@@ -31,8 +31,6 @@ def write(text: str, results: Results) -> str:
     parts = {name: _write_section(result) for name, result in results.items()}
     parts["headlines"] = _write_headlines(results, links)
     parts["machine"] = _write_machine([result for result in results.values() if result])
-    titles = [title for level, title in _HEADING.findall(text) if level == "##"]
-    parts["contents"] = "\n".join(f"- [{title}]({_link(title)})" for title in titles)
     text = _NOTE.sub(_WRITTEN, text.replace("](../../docs/", "]("))
     return PLACE.sub(lambda place: parts[place[1]], text)
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 SUBJECTS: dict[str, tuple[Row, ...]] = {
     "Starting and stopping": starting.ROWS,
     "What the file says": files.ROWS,
-    "Mistakes that public files have": refusals.ROWS,
+    "Errors that public files have": refusals.ROWS,
     "Interfaces, addresses, routes": interfaces.ROWS,
     "Tracked scripts": scripts.ROWS,
     "Other things that are tracked": tracking.ROWS,

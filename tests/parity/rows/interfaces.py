@@ -79,7 +79,7 @@ ROWS = (
     ),
     Row(
         "address-deleted",
-        "Somebody deletes the virtual address",
+        "Somebody deletes the VIP",
         vrrp(),
         ("start", "ip addr del 10.0.0.100/24 dev eth0"),
         differs=OnPurpose("what somebody took away is set again, and a master stays one", ("states",)),
@@ -205,7 +205,7 @@ ROWS = (
     ),
     Row(
         "primary-address",
-        "The virtual address is the first of its network, the host gets another there, and the engine stops",
+        "The VIP is the first of its network, the host gets another there, and the engine stops",
         vrrp(addresses="10.9.0.100/24"),
         (
             "for each in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$each/promote_secondaries; done; start",
@@ -249,7 +249,9 @@ ROWS = (
         vrrp("use_vmac"),
         ("start", "ip link set eth0 down", "ip link set eth0 up", "stop"),
         quiet=3,
-        differs=OnPurpose("the macvlan of a router that is not MASTER is down, so that it answers nothing", ("links",)),
+        differs=OnPurpose(
+            "the macvlan of a router that is not MASTER is down, so that it responds to nothing", ("links",)
+        ),
     ),
     Row(
         "vmac-deleted",

@@ -11,7 +11,7 @@ from .servers import real, virtual
 NO_INTERFACE = vrrp().replace("interface eth0", "")
 PEER = block("unicast_peer", "10.0.0.9")
 OTHER = vrrp(name="W", vrid=52, addresses="10.0.0.102/24")
-SERVES = OnPurpose("the valid instance is served, where keepalived ends", ("states", "addresses", "status"))
+SERVES = OnPurpose("the valid instance is served, where keepalived exits", ("states", "addresses", "status"))
 
 ROWS = (
     Row("placeholder-address", "The only address is a placeholder", vrrp(addresses="ADDRESS/24")),

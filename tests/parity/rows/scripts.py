@@ -160,7 +160,7 @@ ROWS = (
         ("chmod 777 /run/open; start",),
         files={"open": "#!/bin/sh\nexit 1\n"},
     ),
-    Row("script-below-link", "Its folder is a link: /bin/false", ROOT + script("/bin/false") + TRACK),
+    Row("script-below-link", "Its directory is a link: /bin/false", ROOT + script("/bin/false") + TRACK),
     Row("script-below-link-secure", "The same with enable_script_security", SECURE + script("/bin/false") + TRACK),
     Row(
         "script-user-word",

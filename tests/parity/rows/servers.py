@@ -57,7 +57,7 @@ _ROWS: tuple[Row, ...] = (
     ),
     Row(
         "servers-dead-at-start",
-        "No server answers at the start",
+        "No server responds at the start",
         ROOT + virtual(QUORUM, servers=real(21, NOTIFY) + real(22, NOTIFY)),
         ("start", f"{ONE}", "stop"),
     ),

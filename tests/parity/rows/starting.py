@@ -161,7 +161,7 @@ ROWS = (
         "net-namespace-missing",
         "net_namespace names one that is not there",
         "net_namespace blue\n" + vrrp(),
-        differs=OnPurpose("an end without service is an error", ("status",)),
+        differs=OnPurpose("an exit without service is an error", ("status",)),
     ),
     Row(
         "namespace-option",

@@ -71,10 +71,10 @@ ROWS = (
     ),
     Row(
         "file-folder-missing",
-        "The file's folder is not there, then it is",
+        "The file's directory is not there, then it is",
         PRIORITIES + block("track_file f", 'file "/run/far/number"', "weight 1") + vrrp(FILE),
         ("start", "mkdir /run/far; echo 7 >/run/far/number"),
-        differs=OnPurpose("a folder that comes later is noticed", ("states",)),
+        differs=OnPurpose("a directory that comes later is noticed", ("states",)),
     ),
     Row(
         "process",

@@ -147,7 +147,7 @@ def test_bars_point_to_their_side_and_stay_in_the_picture():
 
 
 def test_each_section_has_its_program_and_its_place_and_all_fit_the_time():
-    names = [*(section.name for section in SECTIONS), "headlines", "machine", "contents"]
+    names = [*(section.name for section in SECTIONS), "headlines", "machine"]
     assert sorted(page.PLACE.findall(TEXT.read_text())) == sorted(names)
     assert all((runs.BENCH / section.command.split()[0]).exists() for section in SECTIONS)
     assert sum(section.seconds for section in SECTIONS) <= 60 * MAX_MINUTES
