@@ -204,9 +204,9 @@ def main() -> int:
                 values = [each[column] * 1000 for each in figures[vips, engine]]
                 cells.append(f"{statistics.median(values):.2f} / {max(values):.2f}")
             ours, theirs = (statistics.median(each[column] for each in figures[vips, e]) for e in ENGINES[:2])
-            lines.append((str(vips), measure, *cells, f"{ours / theirs:.2f}", str(len(figures[vips, ENGINES[0]]))))
+            lines.append((str(vips), measure, *cells, f"{ours / theirs:.2f}"))
     print("ms after the timer is due, median / maximum")
-    print(stage.table(("addresses", "until", *ENGINES, "agent / keepalived", "takeovers"), lines))
+    print(stage.table(("addresses", "until", *ENGINES, "agent / keepalived"), lines))
     column = MEASURES.index("all announced")
     medians = (statistics.median(1000 * each[column] for each in figures[sizes[-1], name]) for name in ENGINES[:2])
     show(Headline(f"announcing {sizes[-1]} addresses at a takeover", *medians, "ms"))

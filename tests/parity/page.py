@@ -24,10 +24,9 @@ STARTS = "V BACKUP, V MASTER"
 PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifier: GPL-3.0-or-later -->
 # keepalived and lvs-agent, side by side
 
-keepalived and `lvs-agent` ran the same file and met the same events, at the same time, on hosts of their own. This page
-compares what an operator can see: VRRP states in their order, addresses, routes, rules, the kernel's IPVS table, calls of
-notify scripts with their arguments, mails, exit status, and who is served. `make parity` generates it;
-`tests/parity/README.md` explains how to add a row.
+keepalived and `lvs-agent` ran the same file and met the same events, on hosts of their own. `make parity` compares what an
+operator can see: VRRP states, addresses, routes, rules, the IPVS table, notify scripts, mails, exit status, and who is served.
+`tests/parity/rows` has each row's file and events.
 
 The tables show only what differs between two programs:
 
@@ -45,8 +44,8 @@ if it does what one of the two does.{missing}
 
 ## What is different
 
-| Row | What happens | keepalived | lvs-agent | Why |
-|---|---|---|---|---|
+| What happens | keepalived | lvs-agent | Why |
+|---|---|---|---|
 {differences}
 
 Differences in options of health checks are in [Health checks](checks.md#differences-from-keepalived). A master also
@@ -54,13 +53,11 @@ Differences in options of health checks are in [Health checks](checks.md#differe
 
 ## Where keepalived's versions differ
 
-| Row | What happens | Debian 12's | Debian 13's | lvs-agent |
-|---|---|---|---|---|
+| What happens | Debian 12's | Debian 13's | lvs-agent |
+|---|---|---|---|
 {versions}
 
 ## What is the same
-
-`tests/parity/rows` has the file and the events of each row.
 
 | subject | rows that are the same |
 |---|---|"""
@@ -88,16 +85,11 @@ def render(seen: dict[str, Played]) -> str:
 
 
 def format_rows(rows: Iterable[Sequence[str]]) -> str:
-    """A table's body, of (name, what happens, one story, the other, remark). Rows with the same result are joined."""
-    joined: dict[tuple[str, ...], list[tuple[str, str]]] = {}
-    for name, what, first, second, remark in rows:
-        joined.setdefault((*contrast(first, second), remark), []).append((name, what))
-    lines = []
-    for result, cases in joined.items():
-        names = ", ".join(f"`{name}`" for name, _what in cases)
-        cells = (names, ". ".join(what for _name, what in cases), *result)
-        lines.append(f"| {' | '.join(map(_cell, cells))} |")
-    return "\n".join(lines)
+    """A table's body, of (what happens, one story, the other, remark). Rows with the same result are joined."""
+    joined: dict[tuple[str, ...], list[str]] = {}
+    for what, first, second, remark in rows:
+        joined.setdefault((*contrast(first, second), remark), []).append(what)
+    return "\n".join(f"| {' | '.join(map(_cell, ('. '.join(cases), *result)))} |" for result, cases in joined.items())
 
 
 def contrast(first: str, second: str) -> tuple[str, str]:
@@ -137,7 +129,7 @@ def _versions_differ(played: Played) -> bool:
 def _row(played: Played) -> tuple[str, ...]:
     row = ROWS[played.row]
     ours = "different" if played.differences() else f"as {ENGINES[played.reference].title.split()[-1]}"
-    return row.name, row.what, _story(played.seen["debian12"]), _story(played.seen["debian13"]), ours
+    return row.what, _story(played.seen["debian12"]), _story(played.seen["debian13"]), ours
 
 
 def _difference(played: Played) -> tuple[str, ...]:
@@ -150,7 +142,7 @@ def _difference(played: Played) -> tuple[str, ...]:
         for engine in (played.reference, AGENT)
     )
     why = row.differs.why if row.differs and aspects <= {*row.differs.aspects} else FAULT
-    return row.name, row.what, theirs, ours, why
+    return row.what, theirs, ours, why
 
 
 def _cell(text: str) -> str:

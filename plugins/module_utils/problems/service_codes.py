@@ -54,7 +54,7 @@ CODES = (
         "dns-failed",
         WARNING,
         Source.AGENT,
-        "The lookup of a dns_pool has no complete and usable response. The last known servers stay.",
+        "The lookup of a dns_pool fails or is incomplete. The last known servers stay.",
         "repair the DNS server or the records, or correct the name or max_servers",
         patience=FOREVER,
     ),
@@ -62,7 +62,7 @@ CODES = (
         "dns-no-servers",
         WARNING,
         Source.AGENT,
-        "The lookup of a dns_pool has no usable response, and no earlier server is known.",
+        "The lookup of a dns_pool fails, and no earlier server is known.",
         "repair the DNS server or the records, or correct the name or the networks",
     ),
     Code(
@@ -314,7 +314,7 @@ CODES = (
         "group-marks-missing",
         WARNING,
         Source.AGENT,
-        "The rules of nftables_ipvs cannot be set, so each member of a virtual_server_group is scheduled by itself.",
+        "The rules of nftables_ipvs cannot be set, so each member of a group is scheduled by itself.",
         "install nftables; the agent tries again",
     ),
 )

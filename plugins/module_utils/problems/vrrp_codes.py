@@ -74,7 +74,7 @@ CODES = (
         "tracked-unchecked",
         WARNING,
         Source.AGENT | Source.HOST,
-        "A tracked script, unit or check cannot be tested, so its state says nothing about the service.",
+        "A tracked script, unit or check cannot be tested, so its state says nothing.",
         "restore the script, unit, login or source address that the message names",
     ),
     Code(
@@ -131,8 +131,8 @@ CODES = (
         "acquire-failed",
         ERROR,
         Source.AGENT,
-        "The `acquire` or `verify` command of a master fails, so clients may not reach its VIPs.",
-        "`lvs-agent status` shows the end of the output; check the command's credentials and its API",
+        "A master's `acquire` or `verify` fails, so clients may not reach its VIPs.",
+        "check the command's credentials and its API; `lvs-agent status` shows its output",
         patience=4.0,  # the second attempt may succeed
     ),
     Code(
@@ -225,7 +225,7 @@ CODES = (
         "in-standby",
         WARNING,
         Source.AGENT,
-        "An operator has put this director into standby for maintenance. It serves only if no other director does.",
+        "This director is in standby, and serves only if no other one does.",
         "`lvs-agent standby --end` when the work is done",
     ),
     Code(
