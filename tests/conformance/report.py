@@ -51,12 +51,20 @@ def markdown(tables: Tables) -> str:
         notable = [row for row in some if any(table[row].cell != Verdict.OK.value for table in tables.values())]
         lines += ["", f"## {name}", ""]
         lines += [f"| # | Statement | RFC | {' | '.join(tables)} |", f"|---|---|---|{'---|' * len(tables)}"]
+        joined: dict[str, list[str]] = {}
         for row in notable:
-            cells = " | ".join(_format_cells([table[row] for table in tables.values()]))
-            lines.append(f"| {row} | {ROWS[row].statement} | {ROWS[row].rfc} | {cells} |")
+            joined.setdefault(" | ".join(_format_cells([table[row] for table in tables.values()])), []).append(row)
+        lines += [format_row(alike, cells) for cells, alike in joined.items()]
         if len(notable) < len(some):
             lines += ["", f"All programs meet the other {len(some) - len(notable)} requirements."]
     return "\n".join(lines)
+
+
+def format_row(rows: list[str], cells: str) -> str:
+    """One line for requirements that have the same results."""
+    statements = ". ".join(ROWS[row].statement for row in rows)
+    sources = " / ".join(dict.fromkeys(ROWS[row].rfc for row in rows))
+    return f"| {', '.join(rows)} | {statements} | {sources} | {cells} |"
 
 
 def _format_cells(results: list[Result]) -> list[str]:

@@ -89,7 +89,14 @@ def format_rows(rows: Iterable[Sequence[str]]) -> str:
     joined: dict[tuple[str, ...], list[str]] = {}
     for what, first, second, remark in rows:
         joined.setdefault((*contrast(first, second), remark), []).append(what)
-    return "\n".join(f"| {' | '.join(map(_cell, ('. '.join(cases), *result)))} |" for result, cases in joined.items())
+    remarks = list(dict.fromkeys(remark for _first, _second, remark in joined))
+    lines, previous = [], ""
+    for first, second, remark in sorted(joined, key=lambda result: remarks.index(result[2])):
+        is_repeated = remark == previous and len(remark.split()) > 2
+        cells = (". ".join(joined[first, second, remark]), first, second, "as above" if is_repeated else remark)
+        lines.append(f"| {' | '.join(map(_cell, cells))} |")
+        previous = remark
+    return "\n".join(lines)
 
 
 def contrast(first: str, second: str) -> tuple[str, str]:

@@ -109,8 +109,8 @@ argument_specs:
         default: []
       director_service_manager:
         description:
-          - With V(none) everything is installed and nothing started, for hosts where something other than systemd
-            starts the program.
+          - With V(none) everything is installed and nothing started. That is for hosts where something other than
+            systemd starts the program.
         type: str
         choices: [systemd, none]
         default: systemd
@@ -133,15 +133,14 @@ argument_specs:
         default: []
       director_confirm_within:
         description:
-          - A change that the controller does not confirm within so many seconds is reverted by the director, for
-            example because the network to the controller failed. Leave at least 8 seconds more than
-            O(director_watch).
+          - Seconds after which a director reverts a change that the controller has not confirmed. The network to the
+            controller may have failed, for example. Leave at least 8 seconds more than O(director_watch).
         type: int
         default: 28
       director_force:
         description:
-          - Lets the playbooks C(site) and C(rollback) change a keyword that all directors must change together, such
-            as C(virtual_router_id), although a director cannot be reached. That director returns as a second master.
+          - Overrides the refusals of a change that cannot reach all hosts. The playbooks then change a keyword such as
+            C(virtual_router_id) although a director cannot be reached. That director returns as a second master.
         type: bool
         default: false
       director_state:

@@ -56,8 +56,8 @@ argument_specs:
         default: policy
       real_server_firewall:
         description:
-          - The firewall that is opened for tunnels, for the load agent and, if the directors have
-            C(lvs_open_ports=true) in the inventory, for the ports of services and health checks.
+          - The firewall that is opened for tunnels and the load agent. If the directors have C(lvs_open_ports=true) in
+            the inventory, it is also opened for the ports of services and health checks.
           - V(auto) uses firewalld or ufw if one of them runs, else an nftables ruleset if it drops by default.
         type: str
         choices: [auto, nftables, firewalld, ufw, none]
@@ -84,8 +84,8 @@ argument_specs:
         version_added: 1.1.0
       real_server_load_agent:
         description:
-          - Runs C(lvs-load-agent) on the host, a small service without root rights that tells the directors how
-            busy the host is. The directors use it if their configuration has C(@lvs_agent agent_check 3333).
+          - Runs C(lvs-load-agent), which tells the directors how busy the host is. It is a small service without root
+            rights. The directors use it if their configuration has C(@lvs_agent agent_check 3333).
           - V(false) and O(real_server_state=absent) remove it.
         type: bool
         default: false

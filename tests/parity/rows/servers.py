@@ -63,7 +63,7 @@ _ROWS: tuple[Row, ...] = (
     ),
     Row(
         "alpha",
-        "The same with alpha: servers begin as down",
+        "With alpha, no server responds at the start",
         ROOT + virtual("alpha", QUORUM, servers=real(21, NOTIFY) + real(22, NOTIFY)),
         ("start", f"{ONE}", "stop"),
     ),

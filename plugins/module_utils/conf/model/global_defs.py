@@ -151,12 +151,12 @@ class GlobalDefs(Declared):
         ScriptLine(),
         "script run before the children start",
     )
-    startup_script_timeout: int | None = key(Int(1, 1000), "seconds startup_script may take", default=10)
+    startup_script_timeout: int | None = key(Int(1, 1000), "seconds that script may take", default=10)
     shutdown_script: Script | None = key(
         ScriptLine(),
         "script run after the children have stopped",
     )
-    shutdown_script_timeout: int | None = key(Int(1, 1000), "seconds shutdown_script may take", default=10)
+    shutdown_script_timeout: int | None = key(Int(1, 1000), "seconds that script may take", default=10)
     max_auto_priority: int | None = key(
         Int(-1, 99, bare=99),
         "highest real-time priority that a delayed process can set for itself (-1: never)",
@@ -296,12 +296,12 @@ class GlobalDefs(Declared):
     enable_snmp_checker: bool | None = key(Flag(), "checker part of the KEEPALIVED-MIB")
     snmp_vs_stats_update_interval: float | None = key(
         Seconds(0.001, 30),
-        "oldest virtual server statistics given to SNMP",
+        "largest age of the virtual or real servers' statistics in SNMP",
         default=5.0,
         since="2.3.0",
     )
     snmp_rs_stats_update_interval: float | None = key(
-        Seconds(0.001, 30), "oldest real server statistics given to SNMP", default=5.0, since="2.3.0"
+        Seconds(0.001, 30), "largest age of the virtual or real servers' statistics in SNMP", default=5.0, since="2.3.0"
     )
     enable_dbus: bool | None = key(Flag(), "DBus interface")
     dbus_service_name: str | None = key(Word(), "name on D-Bus", default="org.keepalived.Vrrp1")
@@ -393,16 +393,16 @@ class GlobalDefs(Declared):
     json_version: int | None = key(Int(1, 2), "layout of the JSON dump", default=1, since="2.2.8")
     iproute_usr_dir: str | None = key(
         Word(),
-        "where iproute2 ships its tables",
+        "directory of iproute2's shipped or changed tables",
         since="2.3.2",
         ignored="names are looked up in /etc/iproute2 and where distributions have them",
     )
     iproute_etc_dir: str | None = key(
         Word(),
-        "where iproute2's tables are changed",
+        "directory of iproute2's shipped or changed tables",
         since="2.3.2",
         ignored="names are looked up in /etc/iproute2 and where distributions have them",
     )
-    state_dump_file: str | None = key(Word(), "file of the state dump", since="2.3.3")
-    stats_dump_file: str | None = key(Word(), "file of the statistics dump", since="2.3.3")
-    json_dump_file: str | None = key(Word(), "file of the JSON dump", since="2.3.3")
+    state_dump_file: str | None = key(Word(), "file of that dump", since="2.3.3")
+    stats_dump_file: str | None = key(Word(), "file of that dump", since="2.3.3")
+    json_dump_file: str | None = key(Word(), "file of that dump", since="2.3.3")
