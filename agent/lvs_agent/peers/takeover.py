@@ -14,6 +14,10 @@ from collections.abc import Mapping
 REFETCH_DELAYS = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
 """Seconds after a switch at which to request connections that began on the other director in the meantime."""
 SWITCH_DURATION = REFETCH_DELAYS[-1] + 1.0
+MAX_SWITCH_DURATION = 20.0
+"""The most seconds that the filter waits for the answer to the last of these requests."""
+RENEWAL_INTERVAL = 4.0
+"""Seconds after which it is renewed meanwhile. On a busy host nft needs seconds of the rest of its lifetime."""
 STOP_TIMEOUT = 2.0
 """The most seconds that a stopping master waits for another one to take over."""
 STOP_FETCH_TIMEOUT = 2.5
@@ -36,7 +40,7 @@ class Event(enum.Enum):
 
     SWITCH = "clients of another director come here"
     HEALED = "they may come, because a partition has ended"
-    SETTLED = "SWITCH_DURATION has passed since the last of these"
+    SETTLED = "SWITCH_DURATION has passed since the last of these, and no answer is awaited"
     ISOLATED = "this director serves, and another one may be serving the same address"
     LINKED = "that is not so"
 

@@ -18,7 +18,7 @@ from ..system import nftables
 
 TABLE = "lvs_agent_return"
 _CHAIN = "LVS-AGENT-RETURN"
-LASTS = 5
+LASTS = 10
 """Seconds after which nft removes the addresses by itself, even if this process has ended."""
 
 

@@ -36,6 +36,11 @@ class BackgroundFilter:
             work = self._rules.remove if wanted is None else functools.partial(self._rules.set, wanted)
             self._worker.run(work, self._on_done)
 
+    def renew(self) -> None:
+        """Set the present rules again before they expire, unless a change is under way."""
+        if self._wanted is not None and not self._is_busy:
+            self.set(self._wanted)
+
     def remove_leftovers(self, *kinds: TakeoverFilter | PartitionGuard) -> None:
         """Remove rules of these kinds that a killed process may have left, before any later change."""
         self._worker.run(lambda: self._rules.remove_leftovers(*kinds), lambda _result: None)

@@ -77,7 +77,11 @@ class Handover:
         """Whether the permission to take over waits for the filter."""
         self._takeover = takeover.State.UNKNOWN
         self._guarded = PartitionGuard()
-        self._switched_at = self._extended_at = -math.inf
+        self._switched_at = self._renewed_at = self._extended_at = -math.inf
+        self._settles_at = math.inf
+        """The earliest end of the present switch, once its filter is set."""
+        self._awaited: dict[str, float] = {}
+        """By director whose clients come here: the switch needs the answer to a request from this time or later."""
         self._stopping: dict[str, tuple[float, Callable[[], None]]] = {}
         """By director that is stopping: since when it waits for a fetch, and what tells it of the end."""
 
@@ -216,22 +220,37 @@ class Handover:
     def _switch(self, names: Collection[str], event: takeover.Event = takeover.Event.SWITCH) -> None:
         if self._loop.now() - self._switched_at > takeover.REFETCH_DELAYS[-1]:
             self._step_takeover(event)
-            self._switched_at = math.inf
-            self._loop.cancel("settled")
+            self._switched_at = self._settles_at = math.inf
             self._filter.when_applied(self._on_switched)
         self._refetch(names)  # a failover does not wait for the filter
         self._filter.when_applied(functools.partial(self._refetch, names))
 
     def _on_switched(self) -> None:
-        self._switched_at = self._loop.now()
-        self._loop.wake("settled", self._switched_at + takeover.SWITCH_DURATION, self._on_settled)
+        self._switched_at = self._renewed_at = self._loop.now()
+        self._settle_later()
 
-    def _on_settled(self, _now: float) -> None:
-        self._step_takeover(takeover.Event.SETTLED)
+    def _settle_later(self) -> None:
+        self._settles_at = self._loop.now() + takeover.SWITCH_DURATION
+        self._loop.wake("settled", self._settles_at, self._check_switch)
+
+    def _check_switch(self, now: float) -> None:
+        """Repeat a last request that another one has kept from beginning, and keep the filter until it is answered."""
+        answering = self._cluster.find_answering(now) if self._awaited and self._cluster.here.syncid >= 0 else []
+        self._awaited = {name: since for name, since in self._awaited.items() if name in answering}
+        for name, since in self._awaited.items():
+            if now >= since:
+                self._ask(name, whole=True)
+        if now >= self._settles_at and all(now > at + takeover.MAX_SWITCH_DURATION for at in self._awaited.values()):
+            self._settles_at = math.inf
+            self._step_takeover(takeover.Event.SETTLED)
+        elif self._settles_at < math.inf and now >= self._renewed_at + takeover.RENEWAL_INTERVAL:
+            self._renewed_at = now
+            self._filter.renew()
 
     def _refetch(self, names: Collection[str]) -> None:
         now = self._loop.now()
         for name in names:
+            self._awaited[name] = now + takeover.REFETCH_DELAYS[-1]
             for seconds in takeover.REFETCH_DELAYS:
                 self._loop.wake(("refetch", name, seconds), now + seconds, functools.partial(self._ask, name))
 
@@ -256,6 +275,7 @@ class Handover:
         self.outdated &= set(cluster.find_answering(self._loop.now()))
         for name in sorted(self.outdated):
             self._ask(name)
+        self._check_switch(self._loop.now())
         guards = cluster.plan.syncs and cluster.here.master and (isolated or bool(self.outdated))
         if cluster.plan.syncs or self._takeover is not takeover.State.UNKNOWN:
             self._step_takeover(takeover.Event.ISOLATED if guards else takeover.Event.LINKED)
@@ -285,9 +305,10 @@ class Handover:
 
     # requests
 
-    def _ask(self, name: str, _now: float = 0.0, *, last: bool = False) -> None:
+    def _ask(self, name: str, _now: float = 0.0, *, last: bool = False, whole: bool = False) -> None:
         first = self.gate.is_closed and not self._exchange.transfers.get(name, TransferProgress()).rounds
-        self._exchange.ask(name, self._streams.find_stream(name), last=last, whole=first or name in self.outdated)
+        whole = whole or first or name in self.outdated
+        self._exchange.ask(name, self._streams.find_stream(name), last=last, whole=whole)
 
     def on_answered(self, name: str, *, complete: bool = False, refused: str = "") -> None:
         """A request is answered. complete: all connections of that director are here."""
@@ -297,8 +318,14 @@ class Handover:
                 peers[name], has_sent_connections=peers[name].has_sent_connections or complete, refused=refused
             )
             self.outdated.discard(name)
+        asked_at = math.inf if refused else self._exchange.transfers[name].asked_at
+        if name in self._awaited and asked_at >= self._awaited[name]:
+            del self._awaited[name]
         if name in self._stopping:
-            if refused or self._exchange.transfers[name].asked_at >= self._stopping[name][0]:
-                self._stopping.pop(name)[1]()
-            else:
+            if asked_at < self._stopping[name][0]:
                 self._ask(name)
+            else:
+                self._stopping.pop(name)[1]()
+                if self._settles_at < math.inf:  # its clients come only now
+                    self._settle_later()
+        self._check_switch(self._loop.now())

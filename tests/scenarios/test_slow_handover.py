@@ -1,0 +1,127 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Planned switches between busy directors, whose answers and packet filters take seconds, in virtual time."""
+
+from __future__ import annotations
+
+import itertools
+from types import SimpleNamespace
+
+import pytest
+
+from lvs_agent.peers import takeover
+from lvs_agent.peers.takeover_filter import LASTS, TakeoverFilter
+
+from .cluster.machine import Filter, Transfer
+from .cluster.world import Cluster, simulated_sockets
+
+TICK = 0.1
+
+
+class Busy:
+    """Two directors, and clients whose connections are idle, so that only the link transfers them."""
+
+    def __init__(self, monkeypatch):
+        self.world = world = Cluster(1, 2)
+        self.answer_seconds, self.requests, self.opened, self.unprotected = 0.0, [], set(), []
+        self._numbers, self._set_at = itertools.count(), {}
+        give, set_filter = Transfer.give, Filter.set
+
+        def give_slowly(exchange, stream, syncid, *, whole):
+            self.requests.append(world.now)
+            parts = []
+            give(exchange, _Recorder(stream, parts), syncid, whole=whole)
+            exchange._loop.wake(object(), world.now + self.answer_seconds, lambda _now: list(map(stream.send, parts)))
+
+        def set_expiring(rules, wanted):
+            if isinstance(wanted, TakeoverFilter):  # nft may have set it as soon as it started
+                self._set_at[rules._kernel.name] = world.now - rules._kernel.nft_seconds
+            return set_filter(rules, wanted)
+
+        monkeypatch.setattr(Transfer, "give", give_slowly)
+        monkeypatch.setattr(Filter, "set", set_expiring)
+        for name in world.nodes:
+            world.boot(name)
+        world.run(15)
+
+    def slow_down(self, answer_seconds, nft_seconds):
+        self.answer_seconds = answer_seconds
+        for machine in self.world.machines.values():
+            machine.kernel.nft_seconds = nft_seconds
+
+    def ask(self, name, kind):
+        self.world.machines[name].mastership.ask(1, kind, (), 3600.0)
+
+    def is_filtering(self, name):
+        is_set = TakeoverFilter in self.world.machines[name].kernel.filters
+        return is_set and self.world.now < self._set_at[name] + LASTS
+
+    def run(self, seconds, until=bool):
+        """Open a connection at each tick, and note when the serving director would reset one."""
+        for _tick in range(round(seconds / TICK)):
+            self.world.run(self.world.now + TICK)
+            kernel, number = self.world.machines[self.world.neighbour].kernel, next(self._numbers)
+            kernel.connections.add(number)
+            self.opened.add(number)
+            if self.opened - kernel.connections and not self.is_filtering(kernel.name):
+                self.unprotected.append(self.world.now)
+            if until():
+                return
+
+    def count_missing(self, name):
+        return len(self.opened - self.world.machines[name].kernel.connections)
+
+
+class _Recorder(SimpleNamespace):
+    """Stands for a stream, also as a key."""
+
+    def __init__(self, stream, parts):
+        super().__init__(stream=stream, send=parts.append)
+
+    def __hash__(self):
+        return hash(self.stream)
+
+    def __eq__(self, other):
+        return self.stream is other.stream
+
+
+@pytest.fixture
+def busy(monkeypatch):
+    with simulated_sockets():
+        yield Busy(monkeypatch)
+
+
+def return_slowly(busy, answer_seconds, nft_seconds):
+    busy.ask("d1", "standby")
+    busy.run(10)
+    busy.slow_down(answer_seconds, nft_seconds)
+    busy.ask("d1", "end")
+    busy.run(60, until=lambda: busy.world.neighbour == "d1")
+    assert busy.world.neighbour == "d1"
+
+
+@pytest.mark.parametrize("nft_seconds", [0.02, 1.5])
+@pytest.mark.parametrize("answer_seconds", [0.0, 0.7, 2.8, 4.0, 8.0])
+def test_a_return_gets_and_protects_every_connection(busy, answer_seconds, nft_seconds):
+    return_slowly(busy, answer_seconds, nft_seconds)
+    busy.run(2 * answer_seconds + 2 * nft_seconds + takeover.SWITCH_DURATION + 0.5)
+    assert not busy.count_missing("d1")
+    assert not busy.unprotected
+    assert not busy.world.machines["d1"].kernel.filters
+
+
+def test_a_large_table_is_requested_once_more_and_does_not_keep_the_filter(busy):
+    return_slowly(busy, 40.0, 0.02)
+    moved_at = busy.world.now
+    busy.run(takeover.MAX_SWITCH_DURATION + 4)
+    assert not busy.world.machines["d1"].kernel.filters
+    busy.run(150)
+    assert not busy.count_missing("d1")
+    assert len([when for when in busy.requests if when > moved_at]) == 1
+
+
+def test_the_filter_does_not_wait_for_a_director_that_has_failed(busy):
+    return_slowly(busy, 8.0, 0.02)
+    busy.world.kill("d2")
+    busy.run(5)
+    assert not busy.is_filtering("d1")
