@@ -6,4 +6,6 @@ minor_changes:
   - lvs-agent - ``standby`` survives a reboot, takes ``--for forever``, and shows as the warning ``in-standby`` with the alert
     ``LvsStandbyForgotten``. For a standby without a time limit, ``seconds_left`` in the status is null.
   - lvs-agent - at the end of a standby, a director with a peer link takes over only when it has its checks and the connections.
+  - lvs-agent - with a peer link, ``standby`` first lets the other directors fetch the connections. ``peers.handing_over_to`` in
+    the status names those that still fetch.
   - lvs-agent - the file of a ``peer_key`` is read again while another director does not respond.

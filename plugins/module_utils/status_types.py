@@ -401,6 +401,7 @@ class Peers(TypedDict):
 
     directors: dict[str, Director]
     waits_for: list[str]
+    handing_over_to: list[str]
     missing_share: float | None
     ping_nodes: int
     reached: int

@@ -11,6 +11,8 @@ import pytest
 
 from lvs_agent.peers import takeover
 from lvs_agent.peers.takeover_filter import LASTS, TakeoverFilter
+from lvs_agent.peers_process import status
+from lvs_agent.peers_process.handover import Handover
 
 from .cluster.machine import Filter, Transfer
 from .cluster.world import Cluster, simulated_sockets
@@ -50,7 +52,7 @@ class Busy:
             machine.kernel.nft_seconds = nft_seconds
 
     def ask(self, name, kind):
-        self.world.machines[name].mastership.ask(1, kind, (), 3600.0)
+        self.world.machines[name].standby.ask(1, kind, (), 3600.0)
 
     def is_filtering(self, name):
         is_set = TakeoverFilter in self.world.machines[name].kernel.filters
@@ -125,3 +127,53 @@ def test_the_filter_does_not_wait_for_a_director_that_has_failed(busy):
     busy.world.kill("d2")
     busy.run(5)
     assert not busy.is_filtering("d1")
+
+
+def stand_by(busy, seconds):
+    busy.run(5)
+    busy.ask("d1", "standby")
+    busy.run(seconds, until=lambda: busy.world.neighbour == "d2")
+    assert busy.world.neighbour == "d2"
+
+
+@pytest.mark.parametrize("nft_seconds", [0.02, 1.5, 4.0])
+@pytest.mark.parametrize("answer_seconds", [0.0, 1.2, 2.2, 2.8, 4.0])
+def test_a_standby_waits_for_the_filter_and_shows_until_when_its_table_is_needed(busy, answer_seconds, nft_seconds):
+    busy.slow_down(answer_seconds, nft_seconds)
+    stand_by(busy, takeover.STANDBY_FETCH_TIMEOUT + 1)
+    busy.run(0.2)
+    busy.run(takeover.MAX_SWITCH_DURATION - 1, until=lambda: not list_fetching(busy))
+    assert not list_fetching(busy)
+    assert not busy.count_missing("d2")
+    assert not busy.unprotected
+
+
+def list_fetching(busy):
+    return status.report(busy.world.machines["d1"].peers)["handing_over_to"]
+
+
+def test_a_standby_between_idle_directors_takes_the_skew_time(busy):
+    stand_by(busy, 0.7)
+
+
+def test_an_older_director_delays_a_standby_only_for_a_while(busy, monkeypatch):
+    monkeypatch.setattr(Handover, "fetch_from_stopping", lambda *_request: None)
+    stand_by(busy, takeover.STANDBY_FETCH_TIMEOUT + 1)
+    busy.run(takeover.MAX_SWITCH_DURATION + 1)
+    assert not list_fetching(busy)
+
+
+@pytest.mark.parametrize(("name", "seconds"), [("d1", takeover.STANDBY_FETCH_TIMEOUT + 1), ("d2", 1)])
+def test_a_standby_needs_no_peers_process(busy, name, seconds):
+    busy.world.machines[name].kill_peers()
+    stand_by(busy, seconds)
+
+
+def test_the_end_of_a_delayed_standby_comes_after_it(busy):
+    busy.slow_down(2.8, 1.5)
+    busy.ask("d1", "standby")
+    busy.run(1)
+    busy.ask("d1", "end")
+    busy.run(40)
+    assert not busy.world.machines["d1"].mastership.status()
+    assert busy.world.neighbour == "d1"

@@ -3,7 +3,7 @@
 """The messages between the parent and its children.
 
 A child sends all its messages to the parent. The parent passes each on to the other children that subscribe to its type
-(`ChildKind.subscriptions`).
+(`ChildKind.subscriptions`). Long because each message is declared here.
 """
 
 from __future__ import annotations
@@ -239,6 +239,20 @@ class ExtendReturn(Message):
 @dataclass(frozen=True)
 class TakingOver(Message):
     """A virtual router will preempt in a moment."""
+
+
+@dataclass(frozen=True)
+class PrepareStandby(Message):
+    """A master is about to stand by, at the Request of this number."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class StandbyPrepared(Message):
+    """The answer to PrepareStandby: the other directors are prepared for this one's clients."""
+
+    number: int
 
 
 @dataclass(frozen=True)

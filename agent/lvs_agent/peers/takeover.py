@@ -18,6 +18,8 @@ MAX_SWITCH_DURATION = 20.0
 """The most seconds that the filter waits for the answer to the last of these requests."""
 RENEWAL_INTERVAL = 4.0
 """Seconds after which it is renewed meanwhile. On a busy host nft needs seconds of the rest of its lifetime."""
+STANDBY_FETCH_TIMEOUT = 5.0
+"""The most seconds that a standby waits for the others to set their filters and fetch the connections."""
 STOP_TIMEOUT = 2.0
 """The most seconds that a stopping master waits for another one to take over."""
 STOP_FETCH_TIMEOUT = 2.5

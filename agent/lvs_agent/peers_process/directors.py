@@ -26,6 +26,7 @@ from .exchange import Exchange
 from .handover import Cluster, Handover
 from .ledgers import Ledgers
 from .nodes_io import Nodes
+from .planned_standby import PlannedStandby
 from .sharing import Link, Sharing
 from .sharing_io import Kernel
 from .streams import Streams
@@ -90,6 +91,7 @@ class Directors:
         self.comparison = Comparison(loop, ports)
         self.missing = samples.SyncSampler(loop, host.exchange.connections)
         self.ledgers = Ledgers(loop, send)
+        self.standby = PlannedStandby(loop, host.streams, self._find_answering, send)
         self.reach = reach.Reach()
         self.both_master: dict[str, Mapping[str, float]] = {}
         """By director: since when each virtual router is MASTER there and here."""
@@ -154,8 +156,15 @@ class Directors:
         before, self._states = self._find_masters(), states
         if self._find_masters().keys() - before.keys():
             self.on_taking_over()
+        left = before.keys() - self._find_masters().keys()
+        if self.cluster.plan.syncs and any(self.sharing.requests.get(name, ("",))[0] == "standby" for name in left):
+            self.standby.request_fetch()
         if self._is_serving() is not self.cluster.here.master or self._find_masters() != before:
             self._turn(self.loop.now())
+
+    def prepare_standby(self, message: messages.PrepareStandby) -> None:
+        """A master is about to stand by."""
+        self.standby.prepare(message.number, can_hand_over=self.can_hand_over())
 
     def on_taking_over(self) -> None:
         """A virtual router is about to become MASTER, or has just done so: get the newest connections. The former
@@ -362,6 +371,7 @@ class Directors:
             self.comparison.on_proof(name, message)
         elif isinstance(message, wire.Fetched):
             self.fetches.add((name, message.number))
+            self.standby.on_fetched(name, message.number)
         elif isinstance(message, wire.Datagram):
             exchange.receive(name, message.data, returning=is_returning)
         elif isinstance(message, wire.EndOfConnections):

@@ -226,7 +226,7 @@ class Handover:
         self._filter.when_applied(functools.partial(self._refetch, names))
 
     def _on_switched(self) -> None:
-        self._switched_at = self._renewed_at = self._loop.now()
+        self._switched_at = self._loop.now()
         self._settle_later()
 
     def _settle_later(self) -> None:
@@ -295,6 +295,7 @@ class Handover:
         if inherited and effect is not None:
             self._guard.remove_leftovers(PartitionGuard(), TakeoverFilter())
         if effect is takeover.Effect.SET_FILTER:
+            self._renewed_at = self._loop.now()
             self._filter.set(self._cluster.plan.quiet)
         elif effect is takeover.Effect.REMOVE_FILTER:
             self._filter.set(None)

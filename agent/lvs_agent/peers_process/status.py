@@ -22,6 +22,7 @@ def report(directors: Directors) -> Peers:
     return {
         "directors": {name: _describe_director(directors, name) for name in cluster.peers},
         "waits_for": list(directors.handover.waits),
+        "handing_over_to": list(directors.standby.pending),
         "missing_share": None if cluster.here.master else directors.missing.share,
         "ping_nodes": len(cluster.plan.nodes),
         "reached": cluster.here.reached,

@@ -93,7 +93,7 @@ class Sample:
 
 @dataclass(frozen=True)
 class AskFetch:
-    """The sender is stopping: protect unknown connections, fetch its connections, and then answer Fetched."""
+    """The sender stops or stands by: protect unknown connections, fetch its connections, and then answer Fetched."""
 
     number: int
 

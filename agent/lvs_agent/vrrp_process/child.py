@@ -33,6 +33,7 @@ from ..system import nftables_io, open_files_io
 from ..system.title_io import rename
 from . import problems, status
 from .leftovers_io import remove_objects
+from .planned_standby import PlannedStandby
 from .planned_stop import PlannedStop
 from .routers import Routers
 from .shared_addresses import PlainService, SharedAddresses
@@ -82,6 +83,7 @@ def run(
 
     stays = [keep]
     handover = PlannedStop(routers)
+    standby = PlannedStandby(routers.mastership, lambda: bool(routers.returning.wait))
 
     def on_stop(message: messages.Stop) -> None:
         stays.append(message.keep)
@@ -114,7 +116,8 @@ def run(
             messages.GiveWay: lambda message: routers.returning.give_way(gives=message.gives),
             messages.Advertise: lambda message: routers.advertise(message.router),
             messages.Announce: lambda message: routers.announce(message.router),
-            messages.Request: lambda message: routers.mastership.ask(message.number, *message.words),
+            messages.Request: lambda message: standby.ask(message.number, *message.words),
+            messages.StandbyPrepared: standby.on_prepared,
             messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
             messages.TrackedChecks: routers.tracking.on_checks,
         },

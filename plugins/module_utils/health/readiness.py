@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from ..status_types import Status
 
 HANDOVER_TIME = 4.0
-"""Seconds after a switch in which the new master fetches the newest connections, and the sync daemon sends its last."""
+"""Seconds after a switch in which the sync daemon sends its last connections. A fetch over the link can take longer."""
 
 
 def is_standing_by(status: Status) -> bool:
@@ -39,6 +39,8 @@ def list_duties(status: Status | None) -> list[str]:
         elif instance["reason"] == "standby" and instance["since_seconds"] < HANDOVER_TIME:
             duties.append(f"it hands over the connections of {name}")
     peers = status.get("peers")
+    for name in peers.get("handing_over_to", ()) if peers else ():  # an earlier agent does not tell
+        duties.append(f"{name} fetches its connections")
     for address, share in peers["shares"].items() if peers else ():
         if share["share"] or not share["agreed"]:
             duties.append(f"it has clients of {address}")

@@ -255,7 +255,7 @@ def _request(world, name, kind, seconds=3600):
         process, answers = machine.vrrp, []
 
         def ask():
-            machine.mastership.ask(2, "end", [name], 0)
+            machine.standby.ask(2, "end", [name], 0)
             machine.parent.soon(lambda: process.alive and answers.append("ok"))
 
         process.run(ask)
@@ -267,7 +267,7 @@ def _request(world, name, kind, seconds=3600):
         await_answer()
 
     machine = world.machines[name]
-    machine.vrrp.run(lambda: machine.mastership.ask(1, kind, [name], seconds))
+    machine.vrrp.run(lambda: machine.standby.ask(1, kind, [name], seconds))
     return end
 
 

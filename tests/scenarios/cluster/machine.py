@@ -31,6 +31,7 @@ from lvs_agent.vrrp.events import ConfigChanged, PriorityChanged, Resume, Shutdo
 from lvs_agent.vrrp.router import State, create
 from lvs_agent.vrrp_process.last_resort import LastResort
 from lvs_agent.vrrp_process.mastership import Mastership, Ports
+from lvs_agent.vrrp_process.planned_standby import PlannedStandby
 from lvs_agent.vrrp_process.refresh import Refresh
 from lvs_agent.vrrp_process.returning import Returning
 from lvs_agent.vrrp_process.shared_addresses import SharedAddresses
@@ -262,6 +263,7 @@ class Machine:
         self.returning.is_requested = self.is_requested
         self.mastership = Mastership(self.vrrp, ports)
         self.mastership.resume(self._requests)
+        self.standby = PlannedStandby(self.mastership, lambda: bool(self.returning.wait))
         self.last_resort = LastResort(
             self.vrrp, routers, ports.members, world.give, self.is_requested, self._on_ability_changed
         )
@@ -423,6 +425,7 @@ class Machine:
             messages.VrrpStates: lambda: peers.on_states(message.states),
             messages.Returning: peers.on_returning,
             messages.TakingOver: peers.on_taking_over,
+            messages.PrepareStandby: lambda: peers.prepare_standby(message),
             messages.AskSettled: lambda: peers.on_settled(settled=self.world.now >= self.settled_at),
             messages.MastershipRequests: lambda: peers.on_requests(message.requests),
         }
@@ -432,6 +435,7 @@ class Machine:
             messages.GiveWay: lambda: self.returning.give_way(gives=message.gives),
             messages.Advertise: lambda: self.world.advertise(self.name),
             messages.Announce: lambda: self.router.state is State.MASTER and self.world.announce(self.name, self.name),
+            messages.StandbyPrepared: lambda: self.standby.on_prepared(message),
             messages.Answer: tuple,
             messages.Impaired: lambda: self.last_resort.report("checker", message.reason),
         }

@@ -102,5 +102,11 @@ def test_what_clients_still_need_of_a_director_in_standby(status, duties):
     assert readiness.list_duties(status) == readiness.list_known_duties(status) == duties
 
 
+def test_a_director_is_needed_until_the_others_have_fetched_its_connections():
+    status = make_status(reason="standby", since_seconds=5.0)
+    status["peers"]["handing_over_to"] = ["192.0.2.2"]
+    assert readiness.list_duties(status) == ["192.0.2.2 fetches its connections"]
+
+
 def test_a_stopped_agent_does_not_prevent_a_reboot():
     assert readiness.list_known_duties(None) == []

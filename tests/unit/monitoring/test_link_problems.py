@@ -31,6 +31,7 @@ def link(*, silent=0.0, services="digest", differs=0.0, both=0.0, key="", port="
         host=SimpleNamespace(streams=streams, exchange=SimpleNamespace(receiver=None, transfers={})),
         loop=SimpleNamespace(now=lambda: NOW),
         handover=SimpleNamespace(waits=()),
+        standby=SimpleNamespace(pending={}),
         reach=SimpleNamespace(gives_way=gives_way),
         sharing=SimpleNamespace(status=dict),
         both_master={"d2": {"V": NOW - both}} if both else {},

@@ -1,0 +1,51 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Delays the standby of a linked master until the other directors are prepared for its clients.
+
+A busy director can need longer than the skew time to set its packet filter.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Callable
+
+from ..ipc import messages
+from ..peers.takeover import STANDBY_FETCH_TIMEOUT
+from ..vrrp.router import State
+
+if TYPE_CHECKING:
+    from .mastership import Mastership
+
+
+class PlannedStandby:
+    """Passes the operator's requests to `mastership`, in their order. is_linked: the file names another director."""
+
+    def __init__(self, mastership: Mastership, is_linked: Callable[[], bool]) -> None:
+        self._mastership, self._is_linked = mastership, is_linked
+        self._delayed: tuple[int, Callable[[], None]] | None = None
+
+    def ask(self, number: int, kind: str, names: Sequence[str], seconds: float) -> None:
+        """As Mastership.ask. A request ends the delay of the one before it."""
+        self._proceed()
+        loop, ports = self._mastership.loop, self._mastership.ports
+        ask = functools.partial(self._mastership.ask, number, kind, names, seconds)
+        is_master = any(one.router.state is State.MASTER for one in ports.routers.values())
+        if kind == "standby" and is_master and self._is_linked():
+            self._delayed = (number, ask)
+            loop.wake(self, loop.now() + STANDBY_FETCH_TIMEOUT, self._proceed)
+            ports.send(messages.PrepareStandby(number))
+        else:
+            ask()
+
+    def on_prepared(self, message: messages.StandbyPrepared) -> None:
+        """Take the answer of the peers process."""
+        if self._delayed is not None and self._delayed[0] == message.number:
+            self._proceed()
+
+    def _proceed(self, _now: float = 0.0) -> None:
+        delayed, self._delayed = self._delayed, None
+        if delayed is not None:
+            self._mastership.loop.cancel(self)
+            delayed[1]()
