@@ -95,7 +95,7 @@ def main() -> None:
             except OSError as error:
                 module.fail_json(msg=f"drains and weights cannot be stored in {AGENT_STATE}: {error.strerror}")
     diff = {"before": format_settings(own), "after": format_settings(merged)}
-    module.exit_json(changed=merged.settings != own.settings, ledger=ledger.dump(merged), diff=diff)
+    module.exit_json(changed=diff["before"] != diff["after"], ledger=ledger.dump(merged), diff=diff)
 
 
 if __name__ == "__main__":

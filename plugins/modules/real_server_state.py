@@ -170,6 +170,7 @@ def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) ->
         module.fail_json(msg="\n".join(planned.refused), refused=True)
     if not module.check_mode:
         send_to_agent(module, todo, draining)
+        repeat_commands([name for name in served_names if name not in todo], drains)
     words = ("serving", "drained") if draining else ("drained", "serving")
     before, after = ("".join(f"{name} {word}\n" for name in todo) for word in words)
     weights = {plan.place(row): weight for row, weight in planned.changes}
@@ -185,6 +186,17 @@ def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> No
             for earlier in names[:number] if draining else ():
                 ask_agent("undrain", server=earlier)
             module.fail_json(msg=f"the agent did not {command} it: {(answer or {}).get('error', 'no answer')}")
+
+
+def repeat_commands(names: list[str], drains: list[Drain]) -> None:
+    """Let the agent record commands that change nothing here, so that they win over older ones on other directors."""
+    requested = {row["server"]: row for row in drains if "maintenance" not in row}
+    for name in names:
+        if name in requested:
+            left = requested[name].get("seconds_left")
+            ask_agent("drain", server=name, floor=0, deadline=None if left is None else max(1.0, left))
+        else:
+            ask_agent("undrain", server=name)
 
 
 def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:

@@ -8,7 +8,9 @@ wins, so no clock is compared. Versions count for each record alone: directors w
 commands then have the same versions. Between equal versions the record that sends the server fewer clients wins.
 
 A new ledger, as after a reinstallation, does not know the cluster's versions. Until its first merge nobody takes its
-records; in that merge it raises its own commands above the records that they contradict. Shared with the agent.
+records; in that merge it raises its own commands above the records that they contradict. A play can read
+a new ledger without changing it, as with --limit. The reader notes how far it has read, so that those commands are not
+raised later. Shared with the agent.
 """
 
 from __future__ import annotations
@@ -51,7 +53,7 @@ class Record(NamedTuple):
     """The latest command for one key.
 
     setting: None in a tombstone.
-    serial: higher than that of all records which its director knew. It only tells which tombstones are the oldest.
+    serial: higher than that of all records which its director knew. It orders tombstones, and a new ledger's commands.
     """
 
     version: int
@@ -64,11 +66,15 @@ class Ledger(NamedTuple):
 
     is_new: it has never been merged with another director's.
     forgotten: the highest version of a tombstone that was dropped.
+    origin: tells a new ledger from all others.
+    taken: the origin and the highest serial of each new ledger whose records a play has merged into this one.
     """
 
     records: Mapping[Key, Record]
     is_new: bool = True
     forgotten: int = 0
+    origin: str = ""
+    taken: frozenset[tuple[str, int]] = frozenset()
 
     @property
     def settings(self) -> dict[Key, Setting]:
@@ -82,7 +88,7 @@ def record_commands(ledger: Ledger, settings: Mapping[Key, Setting], repeated: C
     repeated: the keys of commands that may have changed nothing here. They still are later than all that is known.
     """
     before, records = ledger.settings, dict(ledger.records)
-    serial = 1 + max((record.serial for record in records.values()), default=0)
+    serial = 1 + _find_last_serial(ledger)
     for key in (*before, *settings, *repeated):
         if before.get(key) != settings.get(key) or key in repeated:
             version = ledger.records[key].version if key in ledger.records else ledger.forgotten
@@ -104,27 +110,31 @@ def merge(own: Ledger, other: Ledger) -> Ledger:
     if other.is_new and not own.is_new:
         return own
     if own.is_new and not other.is_new:
-        own = _raise_commands(own, other)
+        own = _raise_commands(_drop_taken(own, other), other)
     return join([own, other])
 
 
 def merge_all(ledgers: Sequence[Ledger]) -> Ledger:
     """Return what the ledgers of a cluster's directors agree on, whatever their order."""
-    new = join(ledger for ledger in ledgers if ledger.is_new)._replace(is_new=True)
-    return merge(new, join(ledger for ledger in ledgers if not ledger.is_new))
+    known = join(ledger for ledger in ledgers if not ledger.is_new)
+    new = [_drop_taken(ledger, known) for ledger in ledgers if ledger.is_new]
+    merged = merge(join(new)._replace(is_new=True), known)
+    taken = {(one.origin, _find_last_serial(one)) for one in new if one.origin and one.records}
+    return merged._replace(taken=merged.taken | taken)
 
 
 def join(ledgers: Iterable[Ledger]) -> Ledger:
     """Return the ledger with the winning record of each key."""
     records: dict[Key, Record] = {}
     forgotten = 0
+    taken: frozenset[tuple[str, int]] = frozenset()
     for ledger in ledgers:
-        forgotten = max(forgotten, ledger.forgotten)
+        forgotten, taken = max(forgotten, ledger.forgotten), taken | ledger.taken
         for key, record in ledger.records.items():
             known = records.setdefault(key, record)
             if record != known and _rank(record) > _rank(known):
                 records[key] = record
-    return _drop_old_tombstones(Ledger(records, is_new=False, forgotten=forgotten))
+    return _drop_old_tombstones(Ledger(records, is_new=False, forgotten=forgotten, taken=taken))
 
 
 def _rank(record: Record) -> tuple[float, ...]:
@@ -138,9 +148,23 @@ def _rank(record: Record) -> tuple[float, ...]:
     return record.version, 1, -setting, record.serial
 
 
+def _find_last_serial(ledger: Ledger) -> int:
+    return max((record.serial for record in ledger.records.values()), default=0)
+
+
+def _drop_taken(new: Ledger, other: Ledger) -> Ledger:
+    """Return a new ledger without the commands that `other` has taken, and may have overruled since."""
+    last = max((serial for origin, serial in other.taken if origin == new.origin), default=0)
+    records = dict(new.records)
+    for key, record in new.records.items():
+        if 0 < record.serial <= last and key in other.records and _rank(other.records[key]) >= _rank(record):
+            del records[key]
+    return new._replace(records=records)
+
+
 def _raise_commands(new: Ledger, other: Ledger) -> Ledger:
     records = dict(new.records)
-    serial = 1 + max((record.serial for record in other.records.values()), default=0)
+    serial = 1 + _find_last_serial(other)
     for key, record in new.records.items():
         rival = other.records.get(key, Record(other.forgotten, None))
         if record.version != IMPORTED and record.setting != rival.setting:
@@ -154,7 +178,7 @@ def _drop_old_tombstones(ledger: Ledger) -> Ledger:
         return ledger
     records = dict(ledger.records)
     dropped = [records.pop(key).version for _serial, key in sorted(tombstones)[:-MAX_TOMBSTONES]]
-    return Ledger(records, ledger.is_new, max(ledger.forgotten, *dropped))
+    return ledger._replace(records=records, forgotten=max(ledger.forgotten, *dropped))
 
 
 def split(ledger: Ledger) -> list[Ledger]:
@@ -170,7 +194,8 @@ def dump(ledger: Ledger) -> dict[str, Any]:
         [*key, version, serial, list(setting) if isinstance(setting, Period) else setting]
         for key, (version, setting, serial) in ledger.records.items()
     ]
-    return {"new": ledger.is_new, "forgotten": ledger.forgotten, "records": rows}
+    origins = {"origin": ledger.origin, "taken": [list(pair) for pair in sorted(ledger.taken)]}
+    return {"new": ledger.is_new, "forgotten": ledger.forgotten, "records": rows, **origins}
 
 
 def load(document: Any) -> Ledger:
@@ -181,7 +206,9 @@ def load(document: Any) -> Ledger:
             if kind in (DRAIN, WEIGHT):
                 record = Record(_load_integer(version), load_setting(kind, setting), _load_integer(serial))
                 records[load_key(kind, address, port)] = record
-        return Ledger(records, document["new"] is True, _load_integer(document["forgotten"]))
+        taken = frozenset((str(origin), _load_integer(serial)) for origin, serial in document.get("taken", ()))
+        origin = str(document.get("origin", ""))
+        return Ledger(records, document["new"] is True, _load_integer(document["forgotten"]), origin, taken)
     except (TypeError, KeyError, ValueError, OverflowError) as error:
         raise ValueError(f"not a ledger of drains and weights: {error}") from None
 

@@ -40,7 +40,8 @@ def read(folder: str) -> Ledger:
             if stored is not None:
                 settings.update({key: setting for key, setting in stored.settings.items() if key.kind == kind})
     if stored is None:
-        return Ledger({key: Record(ledger.IMPORTED, setting) for key, setting in settings.items()})
+        records = {key: Record(ledger.IMPORTED, setting) for key, setting in settings.items()}
+        return Ledger(records, origin=os.urandom(8).hex())
     return ledger.record_commands(stored, settings)
 
 

@@ -34,6 +34,8 @@ LEDGERS = st.builds(
     ),
     st.booleans(),
     st.integers(0, 1),
+    st.sampled_from("ab"),
+    st.frozensets(st.tuples(st.sampled_from("ab"), st.integers(0, 1))),
 )
 
 
@@ -154,3 +156,18 @@ def test_one_damaged_file_loses_nothing(tmp_path, name, text):
     ledger_io.write(str(tmp_path), stored)
     (tmp_path / name).write_text(text, errors="surrogateescape")
     assert ledger_io.read(str(tmp_path)).settings == stored.settings
+
+
+@pytest.mark.parametrize(("key", "setting"), [(ONE, UNCUT), (HEAVY, 5)])
+@pytest.mark.parametrize("own", [EMPTY, Ledger({})], ids=["merged before", "new"])
+def test_a_command_that_a_limited_play_has_taken_does_not_return(tmp_path, own, key, setting):
+    """The play reads a director outside its limit, whose ledger stays new."""
+    ledger_io.write(str(tmp_path), after(setting, key=key, start=ledger_io.read(str(tmp_path))))
+    outside = ledger_io.read(str(tmp_path))
+    own = ledger.load(json.loads(json.dumps(ledger.dump(ledger.merge_all([own, outside])))))
+    assert own.settings == {key: setting}
+    own = after(None, key=key, start=own)
+    assert ledger.merge_all([own, outside]).settings == ledger.merge(outside, own).settings == {}
+    reinstalled = ledger_io.read(str(tmp_path / "empty"))
+    for later in (outside, reinstalled):
+        assert ledger.merge_all([own, after(setting, key=key, start=later)]).settings == {key: setting}
