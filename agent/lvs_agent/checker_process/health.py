@@ -66,6 +66,9 @@ def assess(pool: Pool, state: State, read: Callable[[Server], Sign], is_drained:
         return Health.UNCHECKED
     if all(sign >= Sign.UP for _server, sign in signs) and _could_serve(pool, pool.servers):  # DNS may list too few
         return Health.DRAINED
+    undrained = [(server, sign) for server, sign in signs if _weigh(pool, state, server, is_drained)]
+    if not working and _could_serve(pool, (server for server, _sign in undrained)):
+        signs = undrained  # that drained servers pass their checks does nothing for the clients
     if not _could_serve(pool, (server for server, sign in signs if sign > Sign.DOWN)):
         is_blocked = not _could_serve(pool, (server for server, sign in signs if sign is not Sign.BLOCKED))
         return Health.BLOCKED if is_blocked and any(sign is Sign.BLOCKED for _server, sign in signs) else Health.DOWN

@@ -28,8 +28,11 @@ CASES = {
     "no checks": ("==", {}, Health.UNCHECKED),
     "no forwarding": ("xx", {}, Health.BLOCKED),
     "no forwarding for one": ("x+", {}, Health.SERVES),
-    "the last server is drained": ("+-", {"drained": True}, Health.DRAINED),
-    "the last server has weight 0": ("+-", {"weight": 0}, Health.DRAINED),
+    "only a drained server is up": ("+-", {"drained": True}, Health.DOWN),
+    "only a server with weight 0 is up": ("+-", {"weight": 0}, Health.DOWN),
+    "the undrained server begins to fail": ("+~", {"drained": True}, Health.CHANGING),
+    "no forwarding for the undrained server": ("+x", {"drained": True}, Health.BLOCKED),
+    "a drain costs the quorum": ("++", {"drained": True, "quorum": 2}, Health.DRAINED),
     "a drained server fails too": ("--", {"drained": True}, Health.DOWN),
 }
 
