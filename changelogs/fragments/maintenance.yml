@@ -9,3 +9,5 @@ minor_changes:
   - lvs-agent - with a peer link, ``standby`` first lets the other directors fetch the connections. ``peers.handing_over_to`` in
     the status names those that still fetch.
   - lvs-agent - the file of a ``peer_key`` is read again while another director does not respond.
+  - lvs-agent - ``standby`` fails if the director that takes over has priority 1, as one in standby has. It covers instances that
+    are added later, and a master in standby hands over to a returning director with ``nopreempt``.

@@ -107,6 +107,7 @@ class Director:
         self.fault, self.is_cut_off, self.jobs = "", False, []
         self.degraded = None
         self.vrrp, self.addresses, self.memory, self._states = None, set(), "", {}
+        self._requests = {}
 
     @property
     def has_vip(self):
@@ -125,6 +126,7 @@ class Director:
         loop, memory = host.Loop(self), Memory(self.memory, functools.partial(setattr, self, "memory"))
         self.vrrp = routers.Routers(loop, self._on_message, Scripts(self, loop), loop.now, memory)
         self.vrrp.netlink = self
+        self.vrrp.mastership.resume(self._requests if is_replacement else {})
         self.vrrp.start(_plan(self.text), self._states)
         self.vrrp.begin(handed=is_replacement)
 
@@ -143,6 +145,8 @@ class Director:
     def _on_message(self, message):
         if isinstance(message, messages.States):
             self._states = message.states
+        elif isinstance(message, messages.MastershipRequests):
+            self._requests = message.requests
         elif isinstance(message, messages.Degraded):
             self.degraded = message
         elif isinstance(message, messages.Returning):

@@ -269,3 +269,31 @@ def test_a_handover_to_a_director_that_is_just_returning_is_not_taken_back():
     site.wait(BOUND + 5.0)
     assert site.list_masters() == ["d2", "d1"]
     assert len(site.back_end.yielded_at["d2"]) == 1
+
+
+@pytest.mark.parametrize("options", [{}, {"shared": True}], ids=str)
+def test_standby_is_refused_if_the_other_director_is_in_standby(options):
+    site = Site(**options)
+    assert site.ask("d2", "standby")["ok"]
+    assert "d2 is in standby" in site.ask("d1", "standby")["error"]
+    assert (site.list_masters(), site.list_answering()) == ([], ["d1"])
+
+
+@pytest.mark.parametrize("preempt", [True, False])
+def test_standby_without_the_link_fails_if_the_other_director_is_in_standby(preempt):
+    site = Site(linked=False, preempt=preempt)
+    assert site.ask("d2", "standby")["ok"]
+    assert "in standby" in site.ask("d1", "standby")["error"]
+    site.wait(10.0)
+    assert (site.list_answering(), site.routers["d1"].priority) == (["d1"], 180)
+
+
+@pytest.mark.parametrize("linked", [True, False])
+def test_a_master_in_standby_hands_over_to_a_director_that_returns_with_nopreempt(linked):
+    site = Site(linked=linked, preempt=False)
+    assert site.ask("d1", "standby")["ok"]
+    boot = faults.stop(site, "d2", "")
+    site.wait(30.0)
+    boot()
+    site.wait(20.0)
+    assert site.list_masters() == ["d2", "d1", "d2"]

@@ -389,3 +389,16 @@ def test_an_offer_keeps_the_standby_of_a_group_that_has_got_a_new_member():
     cloud.run(8)
     d1.vrrp.last_resort.report("checker", "")
     assert (cloud.run(1), d1.list_priorities()) == (["d1"], [1, 1])
+
+
+@pytest.mark.parametrize("lines", [COMMANDS, NOPREEMPT])
+@pytest.mark.parametrize(("other_fault", "master"), [("denied", "d1"), ("", "d2")])
+def test_after_a_split_brain_in_an_outage_of_the_api_the_other_director_is_tried_once(lines, other_fault, master):
+    cloud, d1, d2 = start(lines)
+    cloud.run(50)
+    d1.fault, d2.fault, d2.is_cut_off = "denied", other_fault, True
+    cloud.run(5)
+    d2.is_cut_off = False
+    cloud.run(30)
+    assert {cloud.serves(5) for _look in range(200 if other_fault else 50)} == {master}
+    assert d1.list_codes() == ["acquire-unverified" if other_fault else "acquire-yielded"]

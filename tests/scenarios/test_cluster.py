@@ -34,6 +34,14 @@ REVEALED_BY = {
     "no-announcement-after-pause": Schedule(1, 2, (Fault(10.0, 5.0, "freeze", "d1"),), linked=False),
     "no-comparison": one_fault("dead_back_end", duration=20.0, services=True),
     "reports-are-trusted": one_fault("dead_servers", count=3, services=True),
+    "standby-is-never-offered": Schedule(
+        1, 2, (Fault(8.0, 45.0, "standby", "d1"), Fault(12.0, 6.0, "power_cut", "d2")), preempt=False
+    ),
+    "no-acquire": one_fault("refused_calls", feature="acquire"),
+    "ledgers-are-not-merged": Schedule(1, 2, (Fault(8.0, 1.0, "drain", "d1", "d2"),), feature="ledger"),
+    "floor-is-ignored": one_fault(
+        "dead_back_end", duration=25.0, services=True, linked=False, preempt=False, feature="floor"
+    ),
     "no-refresh": REGRESSIONS["a deaf master misses another one"],
     "lone-master-keeps-shared-mac": REGRESSIONS["a master without a link, and no flooding"],
     "shared-mac-is-not-announced": one_fault("dead_peers", shared=True),

@@ -139,7 +139,7 @@ def test_with_quorum_of_and_floor_the_last_director_fails_open(features):
     director.faults = dict.fromkeys(PRIMARIES, "fail")
     director.clock.advance(60)
     assert not director.addresses
-    assert [problem.subject for problem in director.vrrp.last_resort.list_problems()] == ["floor"]
+    assert [problem.subject for problem in director.vrrp.last_resort.list_problems()] == list(director.vrrp.routers)
     director.has_rival = False
     director.clock.advance(30)
     assert VIP in director.addresses

@@ -54,6 +54,11 @@ class Role(enum.IntFlag):
     """It cannot forward or judge. Together with READY: its `acquire` has failed, and may succeed at another try."""
     DEGRADED = 16
     """A tracked object with a weight has failed."""
+    STANDBY = 32
+    """An operator has asked it to stand by."""
+
+
+_UNFIT = Role.IMPAIRED | Role.YIELDING | Role.STANDBY
 
 
 @dataclass(frozen=True)
@@ -154,7 +159,7 @@ def find_doubts(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> fro
 def find_unfit(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> dict[str, frozenset[str]]:
     """Return the directors that would take the unit at a standby, unless one of them is as able as this one.
 
-    Each has the services that clients would lose there; none if it is impaired.
+    Each has the services that clients would lose there; none if it is impaired, yields or stands by.
     """
     if not is_serving(unit, here) or has_role(unit, here, Role.IMPAIRED):
         return {}
@@ -162,7 +167,7 @@ def find_unfit(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> dict
     for name, other in others.items():
         if all(router in other.roles for router in unit.routers):
             lacking = find_lacking(unit, other, here)
-            if not lacking and not has_role(unit, other, Role.IMPAIRED):
+            if not lacking and not any(other.roles[router] & _UNFIT for router in unit.routers):
                 return {}
             unfit[name] = lacking
     return unfit

@@ -205,7 +205,7 @@ class Comparison:
                 offers.update(names)
             successors = ability.find_unfit(unit, here, others) if do_all_compare else {}
             if successors:
-                unfit.update(dict.fromkeys(names, self._describe_unfit(successors)))
+                unfit.update(dict.fromkeys(names, self._describe_unfit(unit, successors, others)))
         return messages.Yielding(instances, frozenset(offers), unfit)
 
     # texts
@@ -241,10 +241,16 @@ class Comparison:
             return f"{text}: IP forwarding is off here"
         return f"{text}: too many servers fail their checks from here"
 
-    def _describe_unfit(self, directors: Mapping[str, frozenset[str]]) -> str:
+    def _describe_unfit(self, unit: Unit, unfit: Mapping[str, frozenset[str]], others: Mapping[str, Ability]) -> str:
         texts = []
-        for name, services in sorted(directors.items()):
-            texts.append(
-                f"{name} cannot serve {self._format_services(services)}" if services else f"{name} is impaired"
-            )
+        for name, services in sorted(unfit.items()):
+            roles = [others[name].roles[router] for router in unit.routers]
+            if services:
+                texts.append(f"{name} cannot serve {self._format_services(services)}")
+            elif any(Role.STANDBY in role for role in roles):
+                texts.append(f"{name} is in standby")
+            elif any(Role.IMPAIRED in role for role in roles):
+                texts.append(f"{name} is impaired")
+            else:
+                texts.append(f"{name} still yields after a failure")
         return "; ".join(texts)

@@ -176,6 +176,7 @@ class Directors:
     def on_requests(self, requests: Mapping[str, tuple[str, float]]) -> None:
         """Take the operator's mastership requests: a director that stands by gives its clients away."""
         self.sharing.requests = requests
+        self.comparison.request_update()
         self.sharing.request_update()
 
     def on_degraded(self, degraded: messages.Degraded) -> None:
@@ -309,6 +310,8 @@ class Directors:
         ):
             role |= Role.SERVING
         stands_by = sharing.requests.get(instance, ("", 0.0))[0] == "standby"
+        if stands_by:
+            role |= Role.STANDBY
         if sharing.is_impaired:
             role |= Role.IMPAIRED
         elif not (stands_by or self.handover.gate.is_closed or self.reach.gives_way):

@@ -184,8 +184,10 @@ _MOST_ENTRIES = vol.Length(max=MAX_IDS * (ID_LENGTH + 1))
 _ABILITY = {
     vol.Required("services"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[a-z])*\Z")),
     vol.Required("roles"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[0-9a-v])*\Z")),
+    "standby": vol.All(str, vol.Length(max=MAX_IDS), vol.Match(r"[01]*\Z")),
 }
-"""Each entry is an id and one character, so that thousands of services fit into a message."""
+"""Each entry is an id and one character, so that thousands of services fit into a message. `standby` has one
+digit for each entry of `roles`, whose character has no room for that flag."""
 _TRIAL = {vol.Required("unit"): _TEXT, vol.Required("number"): _COUNT, vol.Required("services"): [_TEXT]}
 _DIGITS = "0123456789abcdefghijklmnopqrstuv"
 _HEALTH = {health.value: health for health in Health}
@@ -267,17 +269,22 @@ def _split_entries(text: str) -> dict[str, str]:
 
 
 @functools.lru_cache(maxsize=8)  # a director repeats its report
-def _decode_ability(services: str, roles: str) -> Ability:
+def _decode_ability(services: str, roles: str, standby: str = "") -> Ability:
+    decoded = {router: Role(int(digit, 32)) for router, digit in _split_entries(roles).items()}
+    decoded.update(
+        {router: role | Role.STANDBY for (router, role), flag in zip(decoded.items(), standby) if flag == "1"}
+    )
     return Ability(
         {service: _HEALTH.get(letter, Health.UNKNOWN) for service, letter in _split_entries(services).items()},
-        {router: Role(int(digit, 32)) for router, digit in _split_entries(roles).items()},
+        decoded,
     )
 
 
 def _encode_ability(ability: Ability) -> dict[str, str]:
     return {
         "services": "".join(service + health.value for service, health in ability.services.items()),
-        "roles": "".join(router + _DIGITS[role.value] for router, role in ability.roles.items()),
+        "roles": "".join(router + _DIGITS[role.value % len(_DIGITS)] for router, role in ability.roles.items()),
+        "standby": "".join(str(int(Role.STANDBY in role)) for role in ability.roles.values()).rstrip("0"),
     }
 
 

@@ -7,7 +7,8 @@ success for one that it did not. Without `verify`, the exit status of `acquire` 
 
 A master whose attempts keep failing is demoted: it has the lowest priority and offers its VIPs. One that becomes master
 while it is demoted had no better rival, so it waits before it offers them, longer each time. A verified master whose
-`verify` only cannot tell does not yield: an outage of the API must not move a VIP that works.
+`verify` only cannot tell does not yield: an outage of the API must not move a VIP that works. After a split
+brain it does, as the other master may have acquired the VIPs. If that one fails too and hands them back, it has not.
 """
 
 from __future__ import annotations
@@ -48,6 +49,7 @@ class Event(enum.Enum):
     """What happened."""
 
     BECAME_MASTER = "the virtual router took over"
+    TOOK_BACK = "it took over from a master with the lowest priority"
     RESUMED = "it is master, and this process or these times are new"
     LEFT_MASTER = "it is no longer master, or starts as no master"
     RIVAL_HEARD = "another master was heard"
@@ -86,6 +88,8 @@ class Acquisition:
     wake_at: float | None = None
     is_verified: bool = False
     """The last definite result of this term as master was a success, and no other master was heard since."""
+    is_doubted: bool = False
+    """It was verified until another master was heard, and has had no definite result since."""
     failures: int = 0
     """Failed attempts in a row."""
     failed_terms: int = 0
@@ -152,11 +156,19 @@ def _check(before: Acquisition, settings: Settings, now: float) -> Step:
 def _open_term(before: Acquisition, settings: Settings, now: float) -> Acquisition:
     tenure = back_off(TENURE, before.failed_terms) if before.is_demoted else 0.0
     window = settings.timeout if settings.has_verify else 0.0
-    return replace(before, is_verified=False, failures=0, stays_until=now + tenure, contested_until=now + window)
+    after = replace(before, is_verified=False, is_doubted=False, failures=0)
+    return replace(after, stays_until=now + tenure, contested_until=now + window)
 
 
 def _take_over(before: Acquisition, settings: Settings, now: float) -> Step:
     return _acquire(_open_term(before, settings, now), settings, now)
+
+
+def _take_back(before: Acquisition, settings: Settings, now: float) -> Step:
+    if not (before.is_doubted and before.is_demoted):
+        return _take_over(before, settings, now)
+    after = replace(_open_term(before, settings, now), is_verified=True, is_demoted=False, is_rested=False)
+    return _acquire(after, settings, now)
 
 
 def _take_over_later(before: Acquisition, settings: Settings, now: float) -> Step:
@@ -219,7 +231,7 @@ def _fail(before: Acquisition, settings: Settings, now: float) -> Step:
 
 def _deny(before: Acquisition) -> Acquisition:
     """Failures while it was verified do not count towards a demotion."""
-    return replace(before, is_verified=False, failures=0) if before.is_verified else before
+    return replace(before, is_verified=False, is_doubted=False, failures=0 if before.is_verified else before.failures)
 
 
 def _fail_definitely(before: Acquisition, settings: Settings, now: float) -> Step:
@@ -252,7 +264,8 @@ def _abandon(then: Callable[[Acquisition, Settings, float], Step]) -> Callable[[
 
 def _doubt(before: Acquisition, settings: Settings, now: float) -> Step:
     window = settings.timeout if settings.has_verify else 0.0
-    return replace(_deny(before), contested_until=now + window), ()
+    is_doubted = before.is_verified or before.is_doubted
+    return replace(_deny(before), is_doubted=is_doubted, contested_until=now + window), ()
 
 
 def _check_soon(before: Acquisition, settings: Settings, now: float) -> Step:
@@ -264,6 +277,7 @@ def _check_soon(before: Acquisition, settings: Settings, now: float) -> Step:
 
 TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Step]] = {
     (State.IDLE, Event.BECAME_MASTER): _take_over,
+    (State.IDLE, Event.TOOK_BACK): _take_back,
     (State.IDLE, Event.RESUMED): _check,
     (State.IDLE, Event.LEFT_MASTER): _leave,
     (State.IDLE, Event.RIVAL_HEARD): _ignore,
@@ -273,6 +287,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.IDLE, Event.BROKE): _ignore,
     (State.IDLE, Event.TIMER): _relax_demotion,
     (State.ACQUIRING, Event.BECAME_MASTER): _ignore,
+    (State.ACQUIRING, Event.TOOK_BACK): _ignore,
     (State.ACQUIRING, Event.RESUMED): _ignore,
     (State.ACQUIRING, Event.LEFT_MASTER): _cancel,
     (State.ACQUIRING, Event.RIVAL_HEARD): _doubt,
@@ -282,6 +297,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.ACQUIRING, Event.BROKE): _verify_or(_fail_definitely),
     (State.ACQUIRING, Event.TIMER): _abandon(_verify_or(_fail_definitely)),
     (State.VERIFYING, Event.BECAME_MASTER): _ignore,
+    (State.VERIFYING, Event.TOOK_BACK): _ignore,
     (State.VERIFYING, Event.RESUMED): _ignore,
     (State.VERIFYING, Event.LEFT_MASTER): _cancel,
     (State.VERIFYING, Event.RIVAL_HEARD): _doubt,
@@ -291,6 +307,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.VERIFYING, Event.BROKE): _fail,
     (State.VERIFYING, Event.TIMER): _abandon(_fail),
     (State.ACQUIRED, Event.BECAME_MASTER): _ignore,
+    (State.ACQUIRED, Event.TOOK_BACK): _ignore,
     (State.ACQUIRED, Event.RESUMED): _check,
     (State.ACQUIRED, Event.LEFT_MASTER): _leave,
     (State.ACQUIRED, Event.RIVAL_HEARD): _check_soon,
@@ -300,6 +317,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.ACQUIRED, Event.BROKE): _ignore,
     (State.ACQUIRED, Event.TIMER): _check,
     (State.CHECKING, Event.BECAME_MASTER): _ignore,
+    (State.CHECKING, Event.TOOK_BACK): _ignore,
     (State.CHECKING, Event.RESUMED): _ignore,
     (State.CHECKING, Event.LEFT_MASTER): _cancel,
     (State.CHECKING, Event.RIVAL_HEARD): _doubt,
@@ -309,6 +327,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.CHECKING, Event.BROKE): _acquire,
     (State.CHECKING, Event.TIMER): _abandon(_acquire),
     (State.FAILED, Event.BECAME_MASTER): _ignore,
+    (State.FAILED, Event.TOOK_BACK): _ignore,
     (State.FAILED, Event.RESUMED): _ignore,
     (State.FAILED, Event.LEFT_MASTER): _leave,
     (State.FAILED, Event.RIVAL_HEARD): _doubt,
@@ -318,6 +337,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.FAILED, Event.BROKE): _ignore,
     (State.FAILED, Event.TIMER): _acquire,
     (State.CANCELLING, Event.BECAME_MASTER): _take_over_later,
+    (State.CANCELLING, Event.TOOK_BACK): _take_over_later,
     (State.CANCELLING, Event.RESUMED): _ignore,
     (State.CANCELLING, Event.LEFT_MASTER): _ignore,
     (State.CANCELLING, Event.RIVAL_HEARD): _ignore,
@@ -327,6 +347,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.CANCELLING, Event.BROKE): _idle,
     (State.CANCELLING, Event.TIMER): _abandon(_idle),
     (State.RESTARTING, Event.BECAME_MASTER): _ignore,
+    (State.RESTARTING, Event.TOOK_BACK): _ignore,
     (State.RESTARTING, Event.RESUMED): _ignore,
     (State.RESTARTING, Event.LEFT_MASTER): _cancel,
     (State.RESTARTING, Event.RIVAL_HEARD): _doubt,

@@ -93,9 +93,11 @@ class PlannedStandBy:
     """Operator request: give the mastership to another router and use the lowest priority until PlannedEnd.
 
     `offers`: False for a master that has just found no successor, and only takes that priority.
+    `is_brief`: the offer ends before a backup with the lowest priority would take it, and changes no priority.
     """
 
     offers: bool = True
+    is_brief: bool = False
 
 
 @dataclass(frozen=True)

@@ -7,6 +7,9 @@ priority 254, at which any master yields. Standby: the master sends priority 0, 
 its skew time, even with nopreempt. It keeps the addresses until the new master's first advert; if there is none it
 stays MASTER. Both last until PlannedEnd; then the file's priority applies again. Not possible for the address owner,
 whose addresses are this host's own.
+
+A master with the lowest priority can make a brief offer: one advert with priority 0, and a normal one before the skew
+time of priority 1 is over. So a backup with nopreempt takes over, unless it has the lowest priority too.
 """
 
 from __future__ import annotations
@@ -28,7 +31,7 @@ from .events import (
     SendAdvert,
     SetAddresses,
 )
-from .router import OWNER, Router, State, active_down_interval, replace
+from .router import OWNER, Router, State, active_down_interval, replace, skew_time
 
 Step = tuple[Router, Effects]
 
@@ -45,6 +48,10 @@ REANNOUNCE_DELAY = 0.1
 FAREWELLS, GRACE_INTERVALS = 3, 1.5
 """How often a yielding master sends priority 0 (one may be lost) before it stays MASTER, and the advert intervals
 between them: more than the longest skew time, which each of them restarts."""
+BRIEF = -1
+"""The value of `farewells` during a brief offer."""
+BRIEF_SHARE = 0.9
+"""The length of a brief offer, as a share of the longest skew time. Backups with a priority from 30 are in time."""
 
 
 def refusal(router: Router, event: Event) -> str:
@@ -112,9 +119,17 @@ def _master_take_over(router: Router, _event: PlannedTakeOver, now: float) -> St
 
 
 def _master_stand_by(router: Router, event: PlannedStandBy, now: float) -> Step:
-    if router.farewells is not None or not event.offers:
-        return replace(router, planned=STANDBY, priority=STANDBY), ()
-    return _yield(replace(router, planned=STANDBY, priority=STANDBY), now)
+    if event.is_brief:
+        return replace(router, farewells=BRIEF, deadline=now + BRIEF_SHARE * skew_time(router)), (SendAdvert(0),)
+    router = replace(router, planned=STANDBY, priority=STANDBY)
+    if not event.offers or router.let_go_at is not None or router.farewells not in (None, BRIEF):
+        return router, ()
+    return _yield(router, now)
+
+
+def may_offer_briefly(router: Router) -> bool:
+    """Return whether a router serves with the lowest priority, and makes no offer yet."""
+    return router.state is State.MASTER and router.priority == STANDBY and router.farewells is None
 
 
 def _yield(router: Router, now: float) -> Step:
@@ -132,6 +147,8 @@ def yielding_advert(router: Router, event: AdvertReceived, now: float) -> Router
     """Handle an advert at a yielding master: any but one with priority 0 comes from the new master."""
     if event.priority == 0 or router.let_go_at is not None:
         return router
+    if router.farewells == BRIEF and event.priority == STANDBY:
+        return router
     return replace(router, let_go_at=now + LINGER_TIME, deadline=None)
 
 
@@ -145,6 +162,9 @@ def yielding_timer(router: Router, now: float) -> Step:
         return transitions.backup(router, now, reason), transitions.leave_master(router, Notice.BACKUP)
     if router.deadline is None or now < router.deadline or router.farewells is None:
         return router, ()
+    if router.farewells == BRIEF:
+        stays = replace(router, farewells=None, master=settings.source, master_priority=router.priority)
+        return replace(stays, deadline=now + settings.advert_int), (SendAdvert(router.priority),)
     if router.farewells < FAREWELLS:
         deadline = now + GRACE_INTERVALS * settings.advert_int
         return replace(router, farewells=router.farewells + 1, deadline=deadline), (SendAdvert(0),)

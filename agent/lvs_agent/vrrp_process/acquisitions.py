@@ -22,8 +22,8 @@ from ..vrrp import acquisition as machine
 from ..vrrp.acquisition import Acquisition, Effect, Event
 from ..vrrp.events import PlannedStandBy
 from ..vrrp.machine import FAREWELL_TIME
-from ..vrrp.router import OWNER, State
-from .last_resort import CHECK_INTERVAL, FIRST_OFFER, find_end_of_offer, may_offer
+from ..vrrp.router import OWNER, Router, State
+from .last_resort import CHECK_INTERVAL, FIRST_OFFER, PRIORITY, find_end_of_offer, may_offer
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types
@@ -175,7 +175,7 @@ class Acquisitions:
 
     # events
 
-    def on_moved(self, router: VirtualRouter, before: State, *, resumed: bool) -> None:
+    def on_moved(self, router: VirtualRouter, before: Router, *, resumed: bool) -> None:
         """Follow a change of state. resumed: the previous process was master already."""
         subject = self._subjects.get(router)
         if subject is None:
@@ -183,8 +183,9 @@ class Acquisitions:
         if router.router.state is State.MASTER:
             if not (resumed or subject.acquisition.is_demoted):
                 subject.errors.clear()  # of an earlier term
-            self._step(subject, Event.RESUMED if resumed else Event.BECAME_MASTER)
-        elif before in (State.MASTER, State.INIT):  # the previous process may have been master
+            event = Event.TOOK_BACK if before.master_priority == PRIORITY else Event.BECAME_MASTER
+            self._step(subject, Event.RESUMED if resumed else event)
+        elif before.state in (State.MASTER, State.INIT):  # the previous process may have been master
             self._step(subject, Event.LEFT_MASTER)
 
     def on_rival(self, name: str) -> None:

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells the peers process of the faults that only lower a priority, so that no director yields to one that has them."""
+"""Finds the faults that only lower a priority, so that no director yields to one that has them."""
 
 from __future__ import annotations
 
@@ -24,3 +24,16 @@ def find_degraded(
             if each.weight and track.is_failing(each, verdicts.get((each.kind, each.name))):
                 tracking.add(name)
     return messages.Degraded(frozenset(tracking), frozenset(name for name in routers if routers[name] in demoted))
+
+
+def find_failing_open(
+    routers: Mapping[str, VirtualRouter], members: Mapping[str, tuple[str, ...]], checks: Collection[str]
+) -> dict[str, str]:
+    """Return the instances that track one of these checks, and their sync groups, each with the reason."""
+    reasons = {}
+    for name, router in routers.items():
+        for each in router.plan.tracked:
+            if each.kind == "check" and each.name in checks and not each.reverse:
+                reason = f"check {each.name} has its quorum only because floor keeps failed servers"
+                reasons.update(dict.fromkeys(members.get(name, (name,)), reason))
+    return reasons

@@ -7,6 +7,7 @@ offers its addresses by a standby (vrrp/planned.py), and keeps them if nobody ta
 the offer of an impaired MASTER, so that the addresses stay where they are if no director is able.
 
 Single routers yield in the same way when the peers process has found a director that serves more (peers/yielding.py).
+One whose tracked quorum holds only because of `floor` still serves, so its offers are brief, and it declines none.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from typing import TYPE_CHECKING, Callable
 from ..ipc.messages import Yielding
 from ..problem import Finding, make_finding
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy
-from ..vrrp.planned import STANDBY
+from ..vrrp.planned import STANDBY, may_offer_briefly
 from ..vrrp.router import OWNER, Router, State
 
 if TYPE_CHECKING:
@@ -71,9 +72,11 @@ class LastResort:
         self._is_requested, self._on_change = is_requested, on_change
         self.reasons: dict[str, str] = {}
         """Why this director is impaired, by the source of the report."""
+        self.failing_open: Mapping[str, str] = {}
+        """By instance, why it yields although the director is able."""
         self.decision = _NO_DECISION
         self.on_yielding: Callable[[str], None] = lambda _name: None
-        """Called with each instance that begins or ceases to yield by that decision."""
+        """Called with each instance that begins or ceases to yield on its own."""
         self._due: dict[VirtualRouter, float] = {}
         self._offering: set[VirtualRouter] = set()
 
@@ -91,6 +94,29 @@ class LastResort:
             self._on_change()
             self._check(self._loop.now())
 
+    def set_failing_open(self, reasons: Mapping[str, str]) -> None:
+        """Take the instances whose tracked quorum holds only because of `floor`, with the reasons."""
+        before, self.failing_open = self.failing_open, reasons
+        changed = sorted(before.keys() ^ reasons.keys())
+        for name in changed:
+            if name in reasons:
+                log.error("(%s) yields to any other director: %s", name, reasons[name])
+            else:
+                log.info("(%s) no longer true: %s", name, before[name])
+            if name in self._routers:
+                self.on_yielding(name)
+        added = [self._routers[name].plan.settings.advert_int for name in reasons if name not in before]
+        if added:  # meanwhile the other directors see a failure of the servers too
+            self._loop.wake("failing open", self._loop.now() + FIRST_OFFER * max(added), self._offer_briefly)
+
+    def _offer_briefly(self, now: float) -> None:
+        for name in self.failing_open:
+            group = [self._routers[member].router for member in self._members(name)]
+            if all(map(may_offer_briefly, group)):
+                self._deliver(name, PlannedStandBy(is_brief=True))
+        if self.failing_open:
+            self._loop.wake("failing open", now + OFFER_INTERVAL, self._offer_briefly)
+
     def follow(self, decision: Yielding) -> None:
         """Apply the result of the comparison with other directors."""
         before, self.decision, now = self.decision, decision, self._loop.now()
@@ -104,7 +130,7 @@ class LastResort:
 
     def yields(self, name: str) -> bool:
         """Return whether an instance yields to other directors."""
-        return bool(self.reasons) or name in self.decision.instances
+        return bool(self.reasons) or name in self.decision.instances or name in self.failing_open
 
     def limit(self, router: VirtualRouter, priority: int) -> int:
         """The priority that a router may have. The owner's addresses are the host's own, and cannot move."""
@@ -117,10 +143,14 @@ class LastResort:
 
     def list_problems(self) -> list[Finding]:
         """One problem for each reason."""
-        return [
+        problems = [
             make_finding("last-resort", source, f"this director has priority 1 and yields to any other: {reason}")
             for source, reason in self.reasons.items()
         ]
+        for name, reason in self.failing_open.items():
+            text = f"{name} has priority 1 and yields to any other director: {reason}"
+            problems.append(make_finding("last-resort", name, text))
+        return problems
 
     def _check(self, now: float) -> None:
         leaders = {one: name for name, one in self._routers.items() if self._members(name)[0] == name}

@@ -19,7 +19,8 @@ from ..control import events
 from ..ipc import messages
 from ..vrrp import planned
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
-from ..vrrp.router import State
+from ..vrrp.router import OWNER, State
+from .last_resort import OFFER_INTERVAL
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Request
@@ -31,6 +32,8 @@ log = logging.getLogger("lvs-agent")
 
 POLL_INTERVAL = 0.01
 """Seconds between two checks whether a switch is done."""
+DIRECTOR = ""
+"""In the published requests, the name for a standby of the whole director, which also applies to later instances."""
 EVENTS: Mapping[str, Event] = {"takeover": PlannedTakeOver(), "standby": PlannedStandBy(), "end": PlannedEnd()}
 _FORCING = "to move it all the same, run lvs-agent takeover there first"
 MastershipRequests = dict[str, tuple[str, float]]
@@ -68,19 +71,34 @@ class Mastership:
         """Returns why the linked directors would serve an instance worse than this one; '' if one would not."""
         self._leaving: set[str] = set()
         """The instances that were MASTER when they were last told to stand by."""
+        self._standby_until = -math.inf
+        """The end of the standby of the whole director."""
 
     def resume(self, requests: MastershipRequests) -> None:
         """Take over the requests that were made to an earlier process."""
         self.resumed = dict(requests)
+        _kind, self._standby_until = self.resumed.pop(DIRECTOR, ("", -math.inf))
 
     def begin(self, name: str) -> None:
-        """Apply an earlier process's request to an instance that is about to start."""
-        kind, until = self.resumed.pop(name, ("", 0.0))
-        if kind and until > self.loop.now():
-            self.ports.give(name, EVENTS[kind])
+        """Apply an earlier process's request, or the director's standby, to an instance that is about to start."""
+        if name in self.resumed:
+            self._continue(name, *self.resumed.pop(name))
+        elif self._standby_until > self.loop.now():
+            self._continue(name, "standby", self._standby_until)
+
+    def regroup(self) -> None:
+        """Extend the standby of a sync group to its new members."""
+        for name, (kind, until) in list(self.mastership_requests.items()):
+            for member in self.ports.members(name):
+                if kind == "standby" and member not in self.mastership_requests:
+                    self._continue(member, kind, until)
+
+    def _continue(self, name: str, kind: str, until: float) -> None:
+        if until > self.loop.now() and self.ports.routers[name].router.settings.priority != OWNER:
+            self.ports.give(name, PlannedStandBy(offers=False) if kind == "standby" else EVENTS[kind])
             self._remember(name, kind, until)
-        if kind:  # once for all instances that start, because the parent writes each list to the disk
-            self.loop.wake("resumed requests", self.loop.now(), lambda _now: self._publish_requests())
+        # Once for all instances that start, because the parent writes each list to the disk.
+        self.loop.wake("resumed requests", self.loop.now(), lambda _now: self._publish_requests())
 
     def configure(self, names: Mapping[str, str]) -> None:
         """After a reload, drop requests for removed instances and rename the others. names: new name by old name."""
@@ -119,6 +137,8 @@ class Mastership:
             else:
                 log.info(events.REQUEST, name, kind, seconds)
                 self.ports.give(name, EVENTS[kind])
+        if kind != "standby" or not names:
+            self._standby_until = now + seconds if kind == "standby" else -math.inf
         if kind == "end":
             self._forget(chosen)
         else:
@@ -178,6 +198,18 @@ class Mastership:
         self.mastership_requests[name] = (kind, until)
         due = until if math.isfinite(until) else None
         self.loop.wake(("mastership", name), due, functools.partial(self._on_expired, name))
+        if kind == "standby":
+            self.loop.wake("brief offers", self.loop.now() + OFFER_INTERVAL, self._offer_briefly)
+
+    def _offer_briefly(self, now: float) -> None:
+        """A backup with nopreempt would leave the VIPs to a master in standby for good."""
+        names = [name for name, (kind, _until) in self.mastership_requests.items() if kind == "standby"]
+        for name in self._one_of_each_group(names):
+            group = [self.ports.routers[member].router for member in self.ports.members(name)]
+            if all(map(planned.may_offer_briefly, group)) and not self.explain_unfit(name):
+                self.ports.give(name, PlannedStandBy(is_brief=True))
+        if names:
+            self.loop.wake("brief offers", now + OFFER_INTERVAL, self._offer_briefly)
 
     def _end(self, name: str) -> None:
         """After a standby, a linked director takes over only when it has its checks and the newest connections."""
@@ -200,7 +232,10 @@ class Mastership:
         self._publish_requests()
 
     def _publish_requests(self) -> None:
-        self.ports.send(messages.MastershipRequests(dict(self.mastership_requests)))
+        requests = dict(self.mastership_requests)
+        if self._standby_until > self.loop.now():
+            requests[DIRECTOR] = ("standby", self._standby_until)
+        self.ports.send(messages.MastershipRequests(requests))
 
     # result
 
@@ -210,8 +245,10 @@ class Mastership:
         is_returning = kind == "end" and any(map(self.ports.is_returning, routers))
         # A successor with the lowest priority may be impaired. It then offers the VIPs back (last_resort.py).
         leaving = {name: router for name, router in routers.items() if name in self._leaving}
-        may_come_back = any(r.state is State.BACKUP and r.master_priority == planned.STANDBY for r in leaving.values())
-        if (moving or is_returning or may_come_back) and now < patience:
+        unfit = [
+            name for name, r in leaving.items() if r.state is State.BACKUP and r.master_priority == planned.STANDBY
+        ]
+        if (moving or is_returning or unfit) and now < patience:
             self.loop.wake(
                 ("asked", number),
                 now + POLL_INTERVAL,
@@ -222,15 +259,18 @@ class Mastership:
         failed = [name for name, router in routers.items() if kind != "end" and router.planned is None]
         failed += [name for name, r in routers.items() if kind == "takeover" and r.state is not State.MASTER]
         returned = [name for name, router in leaving.items() if router.state is State.MASTER and name not in failed]
-        error = _failure_text(kind, failed) if failed else _describe_return(returned)
-        failed += returned
+        unfit = [name for name in unfit if name not in failed]
+        error = _failure_text(kind, failed) if failed else _describe_return([*returned, *unfit])
+        failed += [*returned, *unfit]
         if not failed:
             self._answer(number, {"ok": True, "instances": states})
             return
+        self._standby_until = -math.inf
         self._forget(failed)
         for name in self._one_of_each_group(failed):
             if routers[name].planned is not None:  # otherwise it would keep the priority of a forgotten request
                 self.ports.give(name, EVENTS["end"])
+        states = {name: self.ports.routers[name].router.state.value for name in routers}
         self._answer(number, {"ok": False, "error": error, "instances": states})
 
     def _answer(self, number: int, answer: dict[str, object]) -> None:
@@ -238,7 +278,8 @@ class Mastership:
 
 
 def _describe_return(names: Sequence[str]) -> str:
-    return f"{', '.join(names)}: the director that took over is impaired, so it is MASTER here again; {_FORCING}"
+    reason = "the director that took over is impaired or in standby (priority 1), so this one does not stand by"
+    return f"{', '.join(names)}: {reason}; {_FORCING}"
 
 
 def _failure_text(kind: str, names: Sequence[str]) -> str:

@@ -45,7 +45,7 @@ from ..vrrp.socket_io import Announcer
 from . import acquisitions, carry_over
 from .address_log import log_addresses
 from .continuity import Continuity, list_replacements
-from .degraded import find_degraded
+from .degraded import find_degraded, find_failing_open
 from .instance import VirtualRouter
 from .kernel_view import KernelView
 from .last_resort import LastResort
@@ -147,7 +147,7 @@ class Routers:
         self.resets = Resets(self.routers, self._start_job)
         self.acquisitions.on_change = self.continuity.save_soon
         self.continuity.before_save = self.acquisitions.keep_record
-        self.tracking.on_failing_open = lambda reason: self.last_resort.report("floor", reason)
+        self.tracking.on_failing_open = self._update_failing_open
         self.last_resort.on_yielding = self._update_ability
         self.mastership.explain_unfit = lambda name: self.last_resort.decision.unfit.get(name, "")
         self._gathering = False  # whether changed verdicts are being collected
@@ -314,6 +314,7 @@ class Routers:
 
     def _start(self, new: tuple[str, ...], resume: Mapping[str, str]) -> None:
         """Start these routers, as MASTER where all members of the group were MASTER and still have their addresses."""
+        self._update_failing_open()
         for name in new:
             router = self.routers[name]
             resumable = all(
@@ -326,6 +327,7 @@ class Routers:
             if not resumable and set(new).issuperset(self.members[name]):
                 self.returning.hold(name)
             self._deliver(name, Resume() if resumable else Startup(max(0.0, self.not_before - self.loop.now())))
+        self.mastership.regroup()
         self._report()
 
     def _configure_tracking(self, *, presumed: bool) -> None:
@@ -454,6 +456,9 @@ class Routers:
         if router not in self.acquisitions.demoted and router.router.state is State.BACKUP:
             self.returning.hold(name)
 
+    def _update_failing_open(self) -> None:
+        self.last_resort.set_failing_open(find_failing_open(self.routers, self.members, self.tracking.failing_open))
+
     def _ability_changed(self) -> None:
         for name in list(self.routers):
             self._update_ability(name)
@@ -577,7 +582,7 @@ class Routers:
             self._wake(each)
         for each in moved:
             self.routers[each].moved(before[each].state)
-            self.acquisitions.on_moved(self.routers[each], before[each].state, resumed=isinstance(event, Resume))
+            self.acquisitions.on_moved(self.routers[each], before[each], resumed=isinstance(event, Resume))
             if before[each].state is State.MASTER:
                 self.resets.on_left_master(each)
             self.overheard.pop(each, None)

@@ -50,8 +50,10 @@ class Tracking:
         self._loop, self._start, self._changed = loop, start, changed
         self.on_score: Callable[[], None] = lambda: None
         """Called when a script's result has changed its score."""
-        self.on_failing_open: Callable[[str], None] = lambda _reason: None
-        """Called with the reason why this director should yield although its checks are up; empty if there is none."""
+        self.failing_open: frozenset[str] = frozenset()
+        """The checks that are up only because `floor` keeps failed servers."""
+        self.on_failing_open: Callable[[], None] = lambda: None
+        """Called when those have changed."""
         self._traits: Mapping[tuple[str, str], Hashable] = {}
         self._plans: dict[str, TrackScript] = {}
         self.scores: dict[str, track.Hysteresis] = {}
@@ -110,8 +112,9 @@ class Tracking:
         self._check_verdicts, self._check_texts, self._unchecked = message.verdicts, message.texts, message.unchecked
         self.standbys = message.standbys
         self._apply_checks()
-        names = ", ".join(sorted(message.failing_open))
-        self.on_failing_open(names and f"check {names} has its quorum only because floor keeps failed servers")
+        if message.failing_open != self.failing_open:
+            self.failing_open = message.failing_open
+            self.on_failing_open()
 
     def _apply_checks(self) -> None:
         for name in self._check_names & self._check_verdicts.keys():

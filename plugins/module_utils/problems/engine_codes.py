@@ -54,7 +54,7 @@ CODES = (
         "last-resort",
         ERROR,
         Source.AGENT,
-        "The director cannot forward or check, so it has priority 1 and yields to any other.",
+        "The director cannot forward or check, or an instance fails open, so it has priority 1 and yields.",
         "repair the cause that the message names",
         no_outage=REDUNDANT,
         no_revert="its cause is judged under a code of its own",

@@ -20,6 +20,7 @@ from lvs_agent.plan.units import plan_units
 
 POOLS = {80: ("10.0.0.1", "10.0.0.2"), 443: ("10.0.0.3",)}
 SERVERS = tuple(server for servers in POOLS.values() for server in servers)
+TRACKED_SERVICE = "[192.0.2.80]:tcp:80"
 DELAY_LOOP, TIMEOUT = 3.0, 1.0
 DETECTION_TIME = DELAY_LOOP + TIMEOUT + 1.0 + TIMEOUT
 """The longest time until the checks take an unreachable server out, with one retry after a second."""

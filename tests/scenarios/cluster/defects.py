@@ -8,6 +8,7 @@ import contextlib
 from dataclasses import replace
 from unittest import mock
 
+from lvs_agent.checker_process.ledger_keeper import LedgerKeeper
 from lvs_agent.peers import returning, yielding
 from lvs_agent.peers_process.directors import Directors
 from lvs_agent.peers_process.handover import Handover
@@ -18,7 +19,9 @@ from lvs_agent.system import liveness
 from lvs_agent.vrrp import machine as vrrp_machine
 from lvs_agent.vrrp.events import ConfigChanged, SetAddresses
 from lvs_agent.vrrp.router import State
+from lvs_agent.vrrp_process.acquisitions import Acquisitions
 from lvs_agent.vrrp_process.last_resort import LastResort
+from lvs_agent.vrrp_process.mastership import Mastership
 from lvs_agent.vrrp_process.refresh import Refresh
 
 
@@ -93,6 +96,10 @@ DEFECTS = {
     "no-announcement-after-pause": _stay_silent_after_pause,
     "no-comparison": lambda: _skip(LastResort, "follow"),
     "reports-are-trusted": lambda: mock.patch.object(yielding, "CONFIRMATIONS", 0),
+    "standby-is-never-offered": lambda: _skip(Mastership, "_offer_briefly"),
+    "no-acquire": lambda: _skip(Acquisitions, "on_moved"),
+    "ledgers-are-not-merged": lambda: _skip(LedgerKeeper, "on_peer_ledger"),
+    "floor-is-ignored": lambda: _skip(LastResort, "set_failing_open"),
     "no-refresh": lambda: _skip(Refresh, "_check"),
     "lone-master-keeps-shared-mac": lambda: _skip(ShareRules, "_select_mac"),
     "shared-mac-is-not-announced": lambda: _skip(SharedAddress, "_announce"),

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import math
 
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger, ledger_io
+
 from lvs_agent.peers_process.directors import INTERRUPTION
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised
 from lvs_agent.vrrp.router import State
@@ -291,6 +293,37 @@ def takeover(world, name, _other):
     return _request(world, name, "takeover")
 
 
+def refused_calls(world, name, _other):
+    """The provider's API refuses this director."""
+    return _add(world, world.refused, name)
+
+
+def _command(world, name, key, setting, **fields):
+    machine = world.machines.get(name)
+    if machine is not None:
+        ledgers = (ledger_io.read(str(world.folder / each)) for each in world.nodes)
+        own = machine.keeper.ledger
+        knows_all = all(ledger.join([own, other]).records == own.records for other in ledgers)
+        if machine.command(server=key[1], **fields)["ok"]:
+            world.commands.append((key, setting, knows_all))
+
+
+def drain(world, name, other):
+    """The undrain is given on the other director."""
+    key = ("drain", world.random.choice(SERVERS[:2]))
+    _command(world, name, key, "uncut", command="drain", floor=0)
+    return lambda: _command(world, other, key, None, command="undrain")
+
+
+def weight(world, name, _other):
+    value = world.random.choice((None, 2, 5))
+    _command(world, name, ("weight", SERVERS[0]), value, command="weight", weight=value)
+
+
+def killed_checker(world, name, _other):
+    world.machines[name].start_checker()
+
+
 RETURNS = (power_cut, stop, cable, partition, pause, standby, maintenance, takeover, restart)
 """One of these at a time loses no connection that another director has."""
 LINK = (link_cut, one_link_cut, other_key, missing_key, stuck_peers, dead_peers, killed_peers, stuck_parent)
@@ -298,4 +331,5 @@ PROCESSES = (stuck_vrrp, stopped_vrrp, killed_vrrp, freeze, no_ipvs, reload)
 OTHERS = (*PROCESSES, one_way_loss, loss, delay, lost_ping_node, slow_nft)
 SHARES = (no_flooding, no_flooding_to_one, no_nft, flushed_rules, other_weight)
 BACK_END = (dead_back_end, unreachable_pool, no_forwarding, dead_servers, dead_server, flapping_server)
-BY_NAME = {fault.__name__: fault for fault in (*RETURNS, *LINK, *OTHERS, *SHARES, *BACK_END)}
+LEDGER = (drain, drain, weight, killed_checker)
+BY_NAME = {fault.__name__: fault for fault in (*RETURNS, *LINK, *OTHERS, *SHARES, *BACK_END, *LEDGER, refused_calls)}

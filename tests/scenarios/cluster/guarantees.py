@@ -5,16 +5,22 @@
 from __future__ import annotations
 
 import functools
+import tempfile
 from dataclasses import dataclass
+from pathlib import Path
+from unittest import mock
 
 from lvs_agent.peers.ability import Health
 from lvs_agent.peers.yielding import HOLD_DOWN
 from lvs_agent.peers_process import status
-from lvs_agent.vrrp.planned import STANDBY, TAKEOVER
+from lvs_agent.vrrp import acquisition
+from lvs_agent.vrrp.planned import BRIEF, STANDBY, TAKEOVER
 from lvs_agent.vrrp.router import State
 
 from . import faults
-from .checker import DELAY_LOOP, DETECTION_TIME
+from .acquiring import SHORT_TIMES, Cloud
+from .checker import DELAY_LOOP, DETECTION_TIME, POOLS
+from .ledgers import LedgerCluster, unsynced_files
 from .machine import SHARED_MAC, VIP
 from .world import CLIENTS, STEP, BrokenGuaranteeError, Cluster, simulated_sockets
 
@@ -44,7 +50,22 @@ def run_simulated(schedule) -> Run:
     options = {
         word: getattr(schedule, word) for word in ("shared", "preempt", "pings", "advert_int", "linked", "services")
     }
-    world = Cluster(schedule.seed, schedule.directors, **options)
+    if schedule.feature == "acquire":
+        with mock.patch.multiple(acquisition, **SHORT_TIMES):
+            state = _run_faults(Cloud(schedule.seed, schedule.directors, **options), schedule)
+        _check_provider(state.world)
+    elif schedule.feature == "ledger":
+        with tempfile.TemporaryDirectory() as folder, unsynced_files():
+            state = _run_faults(LedgerCluster(schedule.seed, schedule.directors, Path(folder), **options), schedule)
+        _check_ledgers(state.world)
+    else:
+        world = Cluster(schedule.seed, schedule.directors, **options)
+        world.floor = schedule.feature == "floor"
+        state = _run_faults(world, schedule)
+    return state
+
+
+def _run_faults(world, schedule) -> Run:
     state, active = Run(world), set()
 
     def begin(fault):
@@ -127,13 +148,15 @@ def _check_service(state):
     if elapsed >= YIELD_BOUND:
         _check_ability(world)
         _check_standby(world)
+        _check_floor(world)
 
 
 def _check_holders(world):
-    """One director has the address, and each master its route. A planned takeover has two holders for a moment."""
+    """One director has the address, and each master its route. A planned switch has two holders for a moment."""
     kernels = {name: each.kernel for name, each in world.machines.items() if world.is_reachable(name)}
     holders = [name for name, kernel in kernels.items() if kernel.has_address]
     settled = [name for name in holders if world.now >= (world.routers[name].settle_at or 0.0)]
+    settled = [name for name in settled if world.routers[name].farewells != BRIEF]
     _require(world.shared or (holders and len(settled) <= 1), f"holders: {holders} at {world.now:.1f}")
     for name, kernel in kernels.items():
         is_master = world.routers[name].state is State.MASTER
@@ -152,12 +175,25 @@ def _check_ability(world):
 
 
 def _check_standby(world):
-    """A director in standby is not master while a backup could preempt it."""
+    """A director in standby is not master while a backup has a higher priority, also with nopreempt."""
     routers = {name: world.routers[name] for name in world.machines if world.is_reachable(name)}
     able = [name for name, router in routers.items() if router.state is State.BACKUP and router.priority > STANDBY]
     for name, router in routers.items():
-        if world.preempt and able and world.standbys[name] and not world.machines[name].parent.stopped:
+        if able and world.standbys[name] and not world.machines[name].parent.stopped:
             _require(router.state is not State.MASTER, f"standby: {name} is master at {world.now:.1f}")
+
+
+def _check_floor(world):
+    """Without the link too, a master that reaches no server of its tracked service yields to a backup that does."""
+    machines = [each for name, each in world.machines.items() if world.is_reachable(name)]
+    if not world.floor or any(each.parent.stopped or each.router.planned == TAKEOVER for each in machines):
+        return
+    back_end = world.back_end
+    able = any(80 in back_end.list_served(each.name) and each.router.priority > STANDBY for each in machines)
+    for each in machines:
+        is_cut = all(back_end.is_cut(each.name, server) for server in POOLS[80])
+        is_wrong = able and is_cut and each.router.state is State.MASTER
+        _require(not is_wrong, f"floor: {each.name} is master at {world.now:.1f}")
 
 
 def _check_comparison(world):
@@ -200,6 +236,22 @@ def _check_status(world):
             shown = shown or machine.last_resort.list_problems() or list(machine.peers.comparison.list_problems())
             silent = any(director["trouble"] for director in report["directors"].values())
             _require(shown or silent, f"status: {name} accepts nobody and is clean at {world.now:.1f}")
+
+
+def _check_provider(world):
+    """In the end the provider sends to the master, and no director reports a problem."""
+    masters = [name for name, router in world.routers.items() if router.state is State.MASTER]
+    _require(masters == [world.target], f"provider: it sends to {world.target}, not to {masters}")
+    codes = [problem.code for each in world.machines.values() for problem in each.acquisitions.list_problems()]
+    _require(not codes, f"provider: {codes} remain")
+
+
+def _check_ledgers(world):
+    """In the end all have the same drains and weights. A last command wins if its director knew the earlier ones."""
+    first, *others = world.read_settings().values()
+    _require(all(other == first for other in others), f"ledger: {world.read_settings()}")
+    for key, (setting, knew_all) in {key: rest for key, *rest in world.commands}.items():
+        _require(first.get(key) == setting or not knew_all, f"ledger: {key} is {first.get(key)}, not {setting}")
 
 
 def _check_convergence(world):

@@ -108,7 +108,8 @@ class LedgerMachine(Machine):
 class LedgerCluster(Cluster):
     def __init__(self, seed, count, folder, **options):
         super().__init__(seed, count, **options)
-        self.folder = folder
+        self.folder, self.commands = folder, []
+        """The operator's commands in order: the key, the setting, and whether that director knew all earlier ones."""
 
     def boot(self, name):
         self.machines[name] = machine = LedgerMachine(self, name)

@@ -15,6 +15,7 @@ from types import SimpleNamespace
 from lvs_agent.ipc import messages
 from lvs_agent.link.state import Address
 from lvs_agent.parent import watchdog
+from lvs_agent.peers.ability import Health
 from lvs_agent.peers.partition_guard import PartitionGuard
 from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import nodes_io, wire
@@ -36,7 +37,7 @@ from lvs_agent.vrrp_process.refresh import Refresh
 from lvs_agent.vrrp_process.returning import Returning
 from lvs_agent.vrrp_process.shared_addresses import SharedAddresses
 
-from .checker import Checker
+from .checker import TRACKED_SERVICE, Checker
 from .network import Line, Process
 
 VIP, SHARED_MAC, KEY = "192.0.2.80", "shared", b"key"
@@ -271,6 +272,7 @@ class Machine:
         self.mastership.explain_unfit = lambda name: self.last_resort.decision.unfit.get(name, "")
         self.last_resort.report("checker", self._impairment)
         self.last_resort.follow(self.decision)
+        self._track_quorum()
         if not world.shared:
             Refresh(self.vrrp, routers, self, lambda _router: world.announce(self.name, self.name))
         self.shared = SharedAddresses(self.vrrp, routers, self.lines[0], self.kernel)
@@ -295,6 +297,10 @@ class Machine:
             self.world.give(self.name, PriorityChanged(self._find_priority()))
         if not self.last_resort.yields(self.name) and self.router.state is State.BACKUP:
             self.returning.hold(self.name)
+
+    def _track_quorum(self):
+        fails_open = self.world.floor and self._health.get(TRACKED_SERVICE) is Health.DOWN
+        self.last_resort.set_failing_open({self.name: "floor"} if fails_open else {})
 
     def set_ipvs(self, *, present):
         """The checker finds it out, and the parent tells the other processes."""
@@ -403,6 +409,8 @@ class Machine:
             peers.loop.soon(lambda: peers.comparison.on_examined(message))
         elif kind is messages.ServiceHealth:
             self._health = message.services
+            if self.world.floor:
+                self.vrrp.soon(self._track_quorum)
             peers.loop.soon(lambda: peers.comparison.on_health(message.services))
         elif kind is messages.Yielding:
             self.decision = message

@@ -40,12 +40,40 @@ class Schedule:
     linked: bool = True
     services: bool = False
     """Whether the directors check real servers, and compare the results."""
+    feature: str = ""
+    """What they have besides: floor (with quorum_of), acquire, or ledger (drains and weights)."""
 
 
 def draw(seed: int, *, services: bool = False) -> Schedule:
-    """Every third seed has faults of the back end too; with `services`, every seed."""
+    """Every third seed has faults of the back end too; with `services`, every seed. Most of those have a feature."""
     schedule = _draw_directors(seed)
-    return _add_back_end(schedule) if services or seed % 3 == 2 else schedule
+    if not services and seed % 3 != 2:
+        return schedule
+    schedule = _add_back_end(schedule)
+    feature = random.Random(f"feature {seed}").choice(("", "", "floor", "acquire", "ledger"))
+    if feature == "acquire":
+        return add_acquire(schedule)
+    if feature == "ledger":
+        return _add_commands(schedule) if schedule.linked else schedule
+    return replace(schedule, feature=feature)
+
+
+def add_acquire(schedule: Schedule) -> Schedule:
+    """Return the schedule with `acquire` in place of active_active, and with an API that refuses some directors."""
+    rng = random.Random(f"acquire {schedule.seed}")
+    drawn = [fault for fault in schedule.faults if faults.BY_NAME[fault.kind] not in faults.SHARES]
+    for name in rng.sample(["d1", "d2"], rng.randint(1, 2)):
+        drawn.append(Fault(round(rng.uniform(0, 10), 2), round(rng.uniform(5, 15), 2), "refused_calls", name))
+    return replace(schedule, faults=tuple(sorted(drawn)), shared=False, keeps_connections=False, feature="acquire")
+
+
+def _add_commands(schedule: Schedule) -> Schedule:
+    rng, drawn = random.Random(f"ledger {schedule.seed}"), list(schedule.faults)
+    for _command in range(rng.randint(2, 5)):
+        names = rng.sample([f"d{number}" for number in range(1, schedule.directors + 1)], 2)
+        at, duration = round(rng.uniform(0, 25), 2), round(rng.uniform(0, 10), 2)
+        drawn.append(Fault(at, duration, rng.choice(faults.LEDGER).__name__, *names))
+    return replace(schedule, faults=tuple(sorted(drawn)), feature="ledger")
 
 
 def _add_back_end(schedule: Schedule) -> Schedule:

@@ -57,6 +57,10 @@ def simulated_sockets(*, fast=True):
 class Cluster(World):
     """Directors d1, d2, ... with falling priorities, all off."""
 
+    machine_type = Machine
+    floor = False
+    """Whether the instance tracks the quorum of the service on port 80, which has a floor."""
+
     def __init__(
         self, seed, count, *, shared=False, preempt=True, pings=False, advert_int=1.0, linked=True, services=False
     ):
@@ -86,7 +90,7 @@ class Cluster(World):
         """Directors and the connections that they lack after a partition that was too short to be noticed."""
 
     def boot(self, name):
-        self.machines[name] = machine = Machine(self, name)
+        self.machines[name] = machine = self.machine_type(self, name)
         machine.start_peers()
         machine.start_vrrp()
 

@@ -116,3 +116,9 @@ def test_the_health_of_a_newer_agent_is_unknown():
 def test_a_malformed_message_is_refused(fields):
     with pytest.raises(ValueError, match=r"data\["):
         wire.decode(json.dumps(fields).encode())
+
+
+def test_a_standby_comes_back():
+    roles = {"0123456789": Role.READY, "123456789a": Role.STANDBY | Role.SERVING, "23456789ab": Role.DEGRADED}
+    message = wire.Report(PeerState(), ability=Ability({}, roles))
+    assert wire.decode(wire.encode(message)) == message

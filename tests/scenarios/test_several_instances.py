@@ -1,0 +1,117 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which instances a standby and a quorum by `floor` apply to, through reloads and new processes."""
+
+from __future__ import annotations
+
+import math
+from unittest import mock
+
+import pytest
+
+from lvs_agent.ipc import messages
+from lvs_agent.vrrp_process import routers
+
+from .cloud import Cloud, Router, write_instance
+from .pools.director import simulated_host
+
+GROUP = "vrrp_sync_group G {\ngroup {\nV\nW\n}\n}\n"
+CHECK = "@lvs_agent vrrp_track_check pool {\n@lvs_agent quorum_of 192.0.2.80 80\n@lvs_agent }\n"
+CHECK += "virtual_server 192.0.2.80 80 {\nlvs_method DR\nprotocol TCP\nreal_server 192.0.2.11 80 {\n}\n}\n"
+TRACK = "@lvs_agent track_check {\n@lvs_agent pool\n@lvs_agent }"
+
+
+@pytest.fixture(autouse=True)
+def _simulate():
+    with simulated_host(), mock.patch.object(routers, "VirtualRouter", Router):
+        yield
+
+
+def write_two(priority, lines=""):
+    return write_instance(priority, lines) + write_instance(priority, "", "W", 81)
+
+
+def report_quorum(director, *, by_floor):
+    failing_open = frozenset(["pool"] if by_floor else [])
+    director.vrrp.tracking.on_checks(messages.TrackedChecks({"pool": True}, {}, failing_open=failing_open))
+
+
+@pytest.mark.parametrize(("group", "priorities"), [("", [1, 200]), (GROUP, [1, 1])], ids=["alone", "group"])
+def test_a_quorum_by_floor_moves_only_the_instances_that_track_it(group, priorities):
+    cloud = Cloud(CHECK + group + write_two(200, TRACK), group + write_two(100))
+    d1, d2 = cloud.directors
+    report_quorum(d1, by_floor=False)
+    cloud.run(10)
+    report_quorum(d1, by_floor=True)
+    assert (cloud.run(5), d1.list_priorities(), len(d2.addresses)) == (["d2"], priorities, priorities.count(1))
+    d1.reload(CHECK + group + write_two(200))
+    assert (cloud.run(5), d1.list_priorities(), d1.vrrp.last_resort.list_problems()) == (["d1"], [200, 200], [])
+
+
+@pytest.mark.parametrize(
+    ("names", "group", "priorities"), [([], "", [1, 1]), (["V"], "", [1, 200]), (["V"], GROUP, [1, 1])]
+)
+def test_an_instance_that_a_reload_adds_joins_the_standby(names, group, priorities):
+    cloud = Cloud(write_instance(200, ""), write_instance(100, ""))
+    d1, d2 = cloud.directors
+    cloud.run(10)
+    d1.vrrp.mastership.ask(1, "standby", names, 60)
+    cloud.run(5)
+    d2.reload(group + write_two(100))
+    d1.reload(group + write_two(200))
+    assert (cloud.run(20), d1.list_priorities(), len(d2.addresses)) == (["d2"], priorities, priorities.count(1))
+    assert (cloud.run(45), d1.list_priorities()) == (["d1"], [200, 200])
+
+
+@pytest.mark.parametrize(("last", "priorities"), [("standby", [1, 1]), ("end", [200, 200])])
+def test_an_instance_that_a_restart_adds_joins_the_standby(last, priorities):
+    cloud = Cloud(write_instance(200, ""), write_two(100))
+    d1, _d2 = cloud.directors
+    cloud.run(10)
+    for kind in ("standby", last):
+        d1.ask(kind, math.inf)
+        cloud.run(5)
+    d1.text = write_two(200)
+    d1.start()
+    cloud.run(10)
+    assert d1.list_priorities() == priorities
+
+
+def test_a_new_process_keeps_the_standby_of_a_group_that_serves_as_the_last():
+    cloud = Cloud(GROUP + write_two(200), GROUP + write_two(100))
+    d1, d2 = cloud.directors
+    cloud.run(10)
+    d1.ask("standby")
+    cloud.run(5)
+    d2.cut_power()
+    cloud.run(10)
+    d1.start()
+    assert (cloud.run(8), d1.list_priorities()) == (["d1"], [1, 1])
+
+
+@pytest.mark.parametrize("version", ["", "version 3"])
+def test_two_directors_in_standby_do_not_pass_the_vip_back_and_forth(version):
+    cloud = Cloud(*(write_instance(each, f"nopreempt\n{version}") for each in (200, 100)))
+    d1, d2 = cloud.directors
+    cloud.run(10)
+    d1.ask("standby")
+    cloud.run(5)
+    d2.cut_power()
+    cloud.run(10)
+    d2.start()
+    d2.ask("standby")
+    assert (cloud.run(100), len(cloud.takeovers)) == (["d1"], 3)
+    d2.ask("end")
+    assert cloud.run(11) == ["d2"]
+
+
+@pytest.mark.parametrize("lines", ["", "nopreempt"])
+def test_a_quorum_by_floor_on_all_directors_moves_nothing_until_the_master_is_impaired(lines):
+    cloud = Cloud(*(CHECK + write_instance(each, f"{TRACK}\n{lines}") for each in (200, 100)))
+    for by_floor in (False, True):
+        for director in cloud.directors:
+            report_quorum(director, by_floor=by_floor)
+        cloud.run(30)
+    assert (cloud.run(30), len(cloud.takeovers)) == (["d1"], 1)
+    cloud.directors[0].vrrp.last_resort.report("checker", "no ip_vs")
+    assert cloud.run(4) == ["d2"]
