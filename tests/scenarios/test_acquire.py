@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`acquire` and `verify` in virtual time: what the provider does with the VIP, who has it, and what `status` says."""
+"""`acquire` and `verify` in virtual time: what the provider does with the VIP, who has it, and what `status` says.
+
+Long because each fault of the API meets each event of a director.
+"""
 
 from __future__ import annotations
 
