@@ -215,7 +215,10 @@ def _backup_stand_by(router: Router, _event: StandBy, _now: float) -> Step:
 
 def _master_timer(router: Router, _event: TimerExpired, now: float) -> Step:
     if router.farewells is not None:
-        return planned.yielding_timer(router, now)
+        router, announced = _announce(router, now)  # an offer leaves some of their timers running
+        has_successor = router.let_go_at is not None
+        router, yielded = planned.yielding_timer(router, now)
+        return router, yielded if has_successor else (*announced, *yielded)
     settings = router.settings
     effects: list[Effect] = []
     if router.deadline is not None and now >= router.deadline:

@@ -134,8 +134,11 @@ def may_offer_briefly(router: Router) -> bool:
 
 def _yield(router: Router, now: float) -> Step:
     deadline = now + GRACE_INTERVALS * router.settings.advert_int
-    quiet = replace(router, garp_master_at=None, garp_refresh_at=None, garp_lower_prio_at=None, settle_at=None)
-    return replace(quiet, farewells=1, deadline=deadline), (SendAdvert(0),)
+    return replace(_stop_announcing(router), farewells=1, deadline=deadline), (SendAdvert(0),)
+
+
+def _stop_announcing(router: Router) -> Router:
+    return replace(router, garp_master_at=None, garp_refresh_at=None, garp_lower_prio_at=None, settle_at=None)
 
 
 def longest_standby(router: Router) -> float:
@@ -149,7 +152,7 @@ def yielding_advert(router: Router, event: AdvertReceived, now: float) -> Router
         return router
     if router.farewells == BRIEF and event.priority == STANDBY:
         return router
-    return replace(router, let_go_at=now + LINGER_TIME, deadline=None)
+    return replace(_stop_announcing(router), let_go_at=now + LINGER_TIME, deadline=None)
 
 
 def yielding_timer(router: Router, now: float) -> Step:

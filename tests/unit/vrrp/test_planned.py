@@ -181,3 +181,11 @@ def test_a_standby_during_a_hand_back_lasts() -> None:
         router, _ = steps(router, AdvertReceived(90, 1.0, LOW), now=T + second)
         router, _ = steps(router, TimerExpired(), now=T + second + 0.9)
         assert router.state is State.BACKUP
+
+
+@pytest.mark.parametrize("is_brief", [False, True])
+def test_an_announcement_that_is_due_during_an_offer_does_not_stay_due(is_brief):
+    router = replace(master(), garp_master_at=T + 0.1, garp_extra_at=T + 0.1)
+    router = replace(router, settings=replace(V2, garp_extra=10.0))
+    router = machine.step(router, PlannedStandBy(is_brief=is_brief), T)[0]
+    assert wake_at(machine.step(router, TimerExpired(), T + 0.1)[0]) > T + 0.1
