@@ -85,7 +85,14 @@ import os
 import sys
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias, commands, install_io, layout, systemd_io
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import (
+    alias,
+    commands,
+    install_io,
+    layout,
+    systemd_io,
+    unpack_io,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import has_systemd, write_file
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
@@ -114,7 +121,7 @@ def install(module: AnsibleModule) -> None:
     if previous != digest:
         if not archive:
             module.exit_json(changed=False, wants_archive=True, **results)
-        install_io.unpack(archive, digest)
+        unpack_io.unpack(archive, digest)
         install_io.switch(digest)
         install_io.prune(digest, previous)
     for path, text in files.items():
@@ -128,7 +135,7 @@ def install(module: AnsibleModule) -> None:
 def unpack(module: AnsibleModule) -> None:
     """Put the version next to the others."""
     if not module.check_mode:
-        install_io.unpack(module.params["_archive"], module.params["_digest"])
+        unpack_io.unpack(module.params["_archive"], module.params["_digest"])
     module.exit_json(changed=True, version=module.params["_digest"])
 
 

@@ -13,7 +13,7 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout, unpack_io
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io, look_ahead_io, look_io, probe_io
 from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import RESULT, STARTED
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
@@ -51,8 +51,8 @@ def installed(tmp_path_factory):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(layout, "TOP", str(top))
         patch.setattr(layout, "SYSTEM_PYTHON", os.path.realpath(sys.executable))
-        patch.setattr(install_io, "_sync_file_system", lambda _folder: None)
-        install_io.unpack(str(top / "archive"), built.digest)
+        patch.setattr(unpack_io, "_sync_file_system", lambda _folder: None)
+        unpack_io.unpack(str(top / "archive"), built.digest)
         folder = top / built.digest
         (folder / archive.LANGUAGE / "steps/echo_io.py").write_text(ECHO)
         (folder / archive.LANGUAGE / "steps/crash_io.py").write_text("def run(task):\n    raise KeyError('why')\n")

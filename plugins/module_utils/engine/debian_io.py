@@ -18,7 +18,7 @@ import subprocess
 import sys
 
 from ..paths import CONTROL_SOCKET
-from . import install_io, layout, systemd_io
+from . import install_io, layout, systemd_io, unpack_io
 
 ARCHIVE = "/usr/share/lvs-agent/lvs-agent.zip"
 PROGRAM = "/usr/bin/lvs-agent"
@@ -33,9 +33,9 @@ def activate() -> None:
     previous = os.path.basename(os.path.realpath(f"{layout.PACKAGED_TOP}/current"))
     is_new_python = not install_io.is_compiled(directory)
     if not os.path.isdir(directory):
-        install_io.write_version(archive, directory)
+        unpack_io.write_version(archive, directory)
     elif is_new_python:
-        install_io.compile_files(directory, directory)
+        unpack_io.compile_files(directory, directory)
     install_io.link_current(layout.PACKAGED_TOP, digest)
     for path, version in _find_running_versions().items():
         if version != digest or is_new_python:

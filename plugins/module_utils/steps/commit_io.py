@@ -181,7 +181,9 @@ def read_change(options: Values, request: ApplyRequest, director: DirectorState)
     if request_io.digest_of(wanted) != target.digest:
         raise state_io.ChangeError("the configuration to go back to was changed meanwhile; run it again")
     if request.archive:
-        package.unpack(request.archive, target.version)
+        from ..engine import unpack_io  # noqa: PLC0415 - most changes keep the version
+
+        unpack_io.unpack(request.archive, target.version)
     return replace(request_io.make_change(options, director, wanted, target.digest), token=request.token)
 
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from ..change import install_io, state_io
 from ..change.messages import PreviewRequest, Target
-from . import commit_io, look_io
+from . import look_io
 from .task import Task
 
 if TYPE_CHECKING:
@@ -31,6 +31,8 @@ def run(task: Task) -> Values:
         return result
     if "file" not in result["differs"] or set(result["differs"]) - {"file", "revision", "service"}:
         return result
+    from . import commit_io  # noqa: PLC0415 - it imports the language, which a play without changes does not need
+
     commit_options = {
         **{name: option.get("default") for name, option in commit_io.OPTIONS.items()},
         **{name: options[name] for name in ("path", "engine")},

@@ -8,8 +8,6 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from ..client_probe import director_io as client_probe
-from ..client_probe.rounds_io import Patience
 from ..health import director_io, host_io, server_io
 from ..paths import CONFIG_FILE
 from ..service_key import ServiceKey
@@ -60,6 +58,9 @@ def send_requests(params: dict[str, Any], report: Report) -> list[Measurement]:
     host, director, targets = params["host"], report["director"], params["targets"]
     if director is None:
         return []
+    from ..client_probe import director_io as client_probe  # noqa: PLC0415 - a fifth of this step's time
+    from ..client_probe.rounds_io import Patience  # noqa: PLC0415
+
     name, cluster = next(row for row in params["expected"].items() if host in row[1]["directors"])
     if params["requests"] == "running" and director["digest"] != cluster.get("digests", {}).get(host):
         targets = client_probe.select_running(name, targets, director["running"], director["configured"])

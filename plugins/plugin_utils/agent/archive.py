@@ -51,8 +51,21 @@ SHARED_FOLDERS = (
     "problems",
 )
 """The parts of module_utils that the agent uses, or the steps that a play runs on a director."""
-_UNUSED = ("fixtures/", "tests/", "io/")
-"""Parts of the libraries that are left out: files for pytest, and jeepney's own event loops."""
+_UNUSED = {
+    "jeepney": ("tests/", "io/", "bindgen"),
+    "pyroute2": (
+        "fixtures/",
+        "bsd/",
+        "decoder/",
+        "dhcp/",
+        "nftables/",
+        "wirouting/",
+        "iproute/darwin",
+        "iproute/windows",
+    ),
+    "dns": ("dnssecalgs/", "dnssec.py", "win32util"),
+}
+"""The beginnings of the paths that are left out of a library, because each director would have to compile them."""
 _DATE = (1980, 1, 1, 0, 0, 0)
 _MAIN = b"""\
 import os
@@ -129,7 +142,7 @@ def _library(wheel: pathlib.Path) -> dict[str, bytes]:
     with zipfile.ZipFile(wheel) as opened:
         for name in opened.namelist():
             folder, _slash, rest = name.partition("/")
-            if folder == package and name.endswith(".py") and not rest.startswith(_UNUSED):
+            if folder == package and name.endswith(".py") and not rest.startswith(_UNUSED.get(package, ())):
                 files[name] = opened.read(name)
             elif rest.rpartition("/")[2].startswith(("LICENSE", "COPYING")):
                 files[f"{package}/{rest.rpartition('/')[2]}"] = opened.read(name)

@@ -13,7 +13,7 @@ import sys
 import zipfile
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout, unpack_io
 
 
 @pytest.mark.parametrize(
@@ -106,7 +106,7 @@ def test_a_version_is_for_everyone_to_read_whatever_the_umask(tmp_path, monkeypa
     (tmp_path / "a.gz").write_bytes(gzip.compress((tmp_path / "a.zip").read_bytes()))
     before = os.umask(0o027)
     try:
-        install_io.unpack(str(tmp_path / "a.gz"), digest)
+        unpack_io.unpack(str(tmp_path / "a.gz"), digest)
         install_io.switch(digest)
     finally:
         os.umask(before)

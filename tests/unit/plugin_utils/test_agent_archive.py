@@ -67,6 +67,23 @@ def test_it_runs_without_site_packages(archive, tmp_path):
     assert (done.returncode, done.stdout.split()[:1]) == (0, ["lvs-agent"]), done.stderr
 
 
+IMPORT_ALL = """
+import importlib, sys, zipfile
+sys.path.insert(0, sys.argv[1])
+for name in zipfile.ZipFile(sys.argv[1]).namelist():
+    if name.startswith(("lvs_agent/", "dns/rdtypes/", "dns/update")) and name.endswith(".py") and "yaml" not in name:
+        importlib.import_module(name[:-3].replace("/", ".").removesuffix(".__init__"))
+"""
+
+
+def test_nothing_that_the_agent_imports_is_left_out_of_a_library(archive, tmp_path):
+    """dnspython imports the module for a record's type, or for an update, only when a response has one."""
+    (tmp_path / "lvs-agent.zip").write_bytes(archive.data)
+    words = [sys.executable, "-ISBc", IMPORT_ALL, str(tmp_path / "lvs-agent.zip")]
+    done = subprocess.run(words, capture_output=True, text=True, check=False, env={}, cwd="/")
+    assert done.returncode == 0, done.stderr
+
+
 @pytest.mark.parametrize("part", ["lvs_agent", *agent_archive.WHEELS])
 def test_a_collection_that_is_not_whole_is_said(copy, part):
     shutil.rmtree(copy / "agent" / part) if part == "lvs_agent" else (copy / "agent" / part).unlink()
