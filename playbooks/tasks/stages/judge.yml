@@ -1,5 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Examine the hosts
+  ansible.builtin.import_tasks: examine.yml
+
 - name: Compare the services before and after the change
   lvs.cluster.cluster_verdict:
     step: change
@@ -10,3 +13,4 @@
     ignore: "{{ health_ignored }}"
     partial: true
   register: health_compared
+  run_once: true

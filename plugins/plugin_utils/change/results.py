@@ -8,7 +8,7 @@
 | lvs_changes_directors, lvs_changes_servers | the first play | whether the tags allow that |
 | site_check | the check | the cluster configurations |
 | health_first, health_preflight | the preflight | the host's report, and the decision on all reports |
-| health_probed | the stage `examine` | a later report |
+| health_probed | the stages `judge` and `examine` | a later report |
 | director_inspection | the inspection | where a director stands |
 | lvs_outcomes | each later stage | the outcomes so far |
 | health_compared | the stage `judge` | the regressions |

@@ -229,10 +229,6 @@ def _is_judged(change: Change) -> bool:
     return bool(list_changed(change))
 
 
-def _plan_judgement(change: Change) -> Requests:
-    return _plan_for_first(change) if _is_judged(change) else {}
-
-
 def _plan_user_questions(change: Change) -> Requests:
     hosts: dict[str, list[Membership]] = {}
     for host, plan in removal.plan_removals(change).items():
@@ -296,8 +292,8 @@ class Row(NamedTuple):
     is_last: bool = False
 
 
-def _examine(is_needed: Callable[[Change], bool]) -> list[Row]:
-    """The stages that renew the hosts' reports. A rollback first reads from the directors what to expect."""
+def _examine(stage: Stage, tasks: str, is_needed: Callable[[Change], bool]) -> list[Row]:
+    """A stage that renews the hosts' reports. A rollback first reads from the directors what to expect."""
 
     def plan_description(change: Change) -> Requests:
         return _plan_for_first(change) if change.kind is Kind.ROLLBACK and is_needed(change) else {}
@@ -305,7 +301,7 @@ def _examine(is_needed: Callable[[Change], bool]) -> list[Row]:
     def plan_examination(change: Change) -> Requests:
         return _examine_all(change) if is_needed(change) else {}
 
-    return [Row(Stage.DESCRIBE, "describe", plan_description), Row(Stage.EXAMINE, "examine", plan_examination)]
+    return [Row(Stage.DESCRIBE, "describe", plan_description), Row(stage, tasks, plan_examination)]
 
 
 # A stage that settles directors stands twice: held directors and the others are settled one after the other.
@@ -322,8 +318,7 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
     Play.TURNS: (Row(Stage.TURN, "turn", _plan_turns, is_last=True),),
     Play.JUDGE: (
         *[Row(Stage.SETTLE, "settle", _settle(progress.list_unsettled))] * 2,
-        *_examine(_is_judged),
-        Row(Stage.JUDGE, "judge", _plan_judgement),
+        *_examine(Stage.JUDGE, "judge", _is_judged),
         Row(Stage.REREAD, "settle", _settle(progress.list_regressed)),
     ),
     Play.REVERTS: (Row(Stage.REVERT, "restore", _plan_reverts, is_last=True),),
@@ -331,7 +326,7 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         *[Row(Stage.SETTLE_REVERTS, "settle", _settle(progress.list_unsettled_after_reverts))] * 2,
         Row(Stage.ASK_USERS, "ask_directors", _plan_user_questions),
         Row(Stage.REMOVE, "real_server", _plan_removal),
-        *_examine(_has_outdated_reports),
+        *_examine(Stage.EXAMINE, "examine", _has_outdated_reports),
         Row(Stage.VERDICT, "verdict", _plan_verdict, is_last=True),
         Row(Stage.REPORT, "report", _plan_for_first, is_last=True),
     ),
