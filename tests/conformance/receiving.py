@@ -84,7 +84,7 @@ def untouched_active(stage: Stage, frame: bytes, repeat: int = 7) -> str:
     if longest >= 1.6 * interval + SLACK / 2:
         stage.settle()
         announced = announced or len(stage.announcements(start))
-    expect(not announced, f"taken in: Active, it stepped down and announced its addresses anew ({announced} frames)")
+    expect(not announced, f"accepted: it stepped down and announced anew ({announced} frames)")
     return STARVED.format(longest) if longest >= 1.6 * interval + SLACK / 2 else ""
 
 
