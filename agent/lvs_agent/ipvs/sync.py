@@ -115,6 +115,11 @@ def find_key(encoded: bytes) -> bytes:
     return encoded[1:2] + encoded[10:14] + encoded[_RECORD.size : _RECORD.size + (32 if encoded[0] else 8)]
 
 
+def read_timeout(encoded: bytes) -> int:
+    """The seconds after which the connection of an encoded record expires."""
+    return int(_CLIENT_FIELDS.unpack_from(encoded)[3])
+
+
 def datagrams(syncid: int, records: Iterable[Record], maxlen: int) -> Iterator[bytes]:
     """Encode the records, in order, in as few datagrams of at most ``maxlen`` bytes as possible."""
     return join(syncid, map(record, records), maxlen)

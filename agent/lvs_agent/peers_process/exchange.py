@@ -9,12 +9,13 @@ import logging
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, BinaryIO, Callable, TextIO
 
+from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
 from ..ipvs.sync_interface_io import find_index, is_deaf
 from ..system.namespaces_io import inside
 from . import samples, wire
-from .transfer_io import ConnectionReceiver, ConnectionSender
+from .transfer_io import ConnectionReceiver, ConnectionSender, Receipt
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager
@@ -31,6 +32,9 @@ ROUNDS = 10
 """The most requests to a director while each gives more than FEW new connections."""
 SLOW = 2.0
 """Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
+MIN_COUNTED_SHARE = 0.9
+"""If the kernel counts less than this share of the connections that its daemon has read, it may have refused some. The
+numbers are never equal, because connections begin and end meanwhile."""
 
 
 @dataclass
@@ -39,6 +43,8 @@ class TransferProgress:
 
     datagrams: list[bytes] = field(default_factory=list)
     """Those received since the last complete answer."""
+    receipt: Receipt = field(default_factory=Receipt)
+    """For those datagrams, in the first answer of a return."""
     rounds: int = 0
     connections: int = 0
     lacking: int = 0
@@ -90,7 +96,7 @@ class Exchange:
             self.receiver.close()
             for transfer in self.transfers.values():  # the end of an answer that it was passing on never comes
                 transfer.asking = False
-        self.receiver, self._index = ConnectionReceiver(self._loop, daemon, self.connections), index
+        self.receiver, self._index = ConnectionReceiver(self._loop, daemon, self.connections, self._inside), index
 
     def ask(self, name: str, stream: Stream | None, *, last: bool, whole: bool) -> None:
         """Request the connections that a director has not sent yet, unless a request is under way."""
@@ -112,6 +118,7 @@ class Exchange:
         """The request to a director will not be answered."""
         if name in self.transfers:
             self.transfers[name].asking, self.transfers[name].datagrams = False, []
+            self.transfers[name].receipt = Receipt()
 
     def forget(self, stream: Stream) -> None:
         """An accepted connection has ended."""
@@ -124,15 +131,17 @@ class Exchange:
     def receive(self, name: str, datagram: bytes, *, returning: bool) -> None:
         """Take a part of an answer. Only the kernel of a returning director gets it before the comparison."""
         if self.receiver is not None:
-            self.transfers.setdefault(name, TransferProgress()).datagrams.append(datagram)
+            transfer = self.transfers.setdefault(name, TransferProgress())
+            transfer.datagrams.append(datagram)
             self.receiver.active_at = self._loop.now()
             if returning:
-                self.receiver.take(datagram)
+                self.receiver.take(datagram, None if transfer.rounds else transfer.receipt)
 
     def complete(self, name: str, count: int, *, returning: bool) -> None:
-        """Handle the end of an answer: compare the kernel's table with the connections received."""
+        """Handle the end of an answer: make sure that the kernel has the connections received."""
         transfer, receiver = self.transfers.setdefault(name, TransferProgress()), self.receiver
         datagrams, transfer.datagrams = transfer.datagrams, []
+        receipt, transfer.receipt = transfer.receipt, Receipt()
         transfer.rounds, transfer.connections = transfer.rounds + 1, transfer.connections + count
 
         def compared(lacking: int) -> None:
@@ -146,8 +155,42 @@ class Exchange:
             transfer.asking = False
         elif returning and transfer.last:  # no time to compare: new ones are requested again soon
             receiver.when_in(functools.partial(compared, transfer.lacking))
+        elif count > MAX_QUICK_LINES:
+            receiver.when_in(lambda: self._verify_many(receiver, datagrams, receipt, transfer.asked_at, compared))
         else:
             receiver.when_in(lambda: receiver.compare(iter(datagrams), compared))
+
+    def _verify_many(
+        self,
+        receiver: ConnectionReceiver,
+        datagrams: list[bytes],
+        receipt: Receipt,
+        asked_at: float,
+        done: Callable[[int], None],
+    ) -> None:
+        """As `compare`. A long list takes minutes to read, so it is read only if the daemon may have missed a datagram,
+        or the kernel counts too few connections.
+        """
+
+        def on_counted(lasting: int) -> None:
+            if self._count_connections() >= MIN_COUNTED_SHARE * lasting:
+                done(0)
+            else:
+                receiver.compare(iter(datagrams), done)
+
+        if receipt.count == len(datagrams):
+            receiver.count_lasting(datagrams, self._loop.now() - asked_at, on_counted)
+        else:
+            receiver.compare(iter(datagrams), done)
+
+    def _count_connections(self) -> int:
+        """The connections and templates of all destinations; -1 if the table is out of reach."""
+        try:
+            with self._inside(), Ipvs() as ipvs:
+                services = ipvs.stats()
+        except OSError:
+            return -1
+        return sum(one.active + one.inactive + one.persistent for service in services for one in service.destinations)
 
     def give(self, stream: Stream, syncid: int, *, whole: bool) -> None:
         """Answer a request. whole: miss no connection, which takes twice as long."""

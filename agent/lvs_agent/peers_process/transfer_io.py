@@ -4,23 +4,27 @@
 
 The sender reads its connection table and sends sync datagrams over the link. The receiver passes them to its own
 kernel's backup daemon, by multicast with TTL 0, which never leaves the host. Then it checks its table and repeats
-missing ones.
+missing ones. exchange.py leaves that check out for a long list of which the daemon is known to have read everything.
 """
 
 from __future__ import annotations
 
 import collections
+import contextlib
 import io
 import logging
 import socket
 import struct
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, BinaryIO, Callable, TextIO
 
 from ..ipvs import connections, sync, transfer
 from ..network import SYNC_GROUP, SYNC_PORT
 from . import slices, wire
+from .delivery_io import Delivery
 
 if TYPE_CHECKING:
     from ..ipvs.stats import Daemon
@@ -36,6 +40,8 @@ AT_ONCE = 16
 """Datagrams to pass to the kernel at once; its buffer holds about ninety."""
 SETTLE = 0.02
 """Seconds until the kernel has entered received connections in its table."""
+DELIVERY_TIMEOUT = 0.5
+"""Seconds to wait until the daemon has read the datagrams that were passed at once."""
 TRIES = 3
 """The most attempts for connections that did not arrive."""
 _LINES = 300
@@ -113,13 +119,31 @@ class ConnectionSender:
         slices.work(self._loop, self, steps(), over)
 
 
+@dataclass
+class Receipt:
+    """How many datagrams of an answer the daemon has read. After one that it may have missed, no more are observed."""
+
+    count: int = 0
+    has_failed: bool = False
+
+
 class ConnectionReceiver:
     """Passes the connections of another director to this host's backup daemon."""
 
-    def __init__(self, loop: Loop, daemon: Daemon, table: Callable[[], TextIO]) -> None:
-        """Call this in the daemon's network namespace. table: opens the kernel's connection list. Raises OSError."""
-        self._loop, self._table = loop, table
-        self._waiting: collections.deque[bytes] = collections.deque()
+    def __init__(
+        self,
+        loop: Loop,
+        daemon: Daemon,
+        table: Callable[[], TextIO],
+        inside: Callable[[], contextlib.AbstractContextManager[None]] = contextlib.nullcontext,
+    ) -> None:
+        """Call this in the daemon's network namespace, which `inside` enters. table: opens the kernel's connection
+        list. Raises OSError.
+        """
+        self._loop, self._daemon, self._table, self._inside = loop, daemon, table, inside
+        self._waiting: collections.deque[tuple[bytes, Receipt | None]] = collections.deque()
+        """A datagram stays here until its delivery is decided."""
+        self._delivery: Delivery | None = None
         self._in: list[Callable[[], None]] = []
         self.active_at = float("-inf")
         """When it last worked on connections."""
@@ -127,20 +151,46 @@ class ConnectionReceiver:
         """The number of connections that had to be repeated."""
         self._socket, self._place = _to_ourselves(daemon)
 
-    def take(self, datagram: bytes) -> None:
-        """Queue a datagram from the other director."""
-        self._waiting.append(datagram)
+    def take(self, datagram: bytes, receipt: Receipt | None = None) -> None:
+        """Queue a datagram from the other director. With a receipt, later ones wait until the daemon has read it."""
+        self._waiting.append((datagram, receipt))
         if len(self._waiting) == 1:
             self._loop.wake(self, self._loop.now(), self._pass_on)
 
     def _pass_on(self, now: float) -> None:
         self.active_at = now
-        for _turn in range(min(AT_ONCE, len(self._waiting))):
-            datagram = self._waiting.popleft()
+        burst = list(islice(self._waiting, AT_ONCE))
+        datagrams = [datagram for datagram, _receipt in burst]
+        if any(receipt is not None and not receipt.has_failed for _datagram, receipt in burst):
+            try:
+                with self._inside():
+                    self._delivery = Delivery(*self._place, socket.if_nametoindex(self._daemon.interface), datagrams)
+            except OSError as error:
+                log.debug("the socket of the sync daemon cannot be observed: %s", error)
+        for datagram in datagrams:
             try:
                 self._socket.sendto(datagram, self._place)
             except OSError as error:
                 log.error("the sync daemon of this host cannot be reached: %s", error.strerror)
+        self._await_delivery(len(burst), now + DELIVERY_TIMEOUT, now)
+
+    def _await_delivery(self, count: int, deadline: float, now: float) -> None:
+        """Go on when it is known what has become of the first `count` datagrams."""
+        is_read: bool | None = False
+        if self._delivery is not None:
+            with contextlib.suppress(OSError):
+                is_read = self._delivery.check()
+            if is_read is None and now < deadline:
+                self._loop.wake(self, self._loop.now() + slices.REST, partial(self._await_delivery, count, deadline))
+                return
+            self._delivery.close()
+            self._delivery = None
+        for _turn in range(count):
+            receipt = self._waiting.popleft()[1]
+            if receipt is not None and is_read:
+                receipt.count += 1
+            elif receipt is not None:
+                receipt.has_failed = True
         if self._waiting:
             self._loop.wake(self, now + slices.REST, self._pass_on)
         else:
@@ -159,6 +209,22 @@ class ConnectionReceiver:
         """Stop, and close the socket."""
         self._loop.cancel(self)
         self._socket.close()
+        if self._delivery is not None:
+            self._delivery.close()
+
+    def count_lasting(self, datagrams: Sequence[bytes], seconds: float, done: Callable[[int], None]) -> None:
+        """`done` gets the number of these connections that do not expire within so many seconds."""
+        count = 0
+
+        def steps() -> Iterator[bool]:
+            nonlocal count
+            for datagram in datagrams:
+                with contextlib.suppress(ValueError):  # the kernel drops it too
+                    count += sum(sync.read_timeout(record) > seconds for record in sync.split(datagram)[1])
+                self.active_at = self._loop.now()
+                yield False
+
+        slices.work(self._loop, object(), steps(), lambda: done(count))
 
     def compare(self, datagrams: Iterator[bytes], done: Callable[[int], None], tries: int = TRIES) -> None:
         """Check whether these connections are in the table and repeat missing ones; `done` gets the number missing. The

@@ -191,7 +191,7 @@ class Transfer(Exchange):
         )
         self.receiver.active_at = -math.inf
 
-    def _take(self, datagram):
+    def _take(self, datagram, _receipt):
         self._kernel.connections |= datagram
 
     def _compare(self, datagrams, done):
