@@ -14,7 +14,7 @@ Nothing is imported here that the start does not need to send the table, not eve
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 
 try:  # hashlib takes longer, because it loads OpenSSL; builds for FIPS mode have nothing else
     sha256 = __import__("_sha2" if sys.version_info >= (3, 12) else "_sha256").sha256
@@ -49,7 +49,7 @@ class PreparedTable:
     """
 
     def __init__(
-        self, identity: str, inputs: Mapping[str, str], left: str, report: str, batches: Sequence[bytes]
+        self, identity: str, inputs: Mapping[str, str], left: str, report: str, batches: Iterable[bytes]
     ) -> None:
         self.identity, self.inputs, self.left, self.report, self.batches = identity, inputs, left, report, batches
 
@@ -92,15 +92,11 @@ def unpack(data: bytes) -> PreparedTable:
 
 def prepare(
     document: model.Document, planned: Plan, inputs: Mapping[str, str]
-) -> tuple[Mapping[str, str], str, list[bytes]] | None:
+) -> tuple[Mapping[str, str], str, Iterator[bytes]] | None:
     """(inputs, report, batches) of the prepared table of an accepted configuration; None if its first table depends on
-    more than `inputs`.
+    more than `inputs`. Each batch is encoded when it is read.
     """
     import json  # noqa: PLC0415 - see above
-
-    from ..ipvs.diff import diff, with_hash_weights  # noqa: PLC0415
-    from ..ipvs.netlink_io import batches  # noqa: PLC0415
-    from ..plan.checks import build_table, starting_states  # noqa: PLC0415
 
     if _depends_on_more(document, planned, inputs):
         return None
@@ -109,8 +105,23 @@ def prepare(
     keys = [tuple(vars(key).values()) for service in planned.services.values() for key in service.keys]
     states = {"services": json.dumps(keys), "prepared": "yes"}
     report = json.dumps({"parent": 0, "born": 0, "sha256": "", "children": {"checker": [0, -1, states]}})
-    changes = diff({}, build_table(planned, starting_states(planned)))
-    return all_inputs, report, batches(tuple(with_hash_weights(changes)))
+    return all_inputs, report, _encode(planned)
+
+
+def _encode(planned: Plan) -> Iterator[bytes]:
+    """The batches of the first table. It is computed for one virtual server after the other, as far as they need it."""
+    from dataclasses import replace  # noqa: PLC0415 - see above
+    from itertools import islice  # noqa: PLC0415
+
+    from ..ipvs.diff import diff, with_hash_weights  # noqa: PLC0415
+    from ..ipvs.netlink_io import BATCH_SIZE, batches  # noqa: PLC0415
+    from ..plan.checks import build_table, starting_states  # noqa: PLC0415
+
+    parts = (replace(planned, services={name: service}) for name, service in planned.services.items())
+    tables = (build_table(part, starting_states(part)) for part in parts)
+    changes = with_hash_weights(change for table in tables for change in diff({}, table))
+    while some := tuple(islice(changes, BATCH_SIZE)):
+        yield from batches(some)
 
 
 def _depends_on_more(document: model.Document, planned: Plan, inputs: Mapping[str, str]) -> bool:

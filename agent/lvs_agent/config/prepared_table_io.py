@@ -17,13 +17,14 @@ from ..atomic_io import replace_file
 from ..ipvs.socket_io import IpvsSocket, NoIpvsError
 from ..paths import AGENT_STATE, OTHER_AGENTS, PID_FILE
 from ..system import surroundings_io
-from .prepared_table import FILE, FOLDER, MAX_FILE_SIZE, DamagedTableError, PreparedTable, digest, listing, pack, unpack
+from .prepared_table import FILE, FOLDER, MAX_FILE_SIZE, DamagedTableError, PreparedTable, digest, listing, unpack
 
 TYPE_CHECKING = False
 
 _EXTRA_READ_SIZE = 1 << 16
 """Bytes to read beyond the size of a file, which is 0 in /proc. read() reserves memory for all that it is asked for."""
 STATE = AGENT_STATE
+WRITTEN = "written"
 
 
 def path_of(folder: str) -> str:
@@ -170,9 +171,20 @@ def _read(path: str) -> bytes:
         return file.read(status.st_size)
 
 
-def write(path: str, prepared: PreparedTable) -> None:
-    """Write the table for the next start, if it differs from the one that is there. Raises OSError."""
-    data = pack(prepared)
+def write_input(path: str) -> None:
+    """Write the table on standard input, and print WRITTEN or the reason why not (parent/table_store_io.py)."""
+    data = sys.stdin.buffer.read()
+    unpack(data)  # only a part has come if the parent has ended
+    try:
+        write(path, data)
+    except OSError as error:
+        print(error.strerror)
+    else:
+        print(WRITTEN)
+
+
+def write(path: str, data: bytes) -> None:
+    """Write the packed table for the next start, if it differs from the one that is there. Raises OSError."""
     try:
         if _read(path) == data:
             return

@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
     from ..config.load import Config
+    from ..config.prepared_table import PreparedTable
     from ..loop import Loop
     from ..plan.checks import Service
     from .child import ChildKind
@@ -44,7 +45,7 @@ class Callbacks:
     watch_successors: WatchSuccessors = lambda _loop, _document, _on_released: lambda: None
     """While no VRRP child runs, removes the addresses of a document's virtual routers that another director has taken
     over, and calls back with their names. Returns the function that ends this."""
-    prepare_table: Callable[[Config], None] | None = None
-    """Writes the table of an accepted configuration for the next start. It may take seconds."""
+    prepare_table: Callable[[Config], PreparedTable | None] = lambda _config: None
+    """The table of an accepted configuration for the next start, if it has one."""
     on_reachable: Callable[[], None] = lambda: None
     """Called once, when the process has its name, pid file and control socket."""

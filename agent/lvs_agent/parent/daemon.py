@@ -21,6 +21,7 @@ import time
 from typing import TYPE_CHECKING, Callable
 
 from .. import KEEPALIVED, __version__
+from ..config import prepared_table_io
 from ..config.revision_io import read_revision
 from ..control import events, requests, unix
 from ..control.mastership_requests import RequestsFile, find_standby_path
@@ -43,6 +44,7 @@ from .child import Child, ChildKind, log_bug
 from .handover import Handover
 from .relay import Relay
 from .supervisor import Hooks, Supervisor
+from .table_store_io import TableStore
 from .watchdog import Watchdog
 
 if TYPE_CHECKING:
@@ -59,10 +61,6 @@ EXEC_AGAIN = -1
 """The result of `run` that tells the caller to exec the agent's program again in this process."""
 SOCKET_CHECK_INTERVAL = 2.0
 """Seconds between two checks whether the control socket still exists."""
-PREPARE_AFTER = 1.0
-"""Seconds after a start or reload until the table for the next start is written, so that the children come first."""
-PREPARE_TIMEOUT = 600
-"""Seconds after which the process that writes that table is ended."""
 ERROR_PAUSE = 0.2
 """Seconds to wait after an unhandled exception in the parent, because it may recur at once."""
 
@@ -112,6 +110,11 @@ class Parent:
         self.timetable = settings_io.Timetable(self.loop, self._hang_up)
         self.watchdog = Watchdog(
             self.loop, self.children.values(), lambda: self.settings.advert_int, self._report_ability
+        )
+        self.table_store = TableStore(
+            self.loop,
+            prepared_table_io.path_of(options.state_directory),
+            lambda: None if self.stopping else callbacks.prepare_table(self.config),
         )
         self._table_error, self._impaired = "", ""
         self._restarting = False
@@ -206,7 +209,7 @@ class Parent:
         self.supervisor.apply(self.config.document)
         if http.place is not None:
             import_renderers()
-        self.loop.wake("prepared table", self.loop.now() + PREPARE_AFTER, self._prepare_table)
+        self.table_store.schedule()
         self._report_ready()
 
     def _report_ready(self) -> None:
@@ -270,24 +273,11 @@ class Parent:
         if self.server is not None:
             self.server.close(unlink=False)
         self.exposition.abandon()
+        self.table_store.abandon()
         for child in self.children.values():
             if child.channel is not None:
                 child.channel.abandon()
         self.loop.close()
-
-    def _prepare_table(self, _now: float) -> None:
-        """Write the table for the next start, in a process of its own: it takes time and memory with many servers."""
-        if self._callbacks.prepare_table is None or self.stopping or os.fork():
-            return
-        try:
-            self._after_fork()
-            os.nice(19)
-            signal.alarm(PREPARE_TIMEOUT)
-            self._callbacks.prepare_table(self.config)
-        except Exception as error:  # noqa: BLE001 - the next start does without
-            log_bug("parent", error)
-        finally:
-            os._exit(0)
 
     # -- signals ---------------------------------------------------------------
 

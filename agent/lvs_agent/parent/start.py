@@ -217,28 +217,27 @@ def _callbacks(daemon_options: Options, planner: _Planner) -> Callbacks:
     )
 
 
-def _preparing(identity: str, daemon_options: Options, planner: _Planner) -> Callable[[Config], None]:
-    """The function that writes the table of an accepted configuration for the next start."""
+def _preparing(
+    identity: str, daemon_options: Options, planner: _Planner
+) -> Callable[[Config], prepared_table.PreparedTable | None]:
+    """The function that gives the table of an accepted configuration for the next start."""
 
-    def prepare(config: Config) -> None:
-        planned = (
-            planner(config.document) if daemon_options.checkers else None
-        )  # the last plan may be that of a refused file
-        if planned is None:
-            return
+    def prepare(config: Config) -> prepared_table.PreparedTable | None:
+        document = config.document
+        if not daemon_options.checkers or not document.virtual_servers:
+            return None
+        from ..plan import checks as plan_checks  # noqa: PLC0415 - only virtual servers need it
+
+        # the last plan may be that of a refused file
+        planned = plan_checks.plan(document, checker_notices.default_user(document), planner.last)
         journals = (daemon_options.journal, find_weights_journal(daemon_options.journal))
         inputs = {**config.inputs, **{f"{prepared_table.IDLE}{journal}": "" for journal in journals}}
-        prepared = prepared_table.prepare(config.document, planned, inputs)
-        path, left = (
-            prepared_table_io.path_of(daemon_options.state_directory),
-            handover_file.path_of(daemon_options.socket_path),
-        )
-        if prepared is not None:
-            all_inputs, report, batches = prepared
-            try:
-                prepared_table_io.write(path, prepared_table.PreparedTable(identity, all_inputs, left, report, batches))
-            except OSError as error:
-                log.warning("%s cannot be written: %s; the next start sets the table later", path, error.strerror)
+        prepared = prepared_table.prepare(document, planned, inputs)
+        if prepared is None:
+            return None
+        all_inputs, report, batches = prepared
+        left = handover_file.path_of(daemon_options.socket_path)
+        return prepared_table.PreparedTable(identity, all_inputs, left, report, batches)
 
     return prepare
 

@@ -81,7 +81,9 @@ def accept(path) -> None:
     config = load.load(str(path / "keepalived.conf"), planner=planner)
     assert not config.errors, config.rendered
     chosen = start._daemon_options(run_options.parse(words(path)[1:]), frozenset())
-    start._preparing(prepared_table_io.identity(words(path), os.getcwd()), chosen, planner)(config)
+    table = start._preparing(prepared_table_io.identity(words(path), os.getcwd()), chosen, planner)(config)
+    if table is not None:
+        prepared_table_io.write(prepared_table_io.path_of(chosen.state_directory), prepared_table.pack(table))
 
 
 def test_the_same_start_sends_the_table(place):
