@@ -125,6 +125,7 @@ class Loop:
         self._stall_ended = 0.0
         self._run_started = 0.0
         self.now = time.monotonic
+        self._origin = self.now()
         self._epoll = select.epoll()
         self._ready: dict[int, Ready] = {}
         self._forgotten: set[int] = set()
@@ -145,6 +146,15 @@ class Loop:
         self._handlers: dict[int, Callable[[], None]] = {}
         self._signals: tuple[socket.socket, socket.socket] | None = None
         self._epoll.register(self._timer, select.EPOLLIN)
+
+    def next_round(self, interval: float) -> float:
+        """The next deadline for periodic work, at most `interval` seconds from now. All work with this interval gets
+        the same one, and so shares a wake-up. Other processes get another.
+        """
+        rounds = (self.now() - self._origin) // interval + 1
+        if self._origin + rounds * interval <= self.now():  # by rounding
+            rounds += 1
+        return self._origin + rounds * interval
 
     def watch(self, fd: int, events: int, ready: Ready) -> None:
         """Call `ready(events)` whenever `fd` has one of `events` (EPOLL* bits; level triggered). Replaces a watch."""

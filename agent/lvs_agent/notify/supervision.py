@@ -46,11 +46,11 @@ class Supervision:
         self._notifier = notifier
         scripts.on_report = notifier.on_report
         scripts.supervised = True
-        loop.wake(self, loop.now() + SAMPLE_INTERVAL, self._tick)
+        loop.wake(self, loop.next_round(SAMPLE_INTERVAL), self._tick)
 
-    def _tick(self, now: float) -> None:
+    def _tick(self, _now: float) -> None:
         scripts = self._scripts
-        self._loop.wake(self, now + SAMPLE_INTERVAL, self._tick)
+        self._loop.wake(self, self._loop.next_round(SAMPLE_INTERVAL), self._tick)
         self._notifier.supervise()
         for awaited in scripts.awaited.values():
             awaited.seconds_left -= SAMPLE_INTERVAL  # not by the clock: a pause of the host is no fault of a script

@@ -67,10 +67,10 @@ class Refresh:
         self._due: dict[VirtualRouter, float] = {}
         self._contested: dict[VirtualRouter, bytes] = {}  # the VIP that another host has claimed last
         self._interval = INTERVAL
-        loop.wake(self, loop.now() + CHECK_INTERVAL, self._check)
+        loop.wake(self, loop.next_round(CHECK_INTERVAL), self._check)
 
     def _check(self, now: float) -> None:
-        self._loop.wake(self, now + CHECK_INTERVAL, self._check)
+        self._loop.wake(self, self._loop.next_round(CHECK_INTERVAL), self._check)
         addresses = sum(len(router.announcements.macs) for router in self._routers.values() if router.plan.refreshes)
         self._interval = max(INTERVAL, addresses / MAX_RATE)
         masters = filter(_refreshes, self._routers.values())

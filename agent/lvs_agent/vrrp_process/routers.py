@@ -374,7 +374,7 @@ class Routers:
 
     def _audit(self, now: float) -> None:
         """Try again what has failed, and check what the kernel changes without a message."""
-        self.loop.wake("audit", now + AUDIT_INTERVAL, self._audit)
+        self.loop.wake("audit", self.loop.next_round(AUDIT_INTERVAL), self._audit)
         if any(router.socket_faults for router in self.routers.values()):
             self._arrange_sockets()
         for router in self.routers.values():
@@ -388,7 +388,7 @@ class Routers:
         self.static_objects.retry(self.view.reported)
         self.sysctls.audit()
         if now >= self._routes_audit_at:  # there is no message about the removal of a route that another replaces
-            self._routes_audit_at = now + ROUTES_AUDIT_INTERVAL
+            self._routes_audit_at = self.loop.next_round(ROUTES_AUDIT_INTERVAL)
             self.static_objects.restore_routes(self.view.reported)
             self.repairs.routes_gone()
             self.filter.audit()

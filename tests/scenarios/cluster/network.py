@@ -36,6 +36,9 @@ class Process:
     def cancel(self, key):
         self.wake(key, None, None)
 
+    def next_round(self, interval):
+        return self.now() + interval
+
     def wake(self, key, when, due):
         self._timers[key] = timer = _Timer(self, due, self._timers.get(key))
         if when is not None:

@@ -72,6 +72,9 @@ class Loop:
     def now(self):
         return self._clock.now
 
+    def next_round(self, interval):
+        return self.now() + interval
+
     def wake(self, key, when, callback):
         if when is None or key in ("audit", "reconcile"):
             self.cancel(key)

@@ -66,6 +66,18 @@ def test_past_deadlines_of_many_slots_are_all_served(loop: Loop):
     assert 1.0 <= loop.lateness <= loop.now() - (start - 1)
 
 
+@pytest.mark.parametrize("interval", [0.1, 1.0, 5.0])
+def test_periodic_work_shares_its_deadlines_whenever_it_asks(loop: Loop, interval: float):
+    clock = [loop.next_round(interval)]
+    loop.now = lambda: clock[0]
+    for _round in range(1000):
+        start, due = clock[0], loop.next_round(interval)
+        assert due - start == pytest.approx(interval)
+        clock[0] = start + 0.7 * interval
+        assert loop.next_round(interval) == due
+        clock[0] = due
+
+
 def test_the_preparation_before_the_run_is_no_lateness(loop: Loop):
     clock = [100.0]
     loop.now = lambda: clock[0]
