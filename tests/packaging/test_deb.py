@@ -5,11 +5,15 @@
 from __future__ import annotations
 
 import gzip
+import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+
+from lvs_agent.cli import release
 
 ROOT = Path(__file__).parents[2]
 
@@ -34,6 +38,25 @@ def test_the_units_run_programs_of_the_packages(tree):
     lines = [line for unit in units for line in unit.read_text().splitlines()]
     programs = {line.split("=")[1].split()[0].lstrip("-/") for line in lines if line.startswith("ExecSt")}
     assert {(tree / program).resolve() for program in programs} == {tree / "usr/bin/lvs-agent"}
+
+
+@pytest.mark.parametrize("options", ["", "-D", "-D -f {} -i b", "--config-id=b --use-file={}"])
+def test_the_stop_hook_of_keepalived_reads_the_file_that_was_served(tree, tmp_path, monkeypatch, options):
+    default, other = tmp_path / "default.conf", tmp_path / "other.conf"
+    default.write_text("global_defs {\nrouter_id default\n}\n")
+    other.write_text("global_defs {\n@a router_id wrong\n@b router_id other\n}\n")
+    hook = re.search(
+        r"^ExecStopPost=\S+ release (.*)", (tree / "lib/systemd/system/keepalived.service").read_text(), re.MULTILINE
+    )[1]
+    hook = hook.replace("/etc/keepalived/keepalived.conf", str(default)).replace("$KEEPALIVED_OPTIONS", "")
+    released = []
+    monkeypatch.setattr(os, "setpriority", lambda *_arguments: None)
+    monkeypatch.setattr(release, "_find_reason_to_keep", lambda _socket, _file: "")
+    monkeypatch.setattr(
+        release, "_release_vrrp", lambda document, _path: released.append(document.global_defs.router_id)
+    )
+    assert release.main(hook.replace("$DAEMON_ARGS", options.format(other)).split()) == 0
+    assert released == ["other" if "{}" in options else "default"]
 
 
 def test_the_archive_has_the_code_of_the_installation(tree):

@@ -4,13 +4,16 @@
 
 from __future__ import annotations
 
+import argparse
 import contextlib
 import os
-from typing import TYPE_CHECKING
+from functools import partial
+from typing import TYPE_CHECKING, Callable
 
 from ..control import agents
 from ..ipc import handover_file
 from ..parent import engines_io as engines
+from ..parent import run_options
 from ..system import surroundings_io
 from .operate import DONE, UNREADABLE, request_parser
 
@@ -26,6 +29,10 @@ def main(arguments: list[str]) -> int:
     """Run `lvs-agent release`."""
     p = request_parser("release", "Remove FILE's VIPs from this host, unless an agent or keepalived serves here.")
     p.add_argument("file", help="a keepalived.conf")
+    p.add_argument(
+        "--started-with", nargs=argparse.REMAINDER, default=[], help="the options of run, whose -f and -i apply"
+    )
+    p.set_defaults(complete=partial(_apply_run_options, p.get_default("complete")))
     options = p.parse_args(arguments)
     with contextlib.suppress(OSError):
         os.setpriority(os.PRIO_PROCESS, 0, NICENESS)
@@ -35,13 +42,20 @@ def main(arguments: list[str]) -> int:
         return DONE
     from .check import read  # noqa: PLC0415 - the language and pyroute2 take nine tenths of the time
 
-    config = read(options.file)
+    config = read(options.file, options.config_id)
     if reason or config is None:
         return UNREADABLE
     _release_vrrp(config.document, handover_file.path_of(options.socket))
     _delete_share_rules(config.document, handover_file.path_of(options.socket))
     print("nothing of it is left on this host")
     return DONE
+
+
+def _apply_run_options(choose_socket: Callable[[argparse.Namespace], None], options: argparse.Namespace) -> None:
+    """Read the file that the agent has read, and as it did."""
+    started = run_options.parse(["-f", options.file, *options.started_with])
+    options.file, options.config_id = started.file, started.config_id
+    choose_socket(options)
 
 
 def _find_reason_to_keep(socket_path: str, file: str) -> str:
