@@ -87,14 +87,14 @@ def command(engine: str, folder: Path) -> tuple[str, ...]:
     conf = str(folder / "keepalived.conf")
     if engine == "keepalived":
         return ("keepalived", "-C", "-n", "-f", conf, "-p", f"{folder}/1", "-c", f"{folder}/2")
-    return (stage.installed(), "run", "-C", "-n", "-f", conf, "--socket", f"{folder}/control.sock")
+    return (stage.installed(engine), "run", "-C", "-n", "-f", conf, "--socket", f"{folder}/control.sock")
 
 
 def one(engine: str, servers: int, options: argparse.Namespace, times: stage.Figures, run: int) -> None:
     from lvs_agent.ipvs.netlink_io import Ipvs
     from lvs_agent.ipvs.table import ServiceKey
 
-    host = stage.Host(f"{engine[:4]}{servers}x{run}")
+    host = stage.Host(f"{engine[:4] if engine in ENGINES else 'tree'}{servers}x{run}")
     folder = Path("/run") / host.name
     folder.mkdir()
     conf = folder / "keepalived.conf"
@@ -162,7 +162,7 @@ def main() -> None:
     options = parser.parse_args()
     stage.in_guest(60 + 500 * options.rounds, "1G")
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_wrr"], check=True)
-    stage.installed()  # not within the first start
+    stage.installed("lvs-agent")  # not within the first start
     times: stage.Figures = {}
     for run, size, engine in itertools.product(range(options.rounds), options.sizes, ENGINES):
         one(engine, size, options, times, run)

@@ -52,6 +52,11 @@ def time_listing(director: Director) -> float:
     return time.monotonic() - begin
 
 
+def make_lab() -> Lab:
+    """With the size of the connection table that the role chooses."""
+    return Lab(table_bits=connection_table.compute_bits(connection_table_io.read_facts().memory), peer_wait=None)
+
+
 def measure_return(lab: Lab, size: int, rate: int) -> Return:
     with contextlib.redirect_stdout(io.StringIO()), lab.pair("DR", "agent") as (_d1, d2):
         lab.cut("d1")
@@ -92,7 +97,7 @@ def main() -> None:
     parser.add_argument("--kernel", default="")
     options = parser.parse_args()
     stage.in_guest(900 * len(options.sizes), "1G" if max(options.sizes) <= 200_000 else "4G", options.kernel)
-    lab = Lab(table_bits=connection_table.compute_bits(connection_table_io.read_facts().memory), peer_wait=None)
+    lab = make_lab()
     returns = [measure_return(lab, size, options.rate) for size in options.sizes]
     kernel = "Linux " + ".".join(os.uname().release.split(".")[:2])
     rows = [

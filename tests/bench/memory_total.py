@@ -66,17 +66,23 @@ def measure(engine: str, director: Director, servers: int) -> tuple[float, float
     return sum(size for _kind, size in started), sum(by_kind), len(started), by_kind
 
 
+def prepare_director() -> Director:
+    """In the guest: a director whose real servers answer."""
+    subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_wrr"], check=True)
+    stage.segment()
+    director = Director("director", 1, "br0")
+    director.host.sysctl(**{"net/core/somaxconn": 4096})
+    for port in (80, 81):
+        ipvs_scale.listen(director.host, port)
+    return director
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--sizes", type=stage.parse_numbers, default=[0, 100, 1000, 10_000])
     options = parser.parse_args()
     stage.in_guest(900, "1G")
-    subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_wrr"], check=True)
-    stage.segment()
-    director, rows, profile = Director("director", 1, "br0"), [], []
-    director.host.sysctl(**{"net/core/somaxconn": 4096})
-    for port in (80, 81):
-        ipvs_scale.listen(director.host, port)
+    director, rows, profile = prepare_director(), [], []
     for size in options.sizes:
         ours, theirs = (measure(engine, director, size) for engine in ENGINES)
         cells = [cell for one in (ours, theirs) for cell in (f"{one[0]:.1f} / {one[1]:.1f}", str(one[2]))]

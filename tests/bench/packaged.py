@@ -44,3 +44,12 @@ def agent(folder: Path) -> str:
     program.write_text(layout.launcher(layout.SYSTEM_PYTHON).replace(layout.CURRENT, str(folder)))
     program.chmod(0o755)
     return str(program)
+
+
+def install_from(tree: Path, folder: Path) -> str:
+    """As `agent`, for another checkout or export, by its own code."""
+    code = "import packaged, pathlib, sys; print(packaged.agent(pathlib.Path(sys.argv[1])))"
+    command = [sys.executable, "-c", code, str(folder)]
+    return subprocess.run(
+        command, cwd=tree / "tests" / "bench", check=True, stdout=subprocess.PIPE, text=True
+    ).stdout.strip()

@@ -18,6 +18,7 @@ import socket
 import struct
 import subprocess
 import sys
+import tempfile
 import time
 from contextlib import suppress
 from dataclasses import dataclass
@@ -52,11 +53,14 @@ def inside() -> None:
     )
 
 
-def in_guest(limit: float, memory: str = "512M", kernel: str = "") -> None:
-    """Run this program again in a guest with ip_vs, unless it is there already. kernel: a folder of .cache/kernels."""
+def in_guest(limit: float, memory: str = "512M", kernel: str = "", *, is_quiet: bool = False) -> None:
+    """Run this program again in a guest with ip_vs, unless it is there already. kernel: a folder of .cache/kernels.
+    is_quiet: without the line about the machine.
+    """
     if "LAB" in os.environ:
         return
-    print(machine(), flush=True)
+    if not is_quiet:
+        print(machine(), flush=True)
     packaged.build()
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})  # a guest is much slower when it is spread over processors
     command = [str(ROOT / "tests" / "lab" / "uml" / "uml-run"), "-t", str(int(limit)), "-m", memory]
@@ -121,10 +125,11 @@ def configuration(timing: Timing, priority: int, vips: int = 1, *, instances: in
 
 
 @functools.cache
-def installed() -> str:
-    """The agent as a play installs it."""
-    Path("/run/agent").mkdir()
-    return packaged.agent(Path("/run/agent"))
+def installed(engine: str) -> str:
+    """The agent as a play installs it. engine: lvs-agent for this tree's, or the path of another tree."""
+    folder = Path(tempfile.mkdtemp(prefix="agent", dir="/run"))
+    folder.chmod(0o755)
+    return packaged.agent(folder) if engine == "lvs-agent" else packaged.install_from(Path(engine), folder)
 
 
 class Director:
@@ -143,8 +148,8 @@ class Director:
         only = [] if checks else ["-P"]
         conf = self.folder / "keepalived.conf"
         conf.write_text(text)
-        if engine == "lvs-agent":
-            command = [installed(), "run", "-n", "-l", *only, "-f", str(conf)]
+        if engine != "keepalived":
+            command = [installed(engine), "run", "-n", "-l", *only, "-f", str(conf)]
             command += ["--socket", str(self.folder / "control.sock")]
         else:
             pids = ["-p", str(self.folder / "pid"), "-r", str(self.folder / "vrrp.pid")]

@@ -28,6 +28,7 @@ from lvs_agent.ipvs.table import Forward
 VIP, GATE = "10.0.0.100", "10.1.0.100"
 FLUSH = 2.5
 """Seconds after which the kernel's master daemon has told the others of a connection."""
+AGENT = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent")
 HELD_PROGRAM = str(Path(__file__).parent / "held_connections.py")
 LINK = """    @lvs_agent peer 10.0.0.{peer}
     @lvs_agent peer_key 0123456789abcdef0123456789abcdef
@@ -88,14 +89,14 @@ class Director(Host):
         self.folder.mkdir()
         Path(self.file).unlink(missing_ok=True)
 
-    def up(self, method: str, engine: str, advert_int: float, peer_wait: int | None) -> None:
+    def up(self, method: str, engine: str, advert_int: float, peer_wait: int | None, agent: tuple = AGENT) -> None:
         subnet = "10.1.0" if method == "NAT" else "10.0.0"
         link = LINK.format(peer=3 - self.last) if engine == "agent" else ""
         link += f"    @lvs_agent peer_wait {peer_wait}\n" if link and peer_wait else ""
         services = "".join(SERVICE.format(port=port, method=method, subnet=subnet) for port in (80, 8080))
         head = CONF.format(link=link, priority=self.priority, folder=self.folder, advert_int=advert_int)
         (self.folder / "conf").write_text(head + services)
-        words = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", "run", "-n", "-l", "-D")
+        words = (*agent, "run", "-n", "-l", "-D")
         words += ("--socket", f"{self.folder}/control.sock")
         if engine == "keepalived":
             pids = [f"{self.folder}/{name}.pid" for name in ("pid", "vrrp", "checkers")]
@@ -140,12 +141,12 @@ class Lab:
             server.start(str(LOAD), "serve", server.name, "0.0.0.0", "8080", log=f"/run/{server.name}.log")
             server.start(sys.executable, HELD_PROGRAM, "serve", "0.0.0.0", "80", log=f"/run/{server.name}.log")
         self.directors: dict = {}
-        self.method, self.engine = "DR", "agent"
+        self.method, self.engine, self.agent = "DR", "agent", AGENT
 
     def boot(self, name: str) -> Director:
         last, priority = {"d1": (1, 150), "d2": (2, 100)}[name]
         self.directors[name] = director = Director(name, last, priority)
-        director.up(self.method, self.engine, self.advert_int, self.peer_wait)
+        director.up(self.method, self.engine, self.advert_int, self.peer_wait, self.agent)
         return director
 
     def cut(self, name: str) -> None:
