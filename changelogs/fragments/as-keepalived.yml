@@ -5,6 +5,7 @@ minor_changes:
   - lvs-agent - each of several agents on a host has directories of its own, named after its network namespace, ``instance`` and pid
     file. Commands reach the agent of their namespace, or the one that ``--agent`` names. Stored state of a single agent stays where it is.
   - lvs-agent - a configuration without scripts starts no helper process, and an idle agent makes fewer system calls.
+  - lvs-agent - repeated reloads of a large configuration are faster, and so is a failback with more than 10,000 connections.
 bugfixes:
   - lvs-agent - a starting agent no longer removes the IPVS services of another, or is refused for a pid file with the same base name.
     Its run directory is removed when it stops.
