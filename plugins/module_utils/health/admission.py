@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the source networks that a firewall admits to a port, if it admits only some; pure."""
+"""Finds the source networks that a firewall admits to a port, if it admits only some, and how to open it; pure."""
 
 from __future__ import annotations
 
@@ -127,3 +127,14 @@ def _list_sources(tables: Sequence[ruleset.Table], family: int) -> list[str]:
             if network.version == family:
                 networks.add((network.prefixlen, str(network)))
     return [network for _prefixlen, network in sorted(networks)[:MAX_NETWORKS]]
+
+
+def suggest_opening(table: str, protocol: str, port: int) -> str:
+    """The command that opens a port in the firewall that owns this table."""
+    if "firewalld" in table:
+        return f"firewall-cmd --permanent --add-port={port}/{protocol} && firewall-cmd --reload"
+    if table.startswith("nftables table "):
+        return f"nft insert rule {table.split(' ', 2)[2]} CHAIN {protocol} dport {port} accept"
+    return (
+        f"ufw allow {port}/{protocol}, or {table.split(maxsplit=1)[0]} -I INPUT -p {protocol} --dport {port} -j ACCEPT"
+    )

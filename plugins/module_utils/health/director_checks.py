@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import connection_table, forwarded
-from . import mark_checks, response_checks, rule_checks, ruleset
-from .records import ERROR, WARNING, Finding, list_addresses, list_ports
+from . import admission, mark_checks, response_checks, rule_checks, ruleset
+from .records import ERROR, RP_FILTER, WARNING, Finding, list_addresses, list_ports
 from .ruleset import Packet
 
 if TYPE_CHECKING:
@@ -22,7 +22,7 @@ PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing", "no-s
 """The codes of the faults that no play repairs and that keep the engine from working."""
 FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
 CONNTRACK, CONNTRACK_COUNT = "net/ipv4/vs/conntrack", "net/netfilter/nf_conntrack_count"
-CONNTRACK_MAX, RP_FILTER = "net/netfilter/nf_conntrack_max", "net/ipv4/conf/{}/rp_filter"
+CONNTRACK_MAX = "net/netfilter/nf_conntrack_max"
 ACCEPT_LOCAL, LINK_FORWARDING = "net/ipv4/conf/{}/accept_local", "net/ipv4/conf/{}/forwarding"
 EXPIRE_QUIESCENT = "net/ipv4/vs/expire_quiescent_template"
 MAX_CHAIN_LENGTH = 16
@@ -85,17 +85,6 @@ def check_service_addresses(expected: Requirements, links: dict[str, Link], loca
             cause = f"{address} has a virtual_server, but is in no vrrp_instance and on no interface"
             remedy = "correct the address or add it to virtual_ipaddress, unless something else sets it on the master"
             yield Finding(WARNING, "no-holder", cause, remedy, address)
-
-
-def suggest_opening(table: str, protocol: str, port: int) -> str:
-    """The command that opens a port in the firewall that owns this table."""
-    if "firewalld" in table:
-        return f"firewall-cmd --permanent --add-port={port}/{protocol} && firewall-cmd --reload"
-    if table.startswith("nftables table "):
-        return f"nft insert rule {table.split(' ', 2)[2]} CHAIN {protocol} dport {port} accept"
-    return (
-        f"ufw allow {port}/{protocol}, or {table.split(maxsplit=1)[0]} -I INPUT -p {protocol} --dport {port} -j ACCEPT"
-    )
 
 
 def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Finding]:
@@ -251,7 +240,7 @@ def _check_firewall(service: Service, port: int, expected: Requirements, facts: 
     table = ruleset.find_dropping_table(tables, "input", request)
     if table:
         cause = f"{table} closes port {port}/{protocol}"
-        remedy = f"{suggest_opening(table, protocol, port)}; or set lvs_open_ports: true"
+        remedy = f"{admission.suggest_opening(table, protocol, port)}; or set lvs_open_ports: true"
         yield Finding(ERROR, "port-closed", cause, remedy, name)
     is_tracked = facts.sysctls.get(CONNTRACK) == "1"
     if protocol == "tcp" and not table and (_has_remote(service, "DR", facts) or _has_remote(service, "TUN", facts)):

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from ..host import connection_table_io, ipvs_table
 from . import director_checks as checks
 from . import forwarding_io, host_io, server_checks
-from .records import identify_service, list_addresses, name_service
+from .records import RP_FILTER, identify_service, list_addresses, name_service
 
 if TYPE_CHECKING:
     from .records import Link, Requirements, RunningService
@@ -32,7 +32,7 @@ def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Fact
     """The facts of this host. Only root can read its firewall."""
     names = [*checks.FORWARDING.values(), checks.CONNTRACK, checks.CONNTRACK_COUNT, checks.CONNTRACK_MAX]
     names.append(checks.EXPIRE_QUIESCENT)
-    for pattern in (checks.RP_FILTER, checks.ACCEPT_LOCAL, checks.LINK_FORWARDING):
+    for pattern in (RP_FILTER, checks.ACCEPT_LOCAL, checks.LINK_FORWARDING):
         names += [pattern.format(link) for link in ("all", *links)]
     firewall = host_io.read_firewall()
     size = re.search(r"size=(\d+)", host_io.read_text("/proc/net/ip_vs"))

@@ -17,6 +17,7 @@ from ..service_key import ServiceKey
 ERROR, WARNING = declaration.ERROR, declaration.WARNING
 Finding = finding.Finding
 MASQUERADE = "masquerade"
+RP_FILTER = "net/ipv4/conf/{}/rp_filter"
 
 
 class Address(TypedDict):

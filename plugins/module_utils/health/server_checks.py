@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import tunnels
 from . import ruleset
-from .director_checks import RP_FILTER, suggest_opening
-from .records import ERROR, WARNING, Finding, format_endpoint, list_addresses
+from .admission import suggest_opening
+from .records import ERROR, RP_FILTER, WARNING, Finding, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
     from .records import Link, Server, Service

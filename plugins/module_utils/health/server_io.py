@@ -11,8 +11,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from . import admission, dns_servers, host_io, server_checks
-from .director_checks import RP_FILTER
-from .records import format_endpoint, list_addresses
+from .records import RP_FILTER, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
     from .records import Description, Link, Path, Report, Server, Service

@@ -12,9 +12,14 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
     ACCEPT_LOCAL,
     FORWARDING,
     LINK_FORWARDING,
-    RP_FILTER,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding, list_addresses
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+    ERROR,
+    RP_FILTER,
+    WARNING,
+    Finding,
+    list_addresses,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
 
 if TYPE_CHECKING:

@@ -14,7 +14,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import (
     ruleset_nft,
     server_checks,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import check_director, suggest_opening
+from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import suggest_opening
+from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import check_director
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 
