@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What playbooks/site.yml costs on the demo's four hosts: a first play, an unchanged one, one with a changed weight.
 
-    play_guests.py [--no-probe] [--rounds N] [CHECKOUT...]
+    play_guests.py [--no-probe] [--installs N] [--rounds N] [CHECKOUT...]
 
 It takes this checkout unless others are named; `stock` plays stock_modules.yml. Each checkout gets hosts of its own, with
 systemd and sshd, and the checkouts take turns at each play. The controller and the hosts share this machine's CPUs.
@@ -68,20 +68,29 @@ def main() -> None:
     parser.add_argument("checkouts", nargs="*", type=Path, default=[ROOT])
     parser.add_argument("--no-probe", dest="probe", action="store_false", help="send no requests to the VIPs")
     parser.add_argument("--rounds", type=int, default=3, help="how often each play after the first is run")
+    parser.add_argument("--installs", type=int, default=1, help="how often the first play is run, on new hosts")
     options = parser.parse_args()
-    plays = {"first": [1], "unchanged": [1] * options.rounds, "a changed weight": range(2, 2 + options.rounds)}
+    checkouts = [checkout.resolve() for checkout in options.checkouts]
+    plays = {
+        "first": [1] * options.installs,
+        "unchanged": [1] * options.rounds,
+        "a changed weight": range(2, 2 + options.rounds),
+    }
     print("| playbook | play | duration, s | controller's CPU time, s | changed hosts |\n" + "| --- " * 5 + "|")
     with contextlib.ExitStack() as stack:
-        clusters = {checkout.resolve(): boot_hosts(stack) for checkout in options.checkouts}
         for what, weights in plays.items():
-            runs = {checkout: [] for checkout in clusters}
-            for weight in weights:
-                for checkout, cluster in clusters.items():
-                    runs[checkout].append(play(cluster, checkout, weight, probe=options.probe))
-            for checkout, results in runs.items():
+            runs = {checkout: [] for checkout in checkouts}
+            for number, weight in enumerate(weights):
+                if what == "first":
+                    stack.close()
+                    clusters = {checkout: boot_hosts(stack) for checkout in checkouts}
+                for checkout in checkouts[::-1] if number % 2 else checkouts:
+                    runs[checkout].append(play(clusters[checkout], checkout, weight, probe=options.probe))
+            for checkout, results in runs.items() if weights else ():
                 duration, used, changed = map(statistics.median, zip(*results))
                 label = "site.yml" if checkout == ROOT else checkout.name
-                print(f"| {label} | {what} | {duration:.1f} | {used:.1f} | {changed:.0f} |", flush=True)
+                spread = f"{min(results)[0]:.1f} to {max(results)[0]:.1f}"
+                print(f"| {label} | {what} | {duration:.1f} ({spread}) | {used:.1f} | {changed:.0f} |", flush=True)
 
 
 if __name__ == "__main__":
