@@ -53,20 +53,23 @@ SHARED_FOLDERS = (
 )
 """The parts of module_utils that the agent uses, or the steps that a play runs on a director."""
 _UNUSED = {
-    "jeepney": ("tests/", "io/", "bindgen"),
-    "pyroute2": (
-        "fixtures/",
-        "bsd/",
-        "decoder/",
-        "dhcp/",
-        "nftables/",
-        "wirouting/",
-        "iproute/darwin",
-        "iproute/windows",
-    ),
-    "dns": ("dnssecalgs/", "dnssec.py", "win32util"),
+    "jeepney": {"tests", "io", "bindgen.py"},
+    "pyroute2": {
+        "bsd",
+        "decoder",
+        "dhcp",
+        "ethtool",
+        "ext",
+        "fixtures",
+        "ipdb",
+        "ndb",
+        "nftables",
+        "nslink",
+        "wirouting",
+    },
+    "dns": {"dnssecalgs", "dnssec.py", "win32util.py"},
 }
-"""The beginnings of the paths that are left out of a library, because each director would have to compile them."""
+"""What is left out of each library, because every director would have to compile it."""
 _DATE = (1980, 1, 1, 0, 0, 0)
 _MAIN = b"""\
 import os
@@ -146,10 +149,13 @@ def _library(wheel: pathlib.Path) -> dict[str, bytes]:
     with zipfile.ZipFile(wheel) as opened:
         for name in opened.namelist():
             folder, _slash, rest = name.partition("/")
-            if folder == package and name.endswith(".py") and not rest.startswith(_UNUSED.get(package, ())):
+            if folder == package and name.endswith(".py") and rest.partition("/")[0] not in _UNUSED.get(package, ()):
                 files[name] = opened.read(name)
             elif rest.rpartition("/")[2].startswith(("LICENSE", "COPYING")):
                 files[f"{package}/{rest.rpartition('/')[2]}"] = opened.read(name)
+    if package == "pyroute2":
+        # So its authors build their distribution pyroute2.minimal, which loads no database and takes 3 MB less memory.
+        files["pyroute2/__init__.py"] = files.pop("pyroute2/minimal.py")
     return files
 
 
