@@ -50,6 +50,8 @@ class BackEnd:
         self.troubled_at = dict.fromkeys(world.nodes, -math.inf)
         """By director: when a fault of its own last made a check fail, or kept it from forwarding."""
         self.yielded_at = {name: [] for name in world.nodes}
+        self.flapped_at = dict.fromkeys(world.nodes, -math.inf)
+        """By director: when it last reported a service as flapping."""
         self.released_at = -math.inf
         """When a director last ceased to yield. For the clients, that is the end of its fault."""
 

@@ -28,6 +28,8 @@ SERVICE_BOUND = 10.0
 """Seconds after a fault began or ended in which all clients are served again, even if faults last."""
 YIELD_BOUND = 20.0
 """Seconds in which a director that cannot forward has yielded; with nopreempt that takes its next offer."""
+TRIAL_BOUND = 3.0
+"""Seconds for the trial and the handover, once the better director no longer counts as flapping."""
 CONVERGENCE_BOUND = 15.0
 """Seconds after the last fault ended in which the cluster is as configured."""
 
@@ -129,6 +131,10 @@ def _find_unserved(world):
 def _check_service(state):
     """Wherever plain VRRP would serve, and where the parent can replace a stopped VRRP process."""
     world = state.world
+    for name, machine in world.machines.items():
+        report = machine.peers.comparison.report
+        if report is not None and Health.FLAPPING in report.services.values():
+            world.back_end.flapped_at[name] = world.now
     stuck = any(
         world.nodes[name].paused and (machine.parent.stopped or machine.vrrp not in world.watched)
         for name, machine in world.machines.items()
@@ -217,7 +223,7 @@ def _is_better(world, machine, name):
     if not (is_linked and world.keys[name] and serves_more):
         return False
     is_ready = machine.kernel.has_ipvs and not machine.is_requested(machine.name) and not machine.peers.reach.gives_way
-    return is_ready and Health.FLAPPING not in machine.peers.comparison.report.services.values()
+    return is_ready and world.now - world.back_end.flapped_at[machine.name] > TRIAL_BOUND
 
 
 def _check_status(world):

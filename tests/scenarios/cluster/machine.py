@@ -225,6 +225,8 @@ class Machine:
         self.lines[0].other, self.lines[1].other = self.lines[1], self.lines[0]
         self.parent = self._make_process()
         self._health, self.decision = {}, messages.Yielding({}, frozenset(), {})
+        self._is_yielding = False
+        """By the last decision that was sent. A stuck parent has an older one."""
         self.checker = Checker(self, self.parent) if world.services else None
         """It shares the parent's process, and so its faults."""
         self.surprised_at = self._permitted_at = -math.inf
@@ -386,10 +388,12 @@ class Machine:
 
     def send(self, message):
         """Through the parent."""
-        if isinstance(message, messages.Yielding) and message.instances and not self.decision.instances:
-            self.world.on_yield(self.name)
-        elif isinstance(message, messages.Yielding) and self.decision.instances and not message.instances:
-            self.world.back_end.released_at = self.world.now
+        if isinstance(message, messages.Yielding) and bool(message.instances) is not self._is_yielding:
+            self._is_yielding = not self._is_yielding
+            if self._is_yielding:
+                self.world.on_yield(self.name)
+            else:
+                self.world.back_end.released_at = self.world.now
         if isinstance(message, messages.Returned) and message.switch:
             self._permitted_at = self.world.now
         elif message == messages.VrrpStates({self.name: "MASTER"}) and self.world.now - self._permitted_at > 2:

@@ -207,4 +207,31 @@ REGRESSIONS = {
         advert_int=0.5,
         keeps_connections=True,
     ),
+    "the clients look between the end of flapping and the handover": Schedule(
+        1537,
+        3,
+        (
+            Fault(4.49, 6.16, "dead_servers", "d2"),
+            Fault(9.47, 1.64, "freeze", "d3"),
+            Fault(12.58, 35.95, "unreachable_pool", "d1", "d2"),
+            Fault(14.07, 2.25, "dead_servers", "d2"),
+        ),
+        shared=True,
+        advert_int=0.5,
+        services=True,
+    ),
+    "a director yields once while its parent is stuck": Schedule(
+        5795,
+        2,
+        (
+            Fault(1.93, 3.3, "dead_server", "d2"),
+            Fault(4.57, 7.5, "pause", "d1"),
+            Fault(12.69, 8.15, "dead_server", "d1"),
+            Fault(12.97, 2.12, "no_forwarding", "d2"),
+            Fault(20.23, 16.26, "stuck_parent", "d1"),
+        ),
+        pings=True,
+        services=True,
+        feature="floor",
+    ),
 }
