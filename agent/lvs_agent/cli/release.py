@@ -7,14 +7,18 @@ from __future__ import annotations
 import argparse
 import contextlib
 import os
+import shlex
+import sys
 from functools import partial
 from typing import TYPE_CHECKING, Callable
+
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import service_options
 
 from ..control import agents
 from ..ipc import handover_file
 from ..parent import engines_io as engines
 from ..parent import run_options
-from ..system import surroundings_io
+from ..system import namespaces_io, surroundings_io
 from .operate import DONE, UNREADABLE, request_parser
 
 if TYPE_CHECKING:
@@ -25,14 +29,12 @@ NICENESS = -10
 _SERVES = "a process of the agent serves on and gives its addresses back itself"
 
 
-def main(arguments: list[str]) -> int:
-    """Run `lvs-agent release`."""
+def main(arguments: list[str], namespace: str | None = None) -> int:
+    """Run `lvs-agent release`. namespace: the file's net_namespace, once that is known."""
     p = request_parser("release", "Remove FILE's VIPs from this host, unless an agent or keepalived serves here.")
     p.add_argument("file", help="a keepalived.conf")
-    p.add_argument(
-        "--started-with", nargs=argparse.REMAINDER, default=[], help="the options of run, whose -f and -i apply"
-    )
-    p.set_defaults(complete=partial(_apply_run_options, p.get_default("complete")))
+    p.add_argument("--started-with", nargs=argparse.REMAINDER, help="the options of run, whose -f, -i and -s apply")
+    p.set_defaults(complete=partial(_apply_run_options, p.get_default("complete")), namespace=namespace)
     options = p.parse_args(arguments)
     with contextlib.suppress(OSError):
         os.setpriority(os.PRIO_PROCESS, 0, NICENESS)
@@ -45,6 +47,8 @@ def main(arguments: list[str]) -> int:
     config = read(options.file, options.config_id)
     if reason or config is None:
         return UNREADABLE
+    if config.document.net_namespace and not options.namespace:  # another engine may serve there
+        return main(arguments, config.document.net_namespace)
     _release_vrrp(config.document, handover_file.path_of(options.socket))
     _delete_share_rules(config.document, handover_file.path_of(options.socket))
     print("nothing of it is left on this host")
@@ -52,10 +56,35 @@ def main(arguments: list[str]) -> int:
 
 
 def _apply_run_options(choose_socket: Callable[[argparse.Namespace], None], options: argparse.Namespace) -> None:
-    """Read the file that the agent has read, and as it did."""
-    started = run_options.parse(["-f", options.file, *options.started_with])
+    """Read the file that the agent has read, as it did and in its network namespace."""
+    if options.started_with is None:
+        started = run_options.parse([*_read_service_options(), "-f", options.file])
+    else:
+        started = run_options.parse(["-f", options.file, *options.started_with])
     options.file, options.config_id = started.file, started.config_id
+    options.namespace = started.namespace or options.namespace
+    if options.namespace:
+        try:
+            namespaces_io.enter(options.namespace)
+        except OSError as error:
+            print(f"lvs-agent: no network namespace {options.namespace}: {error.strerror}", file=sys.stderr)
+            sys.exit(UNREADABLE)
     choose_socket(options)
+
+
+def _read_service_options() -> list[str]:
+    """In a stop hook, the options from the unit's environment files; none if no agent can have started with them.
+
+    lvs-agent.service does not pass them as arguments, which an earlier agent would refuse after a rollback.
+    """
+    if "SERVICE_RESULT" not in os.environ:
+        return []
+    try:
+        words = [word for name in service_options.FILES.values() for word in shlex.split(os.getenv(name, ""))]
+        list(run_options.split(words))
+    except ValueError:
+        return []
+    return words
 
 
 def _find_reason_to_keep(socket_path: str, file: str) -> str:
