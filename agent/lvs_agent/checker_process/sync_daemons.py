@@ -37,6 +37,8 @@ log = logging.getLogger("checker")
 FLUSH_TIME = 4.0
 """Seconds in which a master daemon has sent what it holds: every second it sends a buffer that is two seconds old. What
 it holds when it is stopped is lost."""
+MIN_BACKUP_MAXLEN = 1024
+"""The kernel raises a backup daemon's maxlen to this."""
 _ROLE_NAMES = {STATE_MASTER: "master", STATE_BACKUP: "backup"}
 
 
@@ -100,8 +102,9 @@ def plan_changes(
 def _matches(running: Daemon | None, desired: Daemon) -> bool:
     if running is None or (running.interface, running.syncid) != (desired.interface, desired.syncid):
         return False
+    is_raised = desired.state == STATE_BACKUP and desired.maxlen < running.maxlen == MIN_BACKUP_MAXLEN
     pairs = (
-        (running.maxlen, desired.maxlen),
+        (running.maxlen, 0 if is_raised else desired.maxlen),
         (running.group, desired.group),
         (running.port, desired.port),
         (running.ttl, desired.ttl),

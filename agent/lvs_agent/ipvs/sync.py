@@ -139,6 +139,16 @@ def join(syncid: int, encoded: Iterable[bytes], maxlen: int) -> Iterator[bytes]:
         yield _datagram(syncid, parts)
 
 
+def fit(datagram: bytes, maxlen: int) -> list[bytes]:
+    """The records of a datagram in datagrams of at most ``maxlen`` bytes (0: any). A malformed one stays as it is."""
+    if not maxlen or len(datagram) <= maxlen:
+        return [datagram]
+    try:
+        return list(join(*split(datagram), maxlen))
+    except ValueError:
+        return [datagram]
+
+
 def _aligned(size: int) -> int:
     return (size + 3) & ~3
 

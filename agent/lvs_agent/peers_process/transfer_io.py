@@ -160,7 +160,8 @@ class ConnectionReceiver:
     def _pass_on(self, now: float) -> None:
         self.active_at = now
         burst = list(islice(self._waiting, AT_ONCE))
-        datagrams = [datagram for datagram, _receipt in burst]
+        # The daemon cuts a longer datagram off, and then refuses it.
+        datagrams = [part for datagram, _receipt in burst for part in sync.fit(datagram, self._daemon.maxlen)]
         if any(receipt is not None and not receipt.has_failed for _datagram, receipt in burst):
             try:
                 with self._inside():

@@ -13,6 +13,7 @@ import time
 import pytest
 from netns import Host, bridge, get, plug, wait
 
+from lvs_agent.checker_process.sync_daemons import plan_changes
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.diff import diff
 from lvs_agent.ipvs.netlink_io import Ipvs
@@ -139,23 +140,24 @@ def test_the_backup_daemon_takes_what_we_write(hosts):
     }
 
 
-@pytest.mark.parametrize("group", ["", "ff02::81"])
-def test_the_backup_daemon_is_seen_to_have_read_what_it_is_given(hosts, group):
+@pytest.mark.parametrize(("group", "maxlen"), [("", 0), ("ff02::81", 0), ("", 1200), ("", 500)])
+def test_the_backup_daemon_is_seen_to_have_read_what_it_is_given(hosts, group, maxlen):
     flags = sync.F_NOOUTPUT | Forward.DR
     records = (
         sync.Record(6, "10.2.0.1", port, "10.1.0.100", 80, "10.1.0.12", 80, flags, ESTABLISHED, 0, 900)
         for port in range(1, 2001)
     )
     datagrams, receipt, passed = list(sync.datagrams(7, records, LENGTH)), Receipt(), []
-    daemon = Daemon(STATE_BACKUP, "eth0", 7, group=group)
+    daemon = Daemon(STATE_BACKUP, "eth0", 7, maxlen, group)
     hosts["director"].batch("addr add fe80::11/64 dev eth0 nodad")
     with hosts["director"], Ipvs() as ipvs, contextlib.closing(Loop()) as loop:
         assert ipvs.apply(diff({}, read("-A -t 10.1.0.100:80 -s rr\n-a -t 10.1.0.100:80 -r 10.1.0.12:80 -g\n"))) == ()
         ipvs.start_daemon(daemon)
-        with contextlib.closing(ConnectionReceiver(loop, daemon, io.StringIO)) as receiver:
+        with contextlib.closing(ConnectionReceiver(loop, ipvs.daemons()[0], io.StringIO)) as receiver:
             for datagram in datagrams:
                 receiver.take(datagram, receipt)
             receiver.when_in(lambda: passed.append(True))
             assert loop.run_until(lambda: passed, 30)
         assert receipt == Receipt(len(datagrams))
         assert wait(lambda: ipvs.stats()[0].destinations[0].active == 2000, 10) is not None
+        assert plan_changes(ipvs.daemons(), (daemon,)) == ((), ()), "it would be restarted again and again"

@@ -78,3 +78,12 @@ RUNS = Daemon(MASTER, "eth0", 7, 1472, "224.0.0.81", 8848, 1)
 def test_what_leads_there(have, want, stop, start) -> None:
     stopped, started = plan_changes(have, want)
     assert (stopped, len(started)) == (stop, start)
+
+
+@pytest.mark.parametrize(
+    ("state", "running", "configured", "stays"),
+    [(STATE_BACKUP, 1024, 500, True), (STATE_BACKUP, 1200, 500, False), (STATE_MASTER, 1024, 500, False)],
+)
+def test_a_maxlen_that_the_kernel_has_raised_is_no_difference(state, running, configured, stays):
+    changes = plan_changes((Daemon(state, "eth0", 7, running),), (Daemon(state, "eth0", 7, configured),))
+    assert (changes == ((), ())) == stays

@@ -199,7 +199,7 @@ def test_the_answers_of_two_directors_are_compared_at_the_same_time(monkeypatch:
     with contextlib.closing(Loop()) as loop, Kernel([]) as kernel:
         sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         monkeypatch.setattr(transfer_io, "_to_ourselves", lambda _daemon: (sock, kernel.sock.getsockname()))
-        taker = transfer_io.ConnectionReceiver(loop, None, lambda: io.StringIO(HEAD))
+        taker = transfer_io.ConnectionReceiver(loop, kernel.daemons()[0], lambda: io.StringIO(HEAD))
         done = []
         taker.take(b"queued")
         for name in ("d2", "d3"):
