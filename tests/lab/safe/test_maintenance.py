@@ -81,13 +81,29 @@ def finish_request(connection):
         connection.close()
 
 
+def print_unknown_connections(cluster, opened_at):
+    """opened_at: the time of each open connection, by the client's port."""
+    for name in DIRECTORS:
+        rows = [line.split() for line in cluster.ssh(name, "cat /proc/net/ip_vs_conn").stdout.splitlines()[1:]]
+        states = {int(row[2], 16): row[7] for row in rows}
+        print(
+            name, [(port, at, states.get(port)) for port, at in opened_at.items() if states.get(port) != "ESTABLISHED"]
+        )
+        print(cluster.ssh(name, "journalctl --no-pager -o short-precise -u lvs-agent").stdout)
+
+
 def test_a_rolling_reboot_loses_no_request_and_no_connection(cluster, tmp_path):
     """Idle connections are the hardest: the sync daemon does not tell a rebooted director of them."""
 
     def connect():
-        return client.submit(socket.create_connection, (VIP, 80), 30).result()
+        connection = client.submit(socket.create_connection, (VIP, 80), 30).result()
+        opened_at[connection.getsockname()[1]] = time.strftime("%H:%M:%S")
+        return connection
 
+    opened_at = {}
     (tmp_path / "patch.yml").write_text("- ansible.builtin.command: touch /var/patched\n")
+    for name in DIRECTORS:
+        cluster.ssh(name, "mkdir -p /var/log/journal; journalctl --flush")
     with ThreadPoolExecutor(1, initializer=cluster.enter) as client, ThreadPoolExecutor(1) as reader:
         held = [connect() for _number in range(HELD)]
         load, boots = Load(cluster, tmp_path / "load", rate=20), []
@@ -105,8 +121,9 @@ def test_a_rolling_reboot_loses_no_request_and_no_connection(cluster, tmp_path):
         finally:
             requests = load.stop()
             run.process.kill()
-    results = Counter(map(finish_request, held))
     print(output.result())
+    print_unknown_connections(cluster, opened_at)
+    results = Counter(map(finish_request, held))
     print(
         f"requests: {requests['asked']}, failed {requests['failed']}, slow {requests['slow']}; connections: {results}"
     )
