@@ -11,3 +11,6 @@ minor_changes:
   - lvs-agent - the file of a ``peer_key`` is read again while another director does not respond.
   - lvs-agent - ``standby`` fails if the director that takes over has priority 1, as one in standby has. It covers instances that
     are added later, and a master in standby hands over to a returning director with ``nopreempt``.
+bugfixes:
+  - lvs-agent - a planned handover lost quiet connections that were very new, that reused a client's port, or that were older than
+    the TCP timeout of IPVS.

@@ -115,6 +115,11 @@ def find_key(encoded: bytes) -> bytes:
     return encoded[1:2] + encoded[10:14] + encoded[_RECORD.size : _RECORD.size + (32 if encoded[0] else 8)]
 
 
+def read_state(encoded: bytes) -> int:
+    """The state of the connection of an encoded record."""
+    return int(_RECORD.unpack_from(encoded)[4])
+
+
 def read_timeout(encoded: bytes) -> int:
     """The seconds after which the connection of an encoded record expires."""
     return int(_CLIENT_FIELDS.unpack_from(encoded)[3])

@@ -140,6 +140,18 @@ def find_key(line: str) -> bytes:
     return ports + _pack_address(client) + _pack_address(virtual)
 
 
+def is_outdated(line: str, record: bytes) -> bool:
+    """Whether the encoded record is of an established connection, and the line with the same key is not.
+
+    That line is of the connection's handshake, or of an earlier connection from the same port. It expires soon.
+    """
+    protocol, _client, client_port, *_service_and_server, state = line.split()[:8]
+    is_template = not int(client_port, 16)
+    return (
+        not is_template and state != "ESTABLISHED" and sync.read_state(record) == _STATES.get((protocol, "ESTABLISHED"))
+    )
+
+
 def _pack_address(text: str) -> bytes:
     return inet_pton(AF_INET6, text) if ":" in text else bytes.fromhex(text)
 

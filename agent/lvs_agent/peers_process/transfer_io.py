@@ -13,6 +13,7 @@ import collections
 import contextlib
 import io
 import logging
+import math
 import socket
 import struct
 from collections.abc import Iterator, Sequence
@@ -44,6 +45,8 @@ DELIVERY_TIMEOUT = 0.5
 """Seconds to wait until the daemon has read the datagrams that were passed at once."""
 TRIES = 3
 """The most attempts for connections that did not arrive."""
+SENT_MEMORY = 300.0
+"""Seconds for which a connection is not sent again. The sync daemon lets the copy of a quiet one expire."""
 _LINES = 300
 """Lines of the table between two checks of the time."""
 _READS = 6
@@ -79,6 +82,7 @@ class ConnectionSender:
     def __init__(self, loop: Loop, stream: Stream) -> None:
         self._loop, self._stream = loop, stream
         self._sent_heads: set[str] = set()
+        self._forget_at = math.inf
         self._busy = False
 
     def give(self, syncid: int, table: Table, files: Sequence[BinaryIO], done: Callable[[int], None]) -> None:
@@ -90,6 +94,8 @@ class ConnectionSender:
                 file.close()
             return
         self._busy = True
+        if self._loop.now() >= self._forget_at:
+            self._sent_heads, self._forget_at = set(), math.inf
         count = 0
         seen: set[str] = set()
 
@@ -114,6 +120,7 @@ class ConnectionSender:
             for file in files:
                 file.close()
             self._sent_heads, self._busy = seen, False
+            self._forget_at = min(self._forget_at, self._loop.now() + SENT_MEMORY)
             done(count)
 
         slices.work(self._loop, self, steps(), over)
@@ -249,7 +256,9 @@ class ConnectionReceiver:
             if not lacking:
                 return
             for number, line in enumerate(read_lines(self._table)):
-                lacking.pop(transfer.find_key(line), None)
+                key = transfer.find_key(line)
+                if key in lacking and not transfer.is_outdated(line, lacking[key]):
+                    del lacking[key]
                 if not lacking:
                     return
                 if number % _LINES == 0:

@@ -9,6 +9,7 @@ import io
 import socket
 import subprocess
 import time
+from pathlib import Path
 
 import pytest
 from netns import Host, bridge, get, plug, wait
@@ -16,7 +17,7 @@ from netns import Host, bridge, get, plug, wait
 from lvs_agent.checker_process.sync_daemons import plan_changes
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.diff import diff
-from lvs_agent.ipvs.netlink_io import Ipvs
+from lvs_agent.ipvs.netlink_io import CONNECTIONS, Ipvs
 from lvs_agent.ipvs.restore import read
 from lvs_agent.ipvs.stats import STATE_BACKUP, STATE_MASTER, Daemon
 from lvs_agent.ipvs.table import Forward
@@ -26,7 +27,7 @@ from lvs_agent.peers_process.transfer_io import LENGTH, ConnectionReceiver, Rece
 pytestmark = pytest.mark.uml(limit=120)
 
 GROUP, PORT = "224.0.0.81", 8848
-ESTABLISHED = 1  # IP_VS_TCP_S_ESTABLISHED
+ESTABLISHED, SYN_RECV, FIN_WAIT = 1, 3, 4  # IP_VS_TCP_S_*
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -161,3 +162,30 @@ def test_the_backup_daemon_is_seen_to_have_read_what_it_is_given(hosts, group, m
         assert receipt == Receipt(len(datagrams))
         assert wait(lambda: ipvs.stats()[0].destinations[0].active == 2000, 10) is not None
         assert plan_changes(ipvs.daemons(), (daemon,)) == ((), ()), "it would be restarted again and again"
+
+
+@pytest.mark.parametrize(
+    ("earlier", "server"),
+    [(FIN_WAIT, "10.1.0.12"), (FIN_WAIT, "10.1.0.13"), (SYN_RECV, "10.1.0.12")],
+    ids=["its port was used before", "with another server", "its handshake was transferred"],
+)
+def test_an_open_connection_replaces_an_entry_that_would_expire_under_it(hosts, earlier, server):
+    flags = sync.F_NOOUTPUT | Forward.DR
+    old_flags = flags | (sync.F_INACTIVE if earlier == FIN_WAIT else 0)
+    old = sync.Record(6, "10.2.0.1", 4000, "10.1.0.100", 80, server, 80, old_flags, earlier, 0, 60)
+    new = sync.Record(6, "10.2.0.1", 4000, "10.1.0.100", 80, "10.1.0.12", 80, flags, ESTABLISHED, 0, 900)
+    table = "-A -t 10.1.0.100:80 -s rr\n" + "".join(f"-a -t 10.1.0.100:80 -r 10.1.0.{n}:80 -g\n" for n in (12, 13))
+
+    def list_entries():
+        return [line.split()[5:8:2] for line in Path(CONNECTIONS).read_text().splitlines()[1:]]
+
+    with hosts["director"], Ipvs() as ipvs, contextlib.closing(Loop()) as loop:
+        assert ipvs.apply(diff({}, read(table))) == ()
+        ipvs.start_daemon(Daemon(STATE_BACKUP, "eth0", 7))
+        with contextlib.closing(ConnectionReceiver(loop, ipvs.daemons()[0], Path(CONNECTIONS).open)) as receiver:
+            for record in (old, new):
+                results = []
+                receiver.compare(sync.datagrams(7, [record], LENGTH), results.append)
+                assert loop.run_until(results.__len__, 30)
+                assert wait(list_entries, 10) is not None
+        assert wait(lambda: list_entries() == [["0A01000C", "ESTABLISHED"]], 2) is not None, list_entries()

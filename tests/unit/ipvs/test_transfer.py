@@ -59,6 +59,22 @@ def test_one(line: str, flags: int, state: int, mark: int) -> None:
     assert list(transfer.encode([HEAD, line], transfer.Ways(TABLE))) == [sync.record(record)]
     assert transfer.find_key(line) == sync.find_key(sync.record(record))
     assert transfer.find_key(HEAD) == b""
+    assert not transfer.is_outdated(line, sync.record(record))
+
+
+@pytest.mark.parametrize(
+    ("here", "there", "is_outdated"),
+    [
+        ("FIN_WAIT", "ESTABLISHED", True),
+        ("SYN_RECV", "ESTABLISHED", True),
+        ("ESTABLISHED", "FIN_WAIT", False),
+        ("SYN_RECV", "CLOSE", False),
+    ],
+)
+def test_only_an_established_connection_replaces_an_entry(here: str, there: str, is_outdated: bool) -> None:
+    line = "TCP 0A000001 9C40 0A000064 0050 0A000016 0050 {} 50"
+    (record,) = transfer.encode([line.format(there)], transfer.Ways(TABLE))
+    assert transfer.is_outdated(line.format(here), record) is is_outdated
 
 
 def test_a_reused_record_is_the_one_of_its_own_line() -> None:

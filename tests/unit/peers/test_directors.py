@@ -13,7 +13,7 @@ from typing import Any, Callable
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
-from linked_pair import HEAD, KEY, Kernel, line, until
+from linked_pair import HEAD, KEY, TABLE, Kernel, line, until
 
 from lvs_agent.ipc import messages
 from lvs_agent.loop import Loop
@@ -260,3 +260,13 @@ def test_connections_are_fetched_from_a_master_that_reports_the_switch_first(pai
     until(loop, lambda: not new.cluster.find_serving(loop.now()))
     new.on_states({"VI_1": "MASTER"})
     until(loop, lambda: kernel.connections() and len(kernel.lines) >= 5)
+
+
+def test_a_connection_is_sent_again_before_its_copy_can_have_expired() -> None:
+    """The sync daemon renews only connections with many packets."""
+    now, counts = [0.0], []
+    loop = SimpleNamespace(now=lambda: now[0], wake=lambda _key, _when, call: call(now[0]))
+    sender = transfer_io.ConnectionSender(loop, SimpleNamespace(send=lambda *_bodies: None, full=False))
+    for now[0] in (0, 2, 200, 400, 402):
+        sender.give(7, TABLE, [io.BytesIO((HEAD + line(1)).encode())], counts.append)
+    assert counts == [1, 0, 0, 1, 0]
