@@ -18,7 +18,20 @@ from ..atomic_io import replace_file
 from ..interfaces import InterfaceError, read_interfaces
 from ..paths import SYSTEMD_MARKER
 from . import firewalls, sysctl_order
-from .settings import Facts, Kind, Plan, Record, Setting, Step, Value, family, from_text, ip_words, to_text
+from .settings import (
+    Facts,
+    Kind,
+    Plan,
+    Record,
+    Setting,
+    Step,
+    Value,
+    family,
+    from_text,
+    ip_words,
+    only_adds_units,
+    to_text,
+)
 
 RECORD = "/var/lib/lvs-cluster/host.json"
 
@@ -83,6 +96,8 @@ def carry_out(run: Run, plan: Plan, path: str = RECORD) -> None:
             late[setting] = _stripped(_read(_sysctl(setting.name)))
         if setting.kind in _BY_IP:
             _ip(run, family(setting), "".join(_ip_line(step) for step in batch))
+        elif setting.kind is Kind.UNIT and value and only_adds_units(plan.steps) and _is_up_to_date(run, setting.name):
+            _run_checked(run, ["systemctl", "restart", setting.name])
         elif setting.kind in firewalls.KINDS:
             _apply_by_program(run, batch)
         else:
@@ -92,6 +107,12 @@ def carry_out(run: Run, plan: Plan, path: str = RECORD) -> None:
             run(["rmmod", setting.name], None)
     late_values = {setting: value for setting, value in late.items() if setting in plan.after.before}
     _save_record(Record(plan.after.owners, {**plan.after.before, **late_values}), path)
+
+
+def _is_up_to_date(run: Run, unit: str) -> bool:
+    """Whether systemd has the unit's present file. It reads a new one when asked, while a reload takes seconds."""
+    shown = run(["systemctl", "show", "--property=LoadState,NeedDaemonReload", "--", unit], None)[1]
+    return sorted(shown.split()) == ["LoadState=loaded", "NeedDaemonReload=no"]
 
 
 def missing_modules(run: Run, plan: Plan) -> list[str]:

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import enum
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, Optional
 
@@ -191,6 +191,16 @@ def plan(record: Record, changed: Record, facts: Facts) -> Plan:
     last = [step for step in sets if step.setting.kind is Kind.ROUTE and gateway(step.setting) in freed]
     steps = [*(step for step in sets if step not in last), *backs, *last]
     return Plan(tuple(steps), Record(changed.owners, before), Record(changed.owners, still_owned))
+
+
+def only_adds_units(steps: Iterable[Step]) -> bool:
+    """Whether the steps change no unit that systemd may know: they only add services, and start them at boot."""
+    for setting, now, _value in steps:
+        is_read_by_systemd = setting.kind in (Kind.FILE, Kind.SYMLINK) and setting.name.startswith("/etc/systemd/")
+        is_unit = setting.name.rpartition("/")[0] in (UNITS, f"{UNITS}/multi-user.target.wants")
+        if is_read_by_systemd and (now is not None or not is_unit):
+            return False
+    return True
 
 
 def is_ipv6_forwarding(name: str) -> bool:

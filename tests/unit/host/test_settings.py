@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.host import linux_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import needs_reload
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
     UNITS,
     ConflictError,
     Kind,
+    Plan,
     Record,
     RecordError,
     Setting,
@@ -184,3 +186,31 @@ START, STOP = (Step(Setting(Kind.UNIT, "a.service"), *values) for values in ((No
 )
 def test_systemd_reads_changed_units_once(steps, expected):
     assert needs_reload(steps) == expected
+
+
+UP_TO_DATE = "LoadState=loaded\nNeedDaemonReload=no\n"
+
+
+@pytest.mark.parametrize(
+    ("step", "shown", "reloads"),
+    [
+        (UNIT_FILE, UP_TO_DATE, False),
+        (Step(Setting(Kind.SYMLINK, f"{UNITS}/multi-user.target.wants/a.service"), None, "a"), UP_TO_DATE, False),
+        (UNIT_FILE, "LoadState=not-found\nNeedDaemonReload=no\n", True),
+        (UNIT_FILE, "LoadState=loaded\nNeedDaemonReload=yes\n", True),
+        (UNIT_FILE, "", True),
+        (Step(Setting(Kind.FILE, f"{UNITS}/b.service"), "old", "new"), UP_TO_DATE, True),
+        (Step(Setting(Kind.FILE, f"{UNITS}/b.service.d/lvs.conf"), None, "new"), UP_TO_DATE, True),
+        (Step(Setting(Kind.SYMLINK, f"{UNITS}/nftables.service.wants/a.service"), None, "a"), UP_TO_DATE, True),
+    ],
+)
+def test_only_a_new_unit_starts_without_a_reload(monkeypatch, tmp_path, step, shown, reloads):
+    commands = []
+
+    def run(words, _text):
+        commands.append(words[1])
+        return 0, shown, ""
+
+    monkeypatch.setattr(linux_io, "_apply", lambda _run, _step: None)
+    linux_io.carry_out(run, Plan((step, START), Record(), Record()), str(tmp_path / "record"))
+    assert (commands[-1], "daemon-reload" in commands) == ("restart", reloads)
