@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive as agent_archive
 
 
@@ -29,7 +29,10 @@ class ActionModule(ActionBase):
             return result
         args["_digest"] = archive.digest
         if args.get("state") == "unpacked" and not self._task.check_mode:
-            args["_archive"] = ansible_private.send_file(self, archive.compress(), "lvs-agent.zip.gz")
+            compressed = archive.compress()
+            if steps.unpack_piped(self, compressed, archive.digest):
+                return {**result, "changed": True, "version": archive.digest}
+            args["_archive"] = ansible_private.send_file(self, compressed, "lvs-agent.zip.gz")
         answer = self._execute_module(module_args=args, task_vars=task_vars)
         if answer.pop("wants_archive", False):
             args["_archive"] = ansible_private.send_file(self, archive.compress(), "lvs-agent.zip.gz")

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
@@ -21,6 +22,19 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import Values
 
 _QUOTED_LENGTH = 400
+_UNPACKED = "the agent is unpacked"
+_UNPACK = f"""\
+import gzip, os, sys
+assert sys.version_info >= {layout.OLDEST_PYTHON}
+data = gzip.decompress(sys.stdin.buffer.read())
+file = open(os.memfd_create("lvs-agent"), "wb")
+file.write(data)
+file.flush()
+sys.path.insert(0, "/proc/self/fd/%d" % file.fileno())
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import unpack_io
+unpack_io.unpack_data(data, sys.argv[1])
+print(*{_UNPACKED.split()})
+"""
 
 
 def run_installed(
@@ -43,6 +57,13 @@ def run_installed(
     # `cat` takes a request that was not read, because ssh would count that as a lost connection.
     output = ansible_private.pipe_into_command(action, f"{program} {name} || cat >/dev/null", request.encode())
     return parse_output(*output) if output else None
+
+
+def unpack_piped(action: ActionBase, compressed: bytes, digest: str) -> bool:
+    """Let the archive unpack itself, with one ssh command instead of six. If this is False, the module has to do it."""
+    command = shlex.join([layout.SYSTEM_PYTHON, "-ISBc", _UNPACK, digest])
+    output = ansible_private.pipe_into_command(action, f"{command} || cat >/dev/null", compressed)
+    return output is not None and _UNPACKED in output.stdout
 
 
 def run_reading(

@@ -5,10 +5,14 @@
 from __future__ import annotations
 
 import ast
+import gzip
+import hashlib
 import importlib.util
+import io
 import os
 import subprocess
 import sys
+import zipfile
 from types import SimpleNamespace
 from unittest.mock import Mock
 
@@ -63,6 +67,24 @@ def installed(tmp_path_factory):
 def run(installed, args, name="echo", action=None, version=None):
     step = SimpleNamespace(**{**vars(ECHO_STEP), "__name__": f"steps.{name}_io"})
     return steps.run_installed(action or Action(), step, version or installed.name, args, {"extra": 1})
+
+
+def test_the_archive_unpacks_itself_unless_it_is_damaged(tmp_path, monkeypatch):
+    """Only with the part of the archive that does it, which is told to use a temporary folder."""
+    monkeypatch.setattr(layout, "SYSTEM_PYTHON", sys.executable)
+    data = io.BytesIO()
+    with zipfile.ZipFile(io.BytesIO(archive.build().data)) as whole, zipfile.ZipFile(data, "w") as part:
+        for name in whole.namelist():
+            if name == "__main__.py" or (name.startswith("ansible_collections/") and "/conf/" not in name):
+                part.writestr(name, whole.read(name).replace(f'"{layout.TOP}"'.encode(), f'"{tmp_path}"'.encode()))
+        assert str(tmp_path) in part.read(f"{archive.LANGUAGE}/engine/layout.py").decode()
+    compressed, digest = gzip.compress(data.getvalue()), hashlib.sha256(data.getvalue()).hexdigest()[:16]
+    assert not steps.unpack_piped(Action(), compressed, "0123abcd")
+    assert not steps.unpack_piped(Action(), compressed[:-9], digest)
+    assert not steps.unpack_piped(Action(pipelining=False), compressed, digest)
+    assert not list(tmp_path.iterdir())
+    assert steps.unpack_piped(Action(), compressed, digest)
+    assert (tmp_path / digest / layout.STEP_PROGRAM).exists()
 
 
 def test_options_arrive_validated_and_never_in_the_command(installed):

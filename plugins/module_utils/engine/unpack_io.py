@@ -30,6 +30,11 @@ def unpack(archive: str, digest: str) -> None:
             data = file.read()
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
         raise PackageError(f"the archive arrived damaged: {error}") from error
+    unpack_data(data, digest)
+
+
+def unpack_data(data: bytes, digest: str) -> None:
+    """As `unpack`, for the archive itself."""
     actual = hashlib.sha256(data).hexdigest()
     if not actual.startswith(digest):
         raise PackageError(f"the archive arrived damaged: its digest is {actual}, not {digest}")
