@@ -106,7 +106,7 @@ director:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import observer, present_io, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import observer, present_io, snapshot_io, state_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import describe_instance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
@@ -132,7 +132,7 @@ def main() -> None:
         document = read_file(module.params["path"], ask_machine=False).document
     except OSError:
         document = None
-    own = observer.own_addresses()
+    own = snapshot_io.own_addresses()
     virtual = [
         item.address
         for instance in (document.vrrp_instances if document else ())
@@ -140,7 +140,7 @@ def main() -> None:
     ]
     change = state_io.read_state()
     try:
-        director = observer.DirectorState(observer.run, module.params["path"], systemd=has_systemd())
+        director = snapshot_io.DirectorState(snapshot_io.run, module.params["path"], systemd=has_systemd())
         standing = present_io.read_standing(director, module.params["path"])
     except (OSError, ServiceError, HostError, RecordError) as error:
         module.warn(f"the revision is not known: {error}")
@@ -161,9 +161,9 @@ def main() -> None:
                 "real_server_of": owners(read_record(module)),
                 "servers": {
                     str(key): sorted(servers)
-                    for key, servers in ipvs_table.servers_up(observer.read_text(observer.IP_VS)).items()
+                    for key, servers in ipvs_table.servers_up(snapshot_io.read_text(snapshot_io.IP_VS)).items()
                 },
-                "connections": {name: list(each) for name, each in observer.connections().items()},
+                "connections": {name: list(each) for name, each in snapshot_io.connections().items()},
                 "change": {
                     "state": change.get("state", ""),
                     "reasons": list(change.get("reasons", ())),

@@ -114,7 +114,7 @@ from collections.abc import Container
 from typing import TYPE_CHECKING, Optional
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import snapshot_io
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, ledger, plan, records_io, target_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
@@ -131,7 +131,7 @@ Texts = tuple[Optional[str], Optional[str]]
 
 def table(configured: Container[ServiceKey] = ()) -> list[ipvs_table.Row]:
     """The current entries in the kernel's IPVS table. configured: services that are known to exist."""
-    return list(ipvs_table.rows(observer.read_text(observer.IP_VS), configured))
+    return list(ipvs_table.rows(snapshot_io.read_text(snapshot_io.IP_VS), configured))
 
 
 def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan.Target) -> None:

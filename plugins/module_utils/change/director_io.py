@@ -24,7 +24,7 @@ from ..engine import layout
 from ..host.detach import DetachError, detach
 from ..paths import UNIT_FOLDER
 from ..text import from_octets, octets
-from . import addresses_io, adverts, history_io, install_io, methods_io, present_io, state_io, undo, watch
+from . import addresses_io, adverts, guard_states, history_io, install_io, methods_io, present_io, state_io, undo, watch
 from .history_io import STORE
 from .judge import SELF, describe_instance, describe_results, holders
 from .observer import Observer
@@ -257,9 +257,9 @@ class Director:
     def publish_state(self, state: str, reasons: tuple[str, ...]) -> None:
         """Write the state of the change. If it is confirmed, also save the revision."""
         change = self.change
-        if state == watch.CONFIRMED and change.hold is None:
+        if state == guard_states.CONFIRMED and change.hold is None:
             self._commit()
-        if state == watch.BACK and self._late_trial is not None:
+        if state == guard_states.BACK and self._late_trial is not None:
             for service, results in self._late_trial.finish(LATE_RESULT_TIMEOUT).failing.items():
                 reasons += (f"new checks of {service} fail: {describe_results(results)}",)
         document = {
@@ -269,7 +269,7 @@ class Director:
             "token": change.token,
             "revision": change.wanted.id,
             "is_held": change.hold is not None,
-            "hold": change.hold.dump() if change.hold and state == watch.GOOD else None,
+            "hold": change.hold.dump() if change.hold and state == guard_states.GOOD else None,
             "warnings": self.warnings,
         }
         state_io.write_private(STATE, json.dumps(document).encode())
@@ -341,7 +341,7 @@ def begin(change: Change, expected: ExpectedState, interfaces: tuple[str, ...], 
         # The state before the change is observed long enough to receive an advert, if adverts are compared.
         before = director.observe(expected.advert_int + 0.8 if expected.routers else watch.OBSERVATION_TIME)
         director.arm()
-        director.publish_state(watch.WATCHING, ())  # replaces the state of an earlier change
+        director.publish_state(guard_states.WATCHING, ())  # replaces the state of an earlier change
         report_start("")
         if change.hold:
             watch.guard_held(director, before, expected, change.hold.instances, times)

@@ -17,7 +17,7 @@ from ..engine import install_io as package
 from ..host import firewalls, ipvs_table, linux_io, settings
 from ..host.module import list_removed_units, needs_reload
 from ..paths import SEARCH_PATH
-from .observer import IP_VS, DirectorState, read_text, run
+from .snapshot_io import IP_VS, DirectorState, read_text, run
 
 if TYPE_CHECKING:
     from ..director_files.original_state import File

@@ -17,12 +17,12 @@ from ..engine import install_io as package
 from ..host import linux_io
 from ..text import from_octets
 from . import adverts, history_io, state_io
-from .observer import own_addresses
 from .revision import MARKER, Revision, make_unique
+from .snapshot_io import own_addresses
 
 if TYPE_CHECKING:
     from ..conf import model
-    from .observer import DirectorState
+    from .snapshot_io import DirectorState
     from .standing import Standing
 
 

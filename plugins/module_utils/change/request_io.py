@@ -27,7 +27,7 @@ from .state_io import ChangeError
 if TYPE_CHECKING:
     from ..director_files.original_state import File
     from .messages import Target
-    from .observer import DirectorState
+    from .snapshot_io import DirectorState
 
 Options = Mapping[str, Any]
 

@@ -17,7 +17,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..director_files import file_io
-from . import undo, watch
+from . import guard_states, undo
 from .standing import Hold, Standing
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ def settle(*, release: bool, wanted: str = "") -> str:
         if time.monotonic() > ends:
             raise ChangeError(f"an earlier change is still pending after {SETTLE_TIMEOUT:.0f} s: {_JOURNAL}")
         state = read_state()
-        if state.get("state") != watch.CONFIRMED:  # otherwise the guard is about to end
+        if state.get("state") != guard_states.CONFIRMED:  # otherwise the guard is about to end
             is_released = release and bool(state.get("hold"))
             is_wanted = bool(wanted) and state.get("revision") == wanted and not state.get("is_held")
             order = CONFIRM if is_released or is_wanted else REVERT
@@ -139,5 +139,5 @@ def settle(*, release: bool, wanted: str = "") -> str:
     if undo.is_armed():
         undo.take_back()
         return "a change was there that nobody confirmed, its guard was gone: it was taken back first"
-    outcome = "finished" if read_state().get("state") == watch.CONFIRMED else "reverted"
+    outcome = "finished" if read_state().get("state") == guard_states.CONFIRMED else "reverted"
     return f"an earlier change was not confirmed: it was {outcome} first" if was_ordered else ""

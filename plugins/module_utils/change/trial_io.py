@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ..engine.install_io import interpreter
 from ..service_key import ServiceKey
 from ..text import from_octets
-from .observer import own_addresses
+from .snapshot_io import own_addresses
 
 if TYPE_CHECKING:
     from .revision import Revision

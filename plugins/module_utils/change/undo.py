@@ -23,7 +23,7 @@ from ..engine import layout
 from ..engine.commands import ENGINES, switch_back_script
 from ..paths import UNDO_SCRIPT as SCRIPT
 from ..paths import UNIT_FOLDER
-from .observer import run
+from .snapshot_io import run
 
 if TYPE_CHECKING:
     from ..director_files.original_state import File

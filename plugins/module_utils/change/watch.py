@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Protocol
 
 from ..problems.declaration import FOREVER
+from .guard_states import BACK, CONFIRMED, GOOD, WATCHING
 from .judge import ABANDONED, RIVALS, SELF, ExpectedState, View, complaints, find_patience, suggest_remedies
 
 if TYPE_CHECKING:
@@ -22,7 +23,6 @@ Sightings = dict[tuple[str, str], list[float]]
 
 OBSERVATION_TIME = 0.5
 """The length of one observation in seconds."""
-WATCHING, GOOD, CONFIRMED, BACK = "watching", "good", "confirmed", "back"
 GRACE_TIME = 20.0
 """The additional time in seconds after the watch in which intermittent complaints must end."""
 MIN_OBSERVATIONS = 4

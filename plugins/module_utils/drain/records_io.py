@@ -14,7 +14,7 @@ import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ..change import observer
+from ..change import snapshot_io
 from ..host.linux_io import write_file
 from ..paths import DRAINED_WEIGHTS_FILE, MAINTENANCE_FILE
 
@@ -142,7 +142,7 @@ def _remove(path: str) -> None:
 
 def _read(path: str) -> dict[str, Any]:
     try:
-        content = json.loads(observer.read_text(path))
+        content = json.loads(snapshot_io.read_text(path))
     except ValueError:
         return {}
     return content if isinstance(content, dict) else {}

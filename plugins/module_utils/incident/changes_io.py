@@ -9,7 +9,7 @@ import difflib
 import os
 from typing import Callable, TypedDict
 
-from ..change import history_io, state_io, watch
+from ..change import guard_states, history_io, state_io
 from ..conf import masking, model, write
 from ..conf.files_io import read_file
 from ..conf.model import effective
@@ -76,7 +76,7 @@ def history(path: str, by_name: dict[str, str]) -> list[Change]:
         difference = _difference(by_name["previous"], by_name["current"]) if differs else []
         rows.append({"at": current, "what": "confirmed", "reasons": [], "difference": difference})
     state = state_io.read_state()
-    if state.get("state") == watch.BACK:
+    if state.get("state") == guard_states.BACK:
         at = state.get("at") or _modified_at(state_io.STATE) or 0.0
         reasons = [str(reason) for reason in state.get("reasons", ())]
         rows.append({"at": at, "what": "taken back", "reasons": reasons, "difference": []})

@@ -13,12 +13,14 @@ from typing import TYPE_CHECKING
 from ..change import (
     addresses_io,
     director_io,
+    guard_states,
     history_io,
     install_io,
     messages,
     observer,
     present_io,
     request_io,
+    snapshot_io,
     state_io,
     undo,
     watch,
@@ -35,7 +37,7 @@ from ..change.messages import (
     Target,
     WatchPlan,
 )
-from ..change.observer import DirectorState
+from ..change.snapshot_io import DirectorState
 from ..director_files import file_io, output, peer_key_io, scripts, validate
 from ..drain import records_io
 from ..engine import commands, layout, service_options
@@ -122,8 +124,8 @@ def preview_change(task: Task, request: PreviewRequest, director: DirectorState)
     preview = summarize(request_io.make_change(options, director, wanted, target.digest), director, target)
     table = None
     if preview.orders and request.reads_table:
-        table = KernelTable(observer.saved_table(), observer.read_weights() if wanted.engine == "agent" else ())
-    return replace(preview, stored=mask(wanted.data), table=table, connections=observer.connections())
+        table = KernelTable(snapshot_io.saved_table(), snapshot_io.read_weights() if wanted.engine == "agent" else ())
+    return replace(preview, stored=mask(wanted.data), table=table, connections=snapshot_io.connections())
 
 
 def summarize(change: director_io.Change, director: DirectorState, target: Target) -> Preview:
@@ -206,7 +208,7 @@ def apply_change(task: Task, request: ApplyRequest) -> ApplyResult:
             return ApplyResult(rejection=rejection)
         if not change.before.engine and not change.hold:
             warn_of_faults(task)
-    standing = state_io.make_standing(change.wanted, change.next_history, observer.own_addresses())
+    standing = state_io.make_standing(change.wanted, change.next_history, snapshot_io.own_addresses())
     if not change.hold:
         standing = replace(standing, pending=False)  # the action plugin fails if it cannot confirm
     return ApplyResult(change.wanted.id, standing)
@@ -219,10 +221,12 @@ def run_guard(task: Task, change: director_io.Change, plan: WatchPlan) -> list[s
     interfaces = tuple(dict.fromkeys((*expected.interfaces, *plan.old_interfaces)))
     times = watch.Times(float(plan.seconds), confirm)
     director_io.begin(replace(change, trial_code=plan.trial_code), expected, interfaces, times)
-    state = state_io.follow(plan.seconds + 6 * expected.advert_int + GUARD_TIMEOUT, (watch.GOOD, watch.BACK))
+    state = state_io.follow(
+        plan.seconds + 6 * expected.advert_int + GUARD_TIMEOUT, (guard_states.GOOD, guard_states.BACK)
+    )
     for warning in state.get("warnings", ()):
         task.warn(warning)
-    return list(state.get("reasons", ())) if state["state"] == watch.BACK else None
+    return list(state.get("reasons", ())) if state["state"] == guard_states.BACK else None
 
 
 def warn_of_faults(task: Task) -> None:

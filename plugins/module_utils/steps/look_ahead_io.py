@@ -13,7 +13,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ..change import install_io, state_io
-from ..change.messages import PreviewRequest, Target
 from . import look_io
 from .task import Task
 
@@ -31,7 +30,8 @@ def run(task: Task) -> Values:
         return result
     if "file" not in result["differs"] or set(result["differs"]) - {"file", "revision", "service"}:
         return result
-    from . import commit_io  # noqa: PLC0415 - it imports the language, which a play without changes does not need
+    from ..change.messages import PreviewRequest, Target  # noqa: PLC0415 - a play without changes needs neither
+    from . import commit_io  # noqa: PLC0415
 
     commit_options = {
         **{name: option.get("default") for name, option in commit_io.OPTIONS.items()},

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 
 from ..change import history_io, state_io
 from ..change.install_io import run_tool
-from ..change.observer import DirectorState
 from ..change.revision import MARKER, format_marker
+from ..change.snapshot_io import DirectorState
 from ..change.standing import Standing
 from ..director_files import bird_io, peer_key_io, scripts
 from ..engine import commands

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.change import watch
+from ansible_collections.lvs.cluster.plugins.module_utils.change import guard_states
 from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import WatchPlan
@@ -182,8 +182,8 @@ def check_confirmation(documents: Iterable[Mapping[str, Any]], token: str, quote
     if not states:
         raise TurnError(f"the guard does not respond: {quoted_output}")
     state = states[-1]
-    if state["state"] == watch.BACK:
+    if state["state"] == guard_states.BACK:
         raise make_rejection(state["reasons"])
-    if (state["state"], state.get("token")) != (watch.CONFIRMED, token):
+    if (state["state"], state.get("token")) != (guard_states.CONFIRMED, token):
         raise TurnError("the change was not confirmed: its guard hangs, or another play took over")
     return state

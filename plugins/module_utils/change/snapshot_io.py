@@ -1,0 +1,106 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the present file, engine, addresses and table of a director, once. It changes nothing."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from ..director_files import file_io as configuration
+from ..engine import commands
+from ..engine import systemd_io as service
+from ..engine.systemd_io import ask_agent
+from ..host import ipvs_table
+from ..host.real_server import LINKS
+from ..interfaces import InterfaceError, read_interfaces
+from ..programs_io import ProgramResult, run_program
+from ..service_key import format_destination
+
+if TYPE_CHECKING:
+    from ..status_types import Weight
+
+IP_VS = "/proc/net/ip_vs"
+COMMAND_TIMEOUT = 100
+"""Seconds. systemd itself waits 90 for a unit, and then says what is wrong."""
+
+
+def run(words: Sequence[str], text: str | None = None) -> ProgramResult:
+    """Run a program with a text as its input. AnsibleModule.run_command would end the guard if it is missing."""
+    return run_program(words, text, timeout=COMMAND_TIMEOUT)
+
+
+def read_text(path: str) -> str:
+    """The text of a file, or '' if it does not exist."""
+    try:
+        with open(path, encoding="utf-8", errors="replace") as file:
+            return file.read()
+    except OSError:
+        return ""
+
+
+def own_addresses() -> set[str]:
+    """The addresses of this host, without the virtual addresses that it has as a real server."""
+    try:
+        interfaces = [interface for interface in read_interfaces(run) if interface.name not in LINKS]
+    except InterfaceError:
+        return set()
+    return {address for interface in interfaces for address, _length in interface.addresses}
+
+
+def saved_table() -> str | None:
+    """The kernel's table in the format of `ipvsadm -Sn`. None if the host has no program that can print it."""
+    if not ipvs_table.servers_by_service(read_text(IP_VS)):
+        return ""
+    for words in (["lvs-agent", "ipvs", "save"], ["ipvsadm", "-Sn"]):
+        program = next(
+            (f"{folder}/{words[0]}" for folder in _FOLDERS if os.access(f"{folder}/{words[0]}", os.X_OK)), ""
+        )
+        status, out, _error = run([program, *words[1:]]) if program else (1, "", "")
+        if status == 0:
+            return out
+    return None
+
+
+_FOLDERS = ("/usr/local/sbin", "/usr/sbin", "/sbin")
+
+
+def read_weights() -> list[Weight]:
+    """The weights that the running agent has from `lvs-agent weight`."""
+    return list((ask_agent("weights") or {}).get("weights", ()))
+
+
+def connections() -> dict[str, tuple[int, int]]:
+    """The active and inactive connections, by `service -> destination`."""
+    return {
+        format_destination(row.service, row.destination): (row.active, row.inactive)
+        for row in ipvs_table.rows(read_text(IP_VS))
+    }
+
+
+class DirectorState:
+    """The current state of the director, and the commands that would change it to the new one."""
+
+    def __init__(self, run: service.Run, path: str, *, systemd: bool = True) -> None:
+        self.before = configuration.content(path)
+        self.private = self.before is not None and configuration.is_private(path)
+        self.units = service.read_units(run) if systemd else {}
+        self.engine: str | None = next((name for name, unit in self.units.items() if unit.runs), None)
+        answer = service.ask_agent("status") if self.engine == "agent" else None
+        self.program = str(answer["status"].get("program", "")) if answer and answer.get("ok") else None
+        self.stale, self.outdated = service.is_stale(answer), service.is_outdated(answer)
+
+    def differs(self, digest: str) -> bool:
+        """Whether the file differs from the one with this digest."""
+        return self.before is None or configuration.digest(self.before) != digest
+
+    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> tuple[commands.Command, ...]:
+        """The arguments for systemctl that apply the file with this digest."""
+        units = dict(self.units)
+        if check_mode and not units[engine].exists:
+            # In a normal run, an earlier task would have installed the engine.
+            units[engine] = commands.Unit("loaded", "inactive", "disabled")
+        fresh = self.differs(digest) or self.stale
+        return commands.plan_commands(units, engine, fresh, restart or self.outdated)
