@@ -12,8 +12,10 @@ health_ignored: "{{ lvs_ignore_findings | default([]) }}"
 health_ports: "{{ lvs_verify_ports | default([]) }}"
 health_newline: "\n"
 health_hosts: "{{ lvs_plan.hosts | default(ansible_play_hosts) }}"
+health_kept: "{{ lvs_plan.kept | default([]) }}" # real servers whose first report still holds
 health_results: >-
-  {{ dict(health_hosts | zip(health_hosts | map('extract', hostvars, lvs_plan.reports | default('health_probed')))) }}
+  {{ dict(health_hosts | zip(health_hosts | map('extract', hostvars, lvs_plan.reports | default('health_probed'))))
+  | combine(dict(health_kept | zip(health_kept | map('extract', hostvars, 'health_first')))) }}
 
 change_inspection: "{{ 'revisions' if lvs_change.kind == 'rollback' else 'look' }}"
 change_request: "{{ lvs_plan.requests[inventory_hostname] | default({'tasks': 'idle'}) }}"

@@ -6,7 +6,6 @@
     version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
     ports: "{{ health_ports }}"
     modules: "{{ director_kernel_modules | default(omit) }}"
-    report: "{{ health_first.report if change_request.keeps_report else omit }}"
     requests: expected
     wait: true
   register: health_probed

@@ -78,7 +78,7 @@ def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
     if stage is Stage.TURN:
         return {"serial": "100%" if report.may_change_together(change) else "1"}
     if stage is Stage.JUDGE:
-        return {"changed": stages.list_changed(change)}
+        return {"changed": stages.list_changed(change), "kept": stages.list_kept_reports(change)}
     if stage is Stage.REPORT:
         return {"failure": report.format_failure(change), "notes": report.list_notes(change)}
     if stage is Stage.VERDICT:
@@ -91,5 +91,6 @@ def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
             "hosts": list(dict.fromkeys([*stages.list_judged_directors(change), *others])),
             "has_changed": stages.has_changed(change),
             "reports": "health_probed" if stages.has_changed(change) else "health_first",
+            "kept": stages.list_kept_reports(change),
         }
     return {}

@@ -63,12 +63,5 @@ class AskRequest:
     hosts: Mapping[str, Sequence[Membership]]
 
 
-@dataclass(frozen=True)
-class ExamineRequest:
-    """Examine a host. keeps_report: it is a real server that has not changed since the preflight."""
-
-    keeps_report: bool = False
-
-
-Request = Union[SettleRequest, CommitRequest, ServerRequest, AskRequest, ExamineRequest, None]
+Request = Union[SettleRequest, CommitRequest, ServerRequest, AskRequest, None]
 Requests = Mapping[str, Request]

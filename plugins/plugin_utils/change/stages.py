@@ -24,7 +24,6 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests import (
     AskRequest,
     CommitRequest,
-    ExamineRequest,
     Requests,
     ServerRequest,
     SettleRequest,
@@ -215,14 +214,20 @@ def list_changed(change: Change) -> list[str]:
     return [host for cluster in change.clusters.values() for host in progress.list_changed(cluster)]
 
 
+def list_kept_reports(change: Change) -> list[str]:
+    """Return the real servers that have not changed since the preflight, and so are not examined again."""
+    hosts = []
+    for host, server in change.servers.items() if change.kind is Kind.SITE else ():
+        prepared = server.outcomes.get(Stage.PREPARE)
+        is_unchanged = prepared is not None and not prepared.is_changed and Stage.REMOVE not in server.outcomes
+        if is_unchanged and server.is_examined and host not in change.directors and host not in change.probe_hosts:
+            hosts.append(host)
+    return hosts
+
+
 def _examine_all(change: Change) -> Requests:
-    requests = {}
-    for host in _list_played(change):
-        outcomes = change.servers[host].outcomes if host in change.servers else {}
-        prepared = outcomes.get(Stage.PREPARE)
-        is_unchanged = prepared is not None and not prepared.is_changed and Stage.REMOVE not in outcomes
-        requests[host] = ExamineRequest(is_unchanged and change.kind is Kind.SITE and host not in change.directors)
-    return requests
+    kept = set(list_kept_reports(change))
+    return {host: None for host in _list_played(change) if host not in kept}
 
 
 def _is_judged(change: Change) -> bool:
@@ -363,8 +368,8 @@ def list_hosts(change: Change, play: Play) -> list[str]:
     directors = change.directors
     if play is Play.PREPARE:
         return [host for host in played if host in directors or _may_need_settings(change, host) or host == played[0]]
-    if play is Play.JUDGE and not list_changed(change):
-        return [host for host in played if host in directors]
+    if play is Play.JUDGE:
+        return list(_examine_all(change)) if _is_judged(change) else [host for host in played if host in directors]
     return played
 
 

@@ -397,3 +397,14 @@ def test_a_cluster_is_judged_by_a_confirmed_file_and_else_by_its_configuration(s
     cluster = running.describe_running(inventory, results, configured)["default"]
     assert cluster["directors"] == dict.fromkeys(("d1", "d2"), expected[vrid])
     assert cluster["addresses"] == {"d1": ["192.0.2.1"], "d2": ["192.0.2.2"]}
+
+
+def test_only_a_real_server_that_has_changed_is_examined_again():
+    play = Play()
+    play.record("r1", Stage.PREPARE, is_changed=True)
+    play.finish_turns()
+    assert stages.list_kept_reports(play.change) == ["r2"]
+    assert stages.list_hosts(play.change, stages.Play.JUDGE) == ["d1", "d2", "r1"]
+    assert stages.list_kept_reports(replace(play.change, probe_hosts=("r2",))) == []
+    play.record("r2", Stage.REMOVE, is_changed=True)
+    assert stages.list_kept_reports(play.change) == []
