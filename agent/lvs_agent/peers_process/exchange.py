@@ -30,6 +30,8 @@ FEW = 50
 """If a request gives no more than so many new connections, all count as transferred."""
 ROUNDS = 10
 """The most requests to a director while each gives more than FEW new connections."""
+DAEMON_INTERVAL = 1.0
+"""Seconds between two searches for the sync daemon while an answer arrives, which can take minutes."""
 SLOW = 2.0
 """Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
 MIN_COUNTED_SHARE = 0.9
@@ -66,6 +68,7 @@ class Exchange:
         self.receiver: ConnectionReceiver | None = None
         self.givers: dict[Stream, ConnectionSender] = {}
         self._daemon: Daemon | None = None
+        self._found_at = 0.0
         self._index = 0
         """Of the interface to which `receiver` sends."""
 
@@ -76,7 +79,11 @@ class Exchange:
 
     def find_daemon(self) -> int:
         """Find this kernel's backup sync daemon, which accepts connections. Returns its syncid, or -1."""
-        daemon = None
+        now = self._loop.now()
+        is_receiving = any(transfer.datagrams for transfer in self.transfers.values())
+        if self._daemon is not None and is_receiving and now < self._found_at + DAEMON_INTERVAL:
+            return self._daemon.syncid
+        daemon, self._found_at = None, now
         try:
             with self._inside(), Ipvs() as ipvs:
                 daemon = next((one for one in ipvs.daemons() if one.state == STATE_BACKUP and not is_deaf(one)), None)

@@ -41,6 +41,8 @@ AT_ONCE = 16
 """Datagrams to pass to the kernel at once; its buffer holds about ninety."""
 SETTLE = 0.02
 """Seconds until the kernel has entered received connections in its table."""
+GATHERING_TIME = 2.0
+"""The most seconds that a datagram waits for those that fill its burst."""
 DELIVERY_TIMEOUT = 0.5
 """Seconds to wait until the daemon has read the datagrams that were passed at once."""
 TRIES = 3
@@ -151,6 +153,7 @@ class ConnectionReceiver:
         self._waiting: collections.deque[tuple[bytes, Receipt | None]] = collections.deque()
         """A datagram stays here until its delivery is decided."""
         self._delivery: Delivery | None = None
+        self._is_passing = False
         self._in: list[Callable[[], None]] = []
         self.active_at = float("-inf")
         """When it last worked on connections."""
@@ -161,11 +164,18 @@ class ConnectionReceiver:
     def take(self, datagram: bytes, receipt: Receipt | None = None) -> None:
         """Queue a datagram from the other director. With a receipt, later ones wait until the daemon has read it."""
         self._waiting.append((datagram, receipt))
-        if len(self._waiting) == 1:
-            self._loop.wake(self, self._loop.now(), self._pass_on)
+        if len(self._waiting) in (1, AT_ONCE):
+            self._plan_burst(self._loop.now())
+
+    def _plan_burst(self, earliest: float) -> None:
+        """To observe a delivery costs the same for one datagram as for a full burst, so those with a receipt gather."""
+        if self._is_passing:
+            return
+        is_due = len(self._waiting) >= AT_ONCE or self._in or any(receipt is None for _data, receipt in self._waiting)
+        self._loop.wake(self, earliest if is_due else earliest + GATHERING_TIME, self._pass_on)
 
     def _pass_on(self, now: float) -> None:
-        self.active_at = now
+        self.active_at, self._is_passing = now, True
         burst = list(islice(self._waiting, AT_ONCE))
         # The daemon cuts a longer datagram off, and then refuses it.
         datagrams = [part for datagram, _receipt in burst for part in sync.fit(datagram, self._daemon.maxlen)]
@@ -199,8 +209,9 @@ class ConnectionReceiver:
                 receipt.count += 1
             elif receipt is not None:
                 receipt.has_failed = True
+        self._is_passing = False
         if self._waiting:
-            self._loop.wake(self, now + slices.REST, self._pass_on)
+            self._plan_burst(now + slices.REST)
         else:
             callbacks, self._in = self._in, []
             for each in callbacks:
@@ -210,6 +221,7 @@ class ConnectionReceiver:
         """Call `callback` when all queued datagrams have been passed on."""
         if self._waiting:
             self._in.append(callback)
+            self._plan_burst(self._loop.now())
         else:
             callback()
 

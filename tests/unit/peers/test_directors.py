@@ -270,3 +270,24 @@ def test_a_connection_is_sent_again_before_its_copy_can_have_expired() -> None:
     for now[0] in (0, 2, 200, 400, 402):
         sender.give(7, TABLE, [io.BytesIO((HEAD + line(1)).encode())], counts.append)
     assert counts == [1, 0, 0, 1, 0]
+
+
+def test_datagrams_that_trickle_in_are_observed_in_full_bursts(monkeypatch: pytest.MonkeyPatch) -> None:
+    bursts, receipt, done = [], transfer_io.Receipt(), []
+
+    def observe(_group, _port, _index, datagrams):
+        bursts.append(len(datagrams))
+        return SimpleNamespace(check=lambda: True, close=lambda: None)
+
+    monkeypatch.setattr(transfer_io, "Delivery", observe)
+    monkeypatch.setattr(transfer_io, "GATHERING_TIME", 3600)
+    with contextlib.closing(Loop()) as loop, Kernel([]) as kernel, kernel.sock:
+        sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        monkeypatch.setattr(transfer_io, "_to_ourselves", lambda _daemon: (sock, kernel.sock.getsockname()))
+        with contextlib.closing(transfer_io.ConnectionReceiver(loop, kernel.daemons()[0], io.StringIO)) as receiver:
+            for _number in range(2 * transfer_io.AT_ONCE + 1):
+                receiver.take(b"datagram", receipt)
+                loop.turn(0)
+            receiver.when_in(lambda: done.append(receipt.count))
+            until(loop, lambda: done)
+    assert (bursts, done) == ([transfer_io.AT_ONCE, transfer_io.AT_ONCE, 1], [2 * transfer_io.AT_ONCE + 1])
