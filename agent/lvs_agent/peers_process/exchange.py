@@ -30,8 +30,8 @@ FEW = 50
 """If a request gives no more than so many new connections, all count as transferred."""
 ROUNDS = 10
 """The most requests to a director while each gives more than FEW new connections."""
-DAEMON_INTERVAL = 1.0
-"""Seconds between two searches for the sync daemon while an answer arrives, which can take minutes."""
+LONG_ANSWER = 50
+"""The datagrams from which an answer counts as long."""
 SLOW = 2.0
 """Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
 MIN_COUNTED_SHARE = 0.9
@@ -68,7 +68,6 @@ class Exchange:
         self.receiver: ConnectionReceiver | None = None
         self.givers: dict[Stream, ConnectionSender] = {}
         self._daemon: Daemon | None = None
-        self._found_at = 0.0
         self._index = 0
         """Of the interface to which `receiver` sends."""
 
@@ -79,11 +78,7 @@ class Exchange:
 
     def find_daemon(self) -> int:
         """Find this kernel's backup sync daemon, which accepts connections. Returns its syncid, or -1."""
-        now = self._loop.now()
-        is_receiving = any(transfer.datagrams for transfer in self.transfers.values())
-        if self._daemon is not None and is_receiving and now < self._found_at + DAEMON_INTERVAL:
-            return self._daemon.syncid
-        daemon, self._found_at = None, now
+        daemon = None
         try:
             with self._inside(), Ipvs() as ipvs:
                 daemon = next((one for one in ipvs.daemons() if one.state == STATE_BACKUP and not is_deaf(one)), None)
@@ -130,6 +125,10 @@ class Exchange:
     def forget(self, stream: Stream) -> None:
         """An accepted connection has ended."""
         self.givers.pop(stream, None)
+
+    def is_receiving_many(self) -> bool:
+        """Whether a long answer is arriving, which can take minutes."""
+        return any(len(transfer.datagrams) >= LONG_ANSWER for transfer in self.transfers.values())
 
     def is_progressing(self, since: float) -> bool:
         """Whether connections were received, passed to the kernel or compared with its table since that time."""
