@@ -44,8 +44,6 @@ log = logging.getLogger("peers")
 
 RETURNING_INTERVAL, IDLE_INTERVAL = 0.1, 1.0
 """Seconds between two reports, while this director is returning and otherwise."""
-TRANSFER_INTERVAL = 0.7
-"""The same while many connections arrive: the reports would take a third of a slow CPU from their transfer."""
 INTERRUPTION = 1.6
 """Seconds without a report after which the link counts as interrupted."""
 MAX_MASTERS = 4000
@@ -236,12 +234,7 @@ class Directors:
         self._send_reports()
         self._check_return()
         self._check_partition(now)
-        self.loop.wake("turn", now + self._choose_interval(), self._turn)
-
-    def _choose_interval(self) -> float:
-        if not self.handover.gate.is_closed:
-            return IDLE_INTERVAL
-        return TRANSFER_INTERVAL if self.host.exchange.is_receiving_many() else RETURNING_INTERVAL
+        self.loop.wake("turn", now + (RETURNING_INTERVAL if handover.gate.is_closed else IDLE_INTERVAL), self._turn)
 
     def _check_return(self) -> None:
         now, handover = self.loop.now(), self.handover
