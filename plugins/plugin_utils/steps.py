@@ -25,7 +25,8 @@ _QUOTED_LENGTH = 400
 _UNPACKED = "the agent is unpacked"
 _UNPACK = f"""\
 import gzip, os, sys
-assert sys.version_info >= {layout.OLDEST_PYTHON}
+if sys.version_info < {layout.OLDEST_PYTHON}:
+    sys.exit(1)
 data = gzip.decompress(sys.stdin.buffer.read())
 file = open(os.memfd_create("lvs-agent"), "wb")
 file.write(data)

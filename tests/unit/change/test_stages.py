@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What each stage of a change asks of which host. test_sequences.py searches for violations of the invariants."""
+"""What each stage of a change asks of which host. test_sequences.py searches for violations of the invariants.
+
+Long because the tests of all stages share one model of a play.
+"""
 
 from __future__ import annotations
 
