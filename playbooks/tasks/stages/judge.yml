@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Examine the hosts
-  ansible.builtin.import_tasks: examine.yml
+  ansible.builtin.include_tasks: examine.yml # ansible-core 2.16 cannot import below a templated include
 
 - name: Compare the services before and after the change
   lvs.cluster.cluster_verdict:

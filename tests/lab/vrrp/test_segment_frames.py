@@ -181,4 +181,4 @@ def test_left_on_the_old_master(segment) -> None:
     findings = segment.findings("dir2")
     assert named([row for row in findings if row["address"] == VIP]) == {("unknown-holder", "10.1.0.1")}
     assert {row["code"] for row in findings} == {"unknown-holder"}
-    assert all("daemon is gone" in row["what"] for row in findings)
+    assert all("engine is gone" in row["what"] for row in findings)
