@@ -6,13 +6,12 @@ from __future__ import annotations
 
 import os
 import subprocess
-from pathlib import Path
 
 import pytest
+from keepalived_command import AGENT
 
 pytestmark = pytest.mark.netns(limit=120)
 
-AGENT = Path(__file__).parents[3] / "build/lvs-agent"
 OWN, OTHER = "10.9.0.100", "10.9.0.101"
 CONF = f"""\
 vrrp_instance V {{
@@ -55,7 +54,7 @@ def test_release_follows_the_options_and_the_namespace(tmp_path, first_line, wor
             subprocess.run(f"{ip} address replace {address}/32 dev eth0".split(), check=True)
     file = tmp_path / "keepalived.conf"
     file.write_text(f"{first_line}\n{CONF}")
-    done = subprocess.run([AGENT, "release", file, *words.split()], env={**os.environ, **environment}, check=False)
+    done = subprocess.run([*AGENT, "release", file, *words.split()], env={**os.environ, **environment}, check=False)
     left = {place: subprocess.check_output(f"{ip} address".split(), text=True) for place, ip in PLACES.items()}
     assert [(place, address) for place in PLACES for address in (OWN, OTHER) if address not in left[place]] == removed
     assert (done.returncode == 0) == bool(removed)
