@@ -107,7 +107,7 @@ class Director:
         self.fault, self.is_cut_off, self.jobs = "", False, []
         self.degraded = None
         self.vrrp, self.addresses, self.memory, self._states = None, set(), "", {}
-        self._requests = {}
+        self._requests, self.answers = {}, []
 
     @property
     def has_vip(self):
@@ -147,6 +147,8 @@ class Director:
             self._states = message.states
         elif isinstance(message, messages.MastershipRequests):
             self._requests = message.requests
+        elif isinstance(message, messages.Answer):
+            self.answers.append(message.document)
         elif isinstance(message, messages.Degraded):
             self.degraded = message
         elif isinstance(message, messages.Returning):

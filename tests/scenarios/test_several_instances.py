@@ -115,3 +115,30 @@ def test_a_quorum_by_floor_on_all_directors_moves_nothing_until_the_master_is_im
     assert (cloud.run(30), len(cloud.takeovers)) == (["d1"], 1)
     cloud.directors[0].vrrp.last_resort.report("checker", "no ip_vs")
     assert cloud.run(4) == ["d2"]
+
+
+@pytest.mark.parametrize("lines", ["", "nopreempt", "version 3"])
+@pytest.mark.parametrize(
+    ("priority", "by_floor", "in_standby", "holder"),
+    [
+        (1, [], False, "d2"),
+        (100, ["d1", "d2"], False, "d2"),
+        (100, ["d2"], False, "d1"),
+        (100, [], True, "d1"),
+        (1, [], True, "d1"),
+    ],
+    ids=["configured", "all fail open", "it fails open", "in standby", "configured and in standby"],
+)
+def test_standby_fails_only_if_a_successor_with_priority_1_is_worse(lines, priority, by_floor, in_standby, holder):
+    cloud = Cloud(*(CHECK + write_instance(each, f"{TRACK}\n{lines}") for each in (200, priority)))
+    d1, d2 = cloud.directors
+    for director in cloud.directors:
+        report_quorum(director, by_floor=False)
+    cloud.run(10)
+    for director in cloud.directors:
+        report_quorum(director, by_floor=director.name in by_floor)
+    if in_standby:
+        d2.ask("standby")
+    assert cloud.run(10) == ["d1"]
+    d1.ask("standby")
+    assert (cloud.run(30), [answer["ok"] for answer in d1.answers]) == ([holder], [holder == "d2"])

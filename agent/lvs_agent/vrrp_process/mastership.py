@@ -19,8 +19,8 @@ from ..control import events
 from ..ipc import messages
 from ..vrrp import planned
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
-from ..vrrp.router import OWNER, State
-from .last_resort import OFFER_INTERVAL
+from ..vrrp.router import OWNER, Router, State, skew_time
+from .last_resort import FIRST_OFFER, OFFER_INTERVAL
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Request
@@ -69,8 +69,11 @@ class Mastership:
         """Requests made to an earlier process, for instances that have not started yet."""
         self.explain_unfit: Callable[[str], str] = lambda _name: ""
         """Returns why the linked directors would serve an instance worse than this one; '' if one would not."""
+        self.is_failing_open: Callable[[str], bool] = lambda _name: False
         self._leaving: set[str] = set()
         """The instances that were MASTER when they were last told to stand by."""
+        self._offered_back: set[str] = set()
+        """The instances whose master has offered the VIPs since their last request."""
         self._standby_until = -math.inf
         """The end of the standby of the whole director."""
 
@@ -126,6 +129,7 @@ class Mastership:
             return
         now = self.loop.now()
         self._leaving.difference_update(chosen)
+        self._offered_back.difference_update(chosen)
         self._leaving.update(
             name for name in chosen if kind == "standby" and routers[name].router.state is State.MASTER
         )
@@ -145,6 +149,20 @@ class Mastership:
             self._request(chosen, kind, now + seconds)
         longest = max((planned.longest_standby(routers[name].router) for name in chosen), default=0.0)
         self._await_switch(number, kind, chosen, now + longest + 1.0, now)
+
+    def on_resignation(self, name: str) -> None:
+        """Take an advert with priority 0.
+
+        Priority 1 may also be a director's configured one. So one that takes over as the last resort offers the VIPs
+        back at once, and the other's standby fails only then.
+        """
+        router = self.ports.routers[name].router
+        if router.state is not State.BACKUP:
+            return
+        self._offered_back.add(name)
+        if self._is_last_resort(name):
+            due = self.loop.now() + skew_time(router) + FIRST_OFFER * router.settings.advert_int
+            self.loop.wake(("offer back", name), due, functools.partial(self._offer_back, name))
 
     def has_request(self, name: str) -> bool:
         """Return whether a request holds for an instance, or for another member of its sync group."""
@@ -205,11 +223,21 @@ class Mastership:
         """A backup with nopreempt would leave the VIPs to a master in standby for good."""
         names = [name for name, (kind, _until) in self.mastership_requests.items() if kind == "standby"]
         for name in self._one_of_each_group(names):
-            group = [self.ports.routers[member].router for member in self.ports.members(name)]
-            if all(map(planned.may_offer_briefly, group)) and not self.explain_unfit(name):
-                self.ports.give(name, PlannedStandBy(is_brief=True))
+            self._make_brief_offer(name)
         if names:
             self.loop.wake("brief offers", now + OFFER_INTERVAL, self._offer_briefly)
+
+    def _is_last_resort(self, name: str) -> bool:
+        return self.ports.routers[name].router.planned == planned.STANDBY or self.is_failing_open(name)
+
+    def _offer_back(self, name: str, _now: float) -> None:
+        if name in self.ports.routers and self._is_last_resort(name):
+            self._make_brief_offer(name)
+
+    def _make_brief_offer(self, name: str) -> None:
+        group = [self.ports.routers[member].router for member in self.ports.members(name)]
+        if all(map(planned.may_offer_briefly, group)) and not self.explain_unfit(name):
+            self.ports.give(name, PlannedStandBy(is_brief=True))
 
     def _end(self, name: str) -> None:
         """After a standby, a linked director takes over only when it has its checks and the newest connections."""
@@ -243,12 +271,10 @@ class Mastership:
         routers = {name: self.ports.routers[name].router for name in names if name in self.ports.routers}
         moving = any(r.farewells is not None or r.settle_at is not None for r in routers.values())
         is_returning = kind == "end" and any(map(self.ports.is_returning, routers))
-        # A successor with the lowest priority may be impaired. It then offers the VIPs back (last_resort.py).
+        # A successor with the lowest priority may be the last resort. It then offers the VIPs back.
         leaving = {name: router for name, router in routers.items() if name in self._leaving}
-        unfit = [
-            name for name, r in leaving.items() if r.state is State.BACKUP and r.master_priority == planned.STANDBY
-        ]
-        if (moving or is_returning or unfit) and now < patience:
+        doubtful = [name for name, router in leaving.items() if _follows_lowest_priority(router)]
+        if (moving or is_returning or doubtful) and now < patience:
             self.loop.wake(
                 ("asked", number),
                 now + POLL_INTERVAL,
@@ -259,7 +285,8 @@ class Mastership:
         failed = [name for name, router in routers.items() if kind != "end" and router.planned is None]
         failed += [name for name, r in routers.items() if kind == "takeover" and r.state is not State.MASTER]
         returned = [name for name, router in leaving.items() if router.state is State.MASTER and name not in failed]
-        unfit = [name for name in unfit if name not in failed]
+        unfit = [name for name in doubtful if name in self._offered_back and name not in failed]
+        unfit = [name for name in unfit if not self.is_failing_open(name)]
         error = _failure_text(kind, failed) if failed else _describe_return([*returned, *unfit])
         failed += [*returned, *unfit]
         if not failed:
@@ -275,6 +302,10 @@ class Mastership:
 
     def _answer(self, number: int, answer: dict[str, object]) -> None:
         self.ports.send(messages.Answer(number, answer))
+
+
+def _follows_lowest_priority(router: Router) -> bool:
+    return router.state is State.BACKUP and router.master_priority == planned.STANDBY
 
 
 def _describe_return(names: Sequence[str]) -> str:

@@ -150,6 +150,7 @@ class Routers:
         self.tracking.on_failing_open = self._update_failing_open
         self.last_resort.on_yielding = self._update_ability
         self.mastership.explain_unfit = lambda name: self.last_resort.decision.unfit.get(name, "")
+        self.mastership.is_failing_open = lambda name: name in self.last_resort.failing_open
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
@@ -522,6 +523,8 @@ class Routers:
         self.returning.check_pause(name, now)
         if router.router.state is State.FAULT:
             self.overheard[name] = overheard.Overheard(event, now)
+        if not advert.priority:
+            self.mastership.on_resignation(name)
         preempt_at = router.router.preempt_at
         self._deliver(name, event, now)
         if router.router.preempt_at != preempt_at:

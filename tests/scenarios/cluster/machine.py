@@ -272,6 +272,7 @@ class Machine:
         )
         self.last_resort.on_yielding = lambda _name: self._on_ability_changed()
         self.mastership.explain_unfit = lambda name: self.last_resort.decision.unfit.get(name, "")
+        self.mastership.is_failing_open = lambda name: name in self.last_resort.failing_open
         self.last_resort.report("checker", self._impairment)
         self.last_resort.follow(self.decision)
         self._track_quorum()

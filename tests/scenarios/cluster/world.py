@@ -104,6 +104,7 @@ class Cluster(World):
     def give(self, name, event):
         machine = self.machines[name]
         if isinstance(event, AdvertReceived) and not event.priority:
+            machine.mastership.on_resignation(name)
             event = replace(event, priority=machine.last_resort.interpret(machine.router, event.priority))
         if isinstance(event, (AdvertReceived, TimerExpired)):
             machine.returning.check_pause(name, self.now)
