@@ -102,7 +102,7 @@ director:
     servers: {"TCP 192.0.2.80:80": ["192.0.2.11:80"]}
     connections: {"TCP 192.0.2.80:80 -> 192.0.2.11:80": [3, 17]}
     change: {state: confirmed, reasons: []}
-    status: {version: 1.0.0, pid: 512}
+    status: {version: 1.1.0, pid: 512}
 """
 
 from ansible.module_utils.basic import AnsibleModule
