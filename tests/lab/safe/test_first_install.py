@@ -38,7 +38,7 @@ def test_if_one_director_has_no_room_for_the_agent_none_keeps_the_change(site):
     is_good = play.good
     left = site.cluster.ssh("d1", f"ls -A {TOP}; umount {TOP}").stdout
     assert not is_good, play.output
-    assert re.search(r"d1.*No space left on device", play.output.rpartition("TASK [")[2]), play.output
+    assert re.search(r"d1 rejected.*Errno 28", play.output.rpartition("TASK [")[2]), play.output
     assert "Traceback" not in play.output, play.output
     assert "d2: no engine (reverted)" in play.output, play.output
     assert (left, site.holders(), site.prepared()) == ("", [], [])
