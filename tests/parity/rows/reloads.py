@@ -29,7 +29,7 @@ ROWS = (
         "fifo_write_vrrp_states_on_reload",
         block("global_defs", "fifo_write_vrrp_states_on_reload") + vrrp(),
         ("start", "reload"),
-        differs=OnPurpose("the state of a master is written too, as the word says", ("states",)),
+        differs=OnPurpose("the state of a master is written too", ("states",)),
     ),
     change("address-more", "An address more", vrrp(), vrrp(addresses="10.0.0.100/24\n10.0.0.101/24"), quick=True),
     change("address-less", "An address less", vrrp(addresses="10.0.0.100/24\n10.0.0.101/24"), vrrp(), quick=True),
@@ -87,7 +87,7 @@ ROWS = (
     ),
     change(
         "group-new-member",
-        "A sync group gets an instance more",
+        "A reload enlarges a sync group",
         block("vrrp_sync_group G", "group {", "V", "}") + vrrp(),
         block("vrrp_sync_group G", "group {", "V", "W", "}") + TWO,
         differs=OnPurpose("a master keeps serving when its group gets a new member", ("lost", "states")),
@@ -110,10 +110,10 @@ ROWS = (
     change("names", "Two instances exchange their names", TWO, OTHERWISE),
     change(
         "unicast",
-        "unicast_peer is added",
+        "A reload adds unicast_peer",
         vrrp(),
         vrrp("unicast_src_ip 10.0.0.1\nunicast_peer {\n10.0.0.9\n}"),
-        differs=OnPurpose("it is the same virtual router, which speaks to others now", ("lost", "states")),
+        differs=OnPurpose("it is the same virtual router", ("lost", "states")),
     ),
     change(
         "vmac",
@@ -133,14 +133,14 @@ ROWS = (
     change("unclosed", "A closing brace is missing", vrrp(), vrrp().rstrip().removesuffix("}")),
     change(
         "address-wrong",
-        "An invalid address",
+        "Reload with an invalid address",
         vrrp(),
         vrrp(addresses="10.0.0.300/24"),
         differs=OnPurpose("a reload never ends the engine", ("status",)),
     ),
     change(
         "interface-missing",
-        "An interface that is not there",
+        "Reload with a missing interface",
         vrrp(),
         vrrp().replace("eth0", "eth7"),
         differs=OnPurpose(
@@ -150,12 +150,10 @@ ROWS = (
     ),
     Row(
         "reload-file-gone",
-        "The file is gone",
+        "Reload without the file",
         vrrp(),
         ("start", 'rm "$conf"; reload'),
-        differs=OnPurpose(
-            "a file that cannot be read changes nothing: what was served is served", ("addresses", "lost", "states")
-        ),
+        differs=OnPurpose("a file that cannot be read changes nothing", ("addresses", "lost", "states")),
     ),
     Row(
         "reload-check",

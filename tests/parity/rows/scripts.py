@@ -31,11 +31,11 @@ ROWS = (
     ),
     Row(
         "script-weight-up",
-        "With weight 30 the priority rises when it is fine",
+        "A tracked script with weight 30 succeeds",
         ROOT + PRIORITIES + script(FILE, "weight 30") + TRACK,
         (f"{GOOD}; start", BAD, GOOD),
         differs=OnPurpose(
-            "what scripts say first is counted before the first state is told", ("states",), always=False
+            "the scripts' first results count before the first state is notified", ("states",), always=False
         ),
     ),
     Row(
@@ -160,7 +160,7 @@ ROWS = (
         ("chmod 777 /run/open; start",),
         files={"open": "#!/bin/sh\nexit 1\n"},
     ),
-    Row("script-below-link", "Its directory is a link: /bin/false", ROOT + script("/bin/false") + TRACK),
+    Row("script-below-link", "A script's directory is a link: /bin/false", ROOT + script("/bin/false") + TRACK),
     Row("script-below-link-secure", "The same with enable_script_security", SECURE + script("/bin/false") + TRACK),
     Row(
         "script-user-word",
@@ -207,7 +207,7 @@ ROWS = (
         + vrrp(tracked("script", "one", "two")),
         ("touch /run/one /run/two; start", "rm /run/one", "rm /run/two", "touch /run/one /run/two"),
         differs=OnPurpose(
-            "what scripts say first is counted before the first state is told", ("states",), always=False
+            "the scripts' first results count before the first state is notified", ("states",), always=False
         ),
     ),
 )

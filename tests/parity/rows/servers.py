@@ -143,7 +143,7 @@ _ROWS: tuple[Row, ...] = (
     ),
     Row(
         "http-check-bad-digest",
-        "HTTP_GET with a digest that is none",
+        "HTTP_GET with an invalid digest",
         virtual(servers=real(21, check="HTTP_GET {\nconnect_timeout 1\nurl {\npath /\ndigest 0123\n}\n}")),
         (f"{ONE}\nstart",),
         differs=OnPurpose("refused: keepalived takes any page for the right one then", ("states", "ipvs", "status")),
