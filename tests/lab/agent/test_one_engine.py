@@ -85,6 +85,11 @@ def ping() -> dict:
     return unix.ask({"command": "ping"})
 
 
+def is_listening() -> bool:
+    with socket.socket(socket.AF_UNIX) as sock:
+        return sock.connect_ex(unix.PATH) == 0
+
+
 def test_a_second_agent_is_refused_and_harms_nobody(d1) -> None:
     first = d1.up()
     assert wait(d1.serves, 40) is not None, d1.log()
@@ -96,7 +101,7 @@ def test_a_second_agent_is_refused_and_harms_nobody(d1) -> None:
     assert d1.serves()
     assert ping()["pid"] == first.pid
     os.unlink(os.path.realpath(unix.PATH))  # by a careless hand
-    assert wait(lambda: os.path.exists(unix.PATH), 20) is not None
+    assert wait(is_listening, 20) is not None
     assert ping()["pid"] == first.pid
     d1.stop(first)
     assert (d1.has(VIP), d1.ipvs()) == (False, {})
