@@ -51,7 +51,7 @@ def test_the_stop_hook_of_keepalived_reads_the_file_that_was_served(tree, tmp_pa
     hook = hook.replace("/etc/keepalived/keepalived.conf", str(default)).replace("$KEEPALIVED_OPTIONS", "")
     released = []
     monkeypatch.setattr(os, "setpriority", lambda *_arguments: None)
-    monkeypatch.setattr(release, "_find_reason_to_keep", lambda _socket, _file: "")
+    monkeypatch.setattr(release, "_find_reason_to_keep", lambda _socket, _file, **_keeps: "")
     monkeypatch.setattr(
         release, "_release_vrrp", lambda document, _path: released.append(document.global_defs.router_id)
     )

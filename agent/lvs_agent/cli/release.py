@@ -27,18 +27,24 @@ if TYPE_CHECKING:
 NICENESS = -10
 """The service manager starts the next agent only after this command, and another director may have the addresses."""
 _SERVES = "a process of the agent serves on and gives its addresses back itself"
+_KEPT = "the VIPs stay, because the agent was started with --dont-release-vrrp"
 
 
 def main(arguments: list[str], namespace: str | None = None) -> int:
     """Run `lvs-agent release`. namespace: the file's net_namespace, once that is known."""
     p = request_parser("release", "Remove FILE's VIPs from this host, unless an agent or keepalived serves here.")
     p.add_argument("file", help="a keepalived.conf")
-    p.add_argument("--started-with", nargs=argparse.REMAINDER, help="the options of run, whose -f, -i and -s apply")
+    p.add_argument(
+        "--started-with", nargs=argparse.REMAINDER, help="the options of run, of which -f, -i, -s, -V, -I apply"
+    )
     p.set_defaults(complete=partial(_apply_run_options, p.get_default("complete")), namespace=namespace)
     options = p.parse_args(arguments)
     with contextlib.suppress(OSError):
         os.setpriority(os.PRIO_PROCESS, 0, NICENESS)
-    reason = _find_reason_to_keep(options.socket, options.file)
+    path = handover_file.path_of(options.socket)
+    keeps_vrrp = options.dont_release_vrrp or _has_kept("vrrp", path)
+    keeps_ipvs = options.dont_release_ipvs or _has_kept("checker", path)
+    reason = _find_reason_to_keep(options.socket, options.file, keeps_ipvs=keeps_ipvs)
     if reason and os.access(options.file, os.R_OK):  # the children of a killed parent wait only 10 s for the next one
         print(reason)
         return DONE
@@ -49,9 +55,10 @@ def main(arguments: list[str], namespace: str | None = None) -> int:
         return UNREADABLE
     if config.document.net_namespace and not options.namespace:  # another engine may serve there
         return main(arguments, config.document.net_namespace)
-    _release_vrrp(config.document, handover_file.path_of(options.socket))
-    _delete_share_rules(config.document, handover_file.path_of(options.socket))
-    print("nothing of it is left on this host")
+    if not keeps_vrrp:
+        _release_vrrp(config.document, path)
+    _delete_share_rules(config.document, path)
+    print(_KEPT if keeps_vrrp else "nothing of it is left on this host")
     return DONE
 
 
@@ -62,6 +69,7 @@ def _apply_run_options(choose_socket: Callable[[argparse.Namespace], None], opti
     else:
         started = run_options.parse(["-f", options.file, *options.started_with])
     options.file, options.config_id = started.file, started.config_id
+    options.dont_release_vrrp, options.dont_release_ipvs = started.dont_release_vrrp, started.dont_release_ipvs
     options.namespace = started.namespace or options.namespace
     if options.namespace:
         try:
@@ -77,7 +85,7 @@ def _read_service_options() -> list[str]:
 
     lvs-agent.service does not pass them as arguments, which an earlier agent would refuse after a rollback.
     """
-    if "SERVICE_RESULT" not in os.environ:
+    if not _is_stop_hook():
         return []
     try:
         words = [word for name in service_options.FILES.values() for word in shlex.split(os.getenv(name, ""))]
@@ -87,8 +95,20 @@ def _read_service_options() -> list[str]:
     return words
 
 
-def _find_reason_to_keep(socket_path: str, file: str) -> str:
-    """Why the addresses stay, or ''. Restores the settings of a checker that has ended, unless an engine serves."""
+def _is_stop_hook() -> bool:
+    return "SERVICE_RESULT" in os.environ
+
+
+def _has_kept(child: str, path: str) -> bool:
+    """In a stop hook, whether the agent says that it had -V or -I, as from a drop-in. path: the handover file."""
+    return _is_stop_hook() and handover_file.is_kept(child, path)
+
+
+def _find_reason_to_keep(socket_path: str, file: str, *, keeps_ipvs: bool = False) -> str:
+    """Why the addresses stay, or ''. Restores the settings of a checker that has ended, unless an engine serves.
+
+    keeps_ipvs: those settings stay too (-I).
+    """
     try:  # a start refused because another engine serves must not remove its addresses
         engines.refuse_keepalived((True, False))
         engines.take_lock(socket_path, None)
@@ -97,7 +117,7 @@ def _find_reason_to_keep(socket_path: str, file: str) -> str:
         return f"nothing is removed: {error}"
     path = handover_file.path_of(socket_path)
     report = {} if handover_file.serves("checker", path) else handover_file.last_report("checker", path)
-    if report:
+    if report and not keeps_ipvs:
         from ..checker_process import child as checker_child  # noqa: PLC0415 - see main
 
         checker_child.release(report)

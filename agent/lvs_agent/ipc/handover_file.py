@@ -105,6 +105,15 @@ def serves(name: str, path: str) -> bool:
         return False
 
 
+def is_kept(name: str, path: str) -> bool:
+    """Whether the last agent has stopped and left that child's settings in the kernel on purpose (-I, -V)."""
+    try:
+        content = _load(path)
+        return bool(content["parent"]) and not content["children"][name][0]  # a prepared table has no parent
+    except (OSError, ValueError, LookupError, TypeError):
+        return False
+
+
 def read(path: str, sha256: str) -> dict[str, Orphan]:
     """The orphaned children that this process can take over; none if their parent still runs or the file is unreadable.
     Of a VRRP process that served another configuration, only the changed sysctls (keys that are paths) are kept.

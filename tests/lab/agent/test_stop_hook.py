@@ -58,3 +58,20 @@ def test_release_follows_the_options_and_the_namespace(tmp_path, first_line, wor
     left = {place: subprocess.check_output(f"{ip} address".split(), text=True) for place, ip in PLACES.items()}
     assert [(place, address) for place in PLACES for address in (OWN, OTHER) if address not in left[place]] == removed
     assert (done.returncode == 0) == bool(removed)
+
+
+@pytest.mark.parametrize(
+    ("words", "environment", "stays"),
+    [
+        ("--started-with -V", {}, True),
+        ("--started-with -I", {}, False),
+        ("", {**HOOK, "DAEMON_ARGS": "--dont-release-vrrp"}, True),
+        ("", {"DAEMON_ARGS": "-V"}, False),
+    ],
+)
+def test_the_addresses_of_an_agent_with_dont_release_vrrp_stay(tmp_path, words, environment, stays):
+    subprocess.run(f"ip address replace {OWN}/32 dev eth0".split(), check=True)
+    file = tmp_path / "keepalived.conf"
+    file.write_text(CONF)
+    subprocess.run([*AGENT, "release", file, *words.split()], env={**os.environ, **environment}, check=True)
+    assert (OWN in subprocess.check_output(["ip", "address"], text=True)) == stays

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - A stop of the service leaves the VIPs in place if the agent was started with ``-V``, and the IPVS timeouts and announced routes with ``-I``.
