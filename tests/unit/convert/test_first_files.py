@@ -104,3 +104,8 @@ def test_a_misspelt_agent_prefix_is_no_director():
     result = convert(ROUTER % "@lvs-agent advert_int 2", describe=True, node="d1")
     assert result.nodes() == ("d1",)
     assert any("is not @lvs_agent" in finding.message for finding in result.findings)
+
+
+@pytest.mark.parametrize("text", ["lb1 192.0.2.80\n", PIRANHA.replace("network =", "backup = 192.0.2.2\nnetwork =")])
+def test_a_router_id_is_chosen_and_not_taken(text):
+    assert any("virtual_router_id 51 was chosen" in finding.message for finding in convert(text).findings)

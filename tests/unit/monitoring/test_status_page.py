@@ -218,3 +218,10 @@ def test_a_storm_of_events_keeps_those_of_other_processes(caplog, monkeypatch) -
         history.add("checker", kept.entries)
     expected = [f"{number} of web is down" for number in range(99, 99 - recent.MAX_EVENTS, -1)]
     assert [each.text for each in history.list_latest()] == [*expected, "failover"]
+
+
+def test_an_election_and_a_missing_weight_are_said_in_plain_words():
+    text = Page(make_status(service(server(weight=None)), vrrp=vrrp(reason="down timer expired"))).text
+    assert "elected: no better master was heard" in text
+    assert "down timer expired" not in text
+    assert "none (set to 1)" in text
