@@ -56,7 +56,7 @@ GROUPS: dict[str, dict[str, Command]] = {
         "fmt": Command("cli.language", "fmt", "[FILE...]", "indent a file uniformly, and keep its comments."),
         "prove": Command("cli.prove", "main", "[FILE]", "find health checks that pass for a broken server."),
         "simulate": Command("cli.simulate", "main", "[FILE]", "show how many clients move when servers change."),
-        "genhash": Command("checks.genhash", "main", "...", "print the digest of a page for HTTP_GET."),
+        "genhash": Command("cli.genhash", "main", "...", "print the digest of a page for HTTP_GET."),
     },
     "Migration": {
         "convert": Command("cli.convert", "main", "FILE...", "convert ldirectord, heartbeat, ipvsadm, piranha files."),

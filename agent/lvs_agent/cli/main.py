@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import io
 import sys
@@ -48,6 +49,10 @@ def _dispatch(arguments: list[str] | None) -> int:
     if words[0] in COMMANDS:
         name, rest = words[0], words[1:]
     elif words[0].startswith("-"):
+        misplaced = _find_misplaced_command(words)
+        if misplaced:
+            print(f"lvs-agent: the command comes before its options; see lvs-agent {misplaced} --help", file=sys.stderr)
+            return 2
         name, rest = "run", words
     else:
         from .usage import suggest_command  # noqa: PLC0415 - as above
@@ -59,3 +64,15 @@ def _dispatch(arguments: list[str] | None) -> int:
         return 2
     with escaped():
         return COMMANDS[name].load(name)(rest)
+
+
+def _find_misplaced_command(words: list[str]) -> str:
+    """A command behind options, as in `-f FILE check`, which `run` would ignore and start an agent; '' if none."""
+    from ..parent.run_options import GENHASH, OptionError, split  # noqa: PLC0415 - other commands do not need it
+
+    if not any(word in GENHASH for word in words):
+        with contextlib.suppress(OptionError):  # `run` reports it
+            for option, word in split(words):
+                if option is None and word in COMMANDS and word not in ("run", "keepalived"):
+                    return word
+    return ""

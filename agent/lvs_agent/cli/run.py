@@ -45,7 +45,7 @@ def run(arguments: list[str], *, as_keepalived: bool = False) -> int:
     """Run the agent, or what the options request instead; return the exit status."""
     place = next((number for number, word in enumerate(arguments) if word in GENHASH), None)
     if place is not None:
-        from ..checks import genhash  # noqa: PLC0415 - as below
+        from . import genhash  # noqa: PLC0415 - as below
 
         return genhash.main(arguments[place + 1 :])
     options = parse(arguments)

@@ -112,7 +112,7 @@ def list_removed_units(steps: Sequence[settings.Step]) -> list[str]:
 
 
 def needs_reload(steps: Sequence[settings.Step]) -> bool:
-    """Whether the steps leave a unit file that systemd has not read. A step that starts a unit makes it read all."""
+    """Whether the steps leave a unit file that systemd has to read. A step that starts a unit reloads if needed."""
     for setting, _now, value in reversed(steps):
         if setting.kind is Kind.UNIT and value:
             return False

@@ -64,7 +64,7 @@ def observe(
         listener = SegmentListener(loop, interface, addresses, ask, record_frame)
         stack = socket_io.Stack(interface)
     except OSError as error:
-        raise ObserveError(f"{interface}: {error.strerror}") from error
+        raise ObserveError(f"{interface}: {error.strerror or error}") from error
     received = _listen(loop, stack)
     before = list_own_addresses(run)
     loop.at(socket_io.now() + seconds, lambda _now: loop.stop("done"))

@@ -21,12 +21,12 @@ from expressions import EXPRESSIONS
 from netns import SETTLED, settled, wait
 from real_servers import DIGEST, EXIM, UNBOUND, Daemon, Datagrams, FaultyServers, Nginx
 
-from lvs_agent.checks import genhash
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols.ping import PingCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
 from lvs_agent.checks.script_io import REAP_INTERVAL
+from lvs_agent.cli import genhash
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
 

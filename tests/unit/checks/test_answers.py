@@ -18,13 +18,13 @@ import pytest
 
 from lvs_agent.checks import stream_io
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.genhash import main as genhash
 from lvs_agent.checks.protocols import ldap
 from lvs_agent.checks.protocols.http import HttpCheck, Url
 from lvs_agent.checks.protocols.ldap import LdapCheck, message
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
 from lvs_agent.checks.tls_settings import Tls
+from lvs_agent.cli.genhash import main as genhash
 from lvs_agent.loop import Loop
 
 ANSWER = b"HTTP/1.0 200 OK\r\n\r\nhello"

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import socket
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain, read
@@ -61,6 +62,8 @@ def test_help_is_grouped_by_task(capsys):
         ("standby --for 30x", "30m"),
         ("standby --for 1h30", "30m"),
         ("fmt -w", "needs the name"),
+        ("-f /missing.conf --socket /missing/x status", "lvs-agent status"),
+        ("-f /missing.conf check", "lvs-agent check"),
         ("ipvs -L -Z", "cannot be combined"),
     ],
 )
@@ -195,3 +198,24 @@ def test_a_comment_sign_in_a_password_is_named(sign):
     assert f"'{sign}' starts a comment" in text
     assert "qx" not in text
     assert "zv" not in text
+
+
+@pytest.mark.parametrize("command", ["genhash", "--genhash"])
+def test_the_time_limit_of_genhash_takes_units(capsys, command):
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        assert main([command, "-s", "127.0.0.1", "-p", str(silent.getsockname()[1]), "-u", "/", "-t", "50ms"]) == 1
+    assert "no response" in capsys.readouterr().err
+
+
+def test_segment_says_that_an_interface_is_missing(tmp_path, capsys):
+    file = tmp_path / "k.conf"
+    file.write_text(
+        "vrrp_instance V {\ninterface missing0\nvirtual_router_id 5\nvirtual_ipaddress {\n192.0.2.80\n}\n}\n"
+    )
+    assert main(["segment", str(file), "--for", "1ms"]) == 3
+    assert "missing0: None" not in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("words", ["-i status -v", "-v run", "run -v status", "keepalived -v status"])
+def test_a_start_may_have_the_name_of_a_command_among_its_words(words):
+    assert main(words.split()) == 0

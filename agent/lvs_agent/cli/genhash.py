@@ -7,19 +7,21 @@ Options and output are those of keepalived's genhash, but the exit status is 1 i
 
 from __future__ import annotations
 
-import argparse
 import ipaddress
 import sys
 from typing import TYPE_CHECKING
 
-from .endpoint import Endpoint
-from .protocols.http import HttpConversation, Url, encode_request
-from .stream_io import run_blocking
-from .tls_io import TlsConversation, create_context
-from .tls_settings import Tls, extract_server_name
+from ..checks.endpoint import Endpoint
+from ..checks.protocols.http import HttpConversation, Url, encode_request
+from ..checks.stream_io import run_blocking
+from ..checks.tls_io import TlsConversation, create_context
+from ..checks.tls_settings import Tls, extract_server_name
+from .parser import parse_duration, parser
 
 if TYPE_CHECKING:
-    from .outcome import Conversation, Outcome, Step
+    import argparse
+
+    from ..checks.outcome import Conversation, Outcome, Step
 
 _RULE = "-----------------------"
 _PROTOCOLS = {"1.0": "1.0", "1.0c": "1.0C", "1.0C": "1.0C", "1.1": "1.1"}
@@ -103,7 +105,7 @@ def _address(text: str) -> str:
 
 
 def _parser() -> argparse.ArgumentParser:
-    p = argparse.ArgumentParser(prog="lvs-agent genhash", description="Print the MD5 digest of a page, for HTTP_GET.")
+    p = parser("genhash", "Print the MD5 digest of a page, for HTTP_GET.")
     p.add_argument("-s", "--server", type=_address, required=True, help="address of the server")
     p.add_argument("-p", "--port", type=int, required=True, help="port of the server")
     p.add_argument("-u", "--url", required=True, help="path, with its query")
@@ -111,7 +113,9 @@ def _parser() -> argparse.ArgumentParser:
     p.add_argument("-I", "--use-sni", action="store_true", help="send the virtual host's name by SNI")
     p.add_argument("-V", "--use-virtualhost", metavar="NAME", help="the Host header (default: SERVER:PORT)")
     p.add_argument("-P", "--protocol", choices=sorted(_PROTOCOLS), default="1.0", help="HTTP version (default: 1.0)")
-    p.add_argument("-t", "--timeout", type=float, default=5.0, help="time limit in seconds (default: 5)")
+    p.add_argument(
+        "-t", "--timeout", type=parse_duration, default=5.0, metavar="DURATION", help="time limit (default: 5s)"
+    )
     p.add_argument("-m", "--fwmark", type=int, default=0, help="firewall mark of the packets (default: none)")
     p.add_argument("-v", "--verbose", action="store_true", help="print the response too")
     return p
