@@ -125,6 +125,7 @@ deb:                   # the Debian packages of the agent, in build/ (docs/howto
 
 setup:                 # packages, Python environments and disk images for the tests
 	@tools/setup
+	@python conftest.py >/dev/null  # the link by which benchmarks import the collection
 
 lab-up: setup          # the demo's hosts to play with: d1 d2 r1 r2
 	@python tests/lab/hosts/lab up
