@@ -44,6 +44,9 @@ log = logging.getLogger("peers")
 
 RETURNING_INTERVAL, IDLE_INTERVAL = 0.1, 1.0
 """Seconds between two reports, while this director is returning and otherwise."""
+TRANSFER_INTERVAL = 0.3
+"""The same while many connections arrive. More reports take CPU time from the transfer. With fewer, a slow read of the
+sender's table counts as an interruption."""
 INTERRUPTION = 1.6
 """Seconds without a report after which the link counts as interrupted."""
 MAX_MASTERS = 4000
@@ -218,7 +221,8 @@ class Directors:
     def _turn(self, now: float) -> None:
         cluster, handover = self.cluster, self.handover
         if handover.gate.is_closed:
-            handover.find_daemon()
+            if not self.host.exchange.is_receiving_many():
+                handover.find_daemon()
         elif now - self._sampled_at >= samples.EVERY and not cluster.here.master:
             self._sampled_at = now
             handover.find_daemon()
@@ -234,7 +238,12 @@ class Directors:
         self._send_reports()
         self._check_return()
         self._check_partition(now)
-        self.loop.wake("turn", now + (RETURNING_INTERVAL if handover.gate.is_closed else IDLE_INTERVAL), self._turn)
+        self.loop.wake("turn", now + self._choose_interval(), self._turn)
+
+    def _choose_interval(self) -> float:
+        if not self.handover.gate.is_closed:
+            return IDLE_INTERVAL
+        return TRANSFER_INTERVAL if self.host.exchange.is_receiving_many() else RETURNING_INTERVAL
 
     def _check_return(self) -> None:
         now, handover = self.loop.now(), self.handover

@@ -30,6 +30,8 @@ FEW = 50
 """If a request gives no more than so many new connections, all count as transferred."""
 ROUNDS = 10
 """The most requests to a director while each gives more than FEW new connections."""
+LONG_ANSWER = 50
+"""The datagrams from which an answer counts as long."""
 SLOW = 2.0
 """Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
 MIN_COUNTED_SHARE = 0.9
@@ -123,6 +125,10 @@ class Exchange:
     def forget(self, stream: Stream) -> None:
         """An accepted connection has ended."""
         self.givers.pop(stream, None)
+
+    def is_receiving_many(self) -> bool:
+        """Whether a long answer is arriving, which can take minutes."""
+        return any(len(transfer.datagrams) >= LONG_ANSWER for transfer in self.transfers.values())
 
     def is_progressing(self, since: float) -> bool:
         """Whether connections were received, passed to the kernel or compared with its table since that time."""

@@ -17,7 +17,7 @@ from linked_pair import HEAD, KEY, TABLE, Kernel, line, until
 
 from lvs_agent.ipc import messages
 from lvs_agent.loop import Loop
-from lvs_agent.peers_process import exchange, samples, transfer_io
+from lvs_agent.peers_process import directors, exchange, samples, transfer_io
 from lvs_agent.peers_process.status import list_problems, report
 from lvs_agent.peers_process.worker_io import Worker
 from lvs_agent.plan.peers import plan as plan_peers
@@ -291,3 +291,13 @@ def test_datagrams_that_trickle_in_are_observed_in_full_bursts(monkeypatch: pyte
             receiver.when_in(lambda: done.append(receipt.count))
             until(loop, lambda: done)
     assert (bursts, done) == ([transfer_io.AT_ONCE, transfer_io.AT_ONCE, 1], [2 * transfer_io.AT_ONCE + 1])
+
+
+def test_a_returning_director_reports_less_often_while_many_connections_arrive(pair: Callable[..., Any]) -> None:
+    _loop, (returns, _outbox, _kernel, plan), _other = pair(0)
+    returns.configure(plan)
+    returns.on_returning()
+    short = returns._choose_interval()
+    for _number in range(exchange.LONG_ANSWER):
+        returns.host.exchange.receive("127.0.0.1", b"datagram", returning=False)
+    assert 2 * short < returns._choose_interval() < directors.INTERRUPTION / 4
