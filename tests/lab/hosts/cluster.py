@@ -15,6 +15,7 @@ root.ini as root.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
@@ -264,7 +265,19 @@ class Cluster:
         """Cut every host's power, and forget the namespace; logs and disks stay in the folder."""
         for name in self.hosts:
             self.kill(name)
+        self._end_proxies()
         self.keeper.kill()
+
+    def _end_proxies(self) -> None:
+        """End the shared ssh connections that have another ControlPath, such as Ansible's default one."""
+        if not self.keeper.runs():
+            return
+        namespace = os.readlink(f"/proc/{self.keeper.pid}/ns/net")
+        for process in Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError, IndexError):  # it has ended meanwhile
+                is_proxy = (process / "cmdline").read_bytes().startswith(b"socat\0-\0TCP:")
+                if is_proxy and os.readlink(process / "ns" / "net") == namespace:
+                    Program.of(int(process.name)).kill()
 
 
 def tie(tied: bool) -> list[str]:
