@@ -37,7 +37,7 @@ def measure(engine: str, director: Director, seconds: float) -> tuple[float, col
     director.start(engine, stage.configuration(Timing(3, 1.0), 100))
     assert stage.until(lambda: director.host.has(VIP), 120, 0.5), director.log()
     time.sleep(6)  # the second round of gratuitous ARP
-    megabytes = sum(size for _kind, size in memory_total.read_memory(director))
+    megabytes = sum(memory_total.read_memory(director))
     calls = count_calls(director, seconds)
     director.stop()
     director.ended()

@@ -22,27 +22,18 @@ from report.figures import Headline, Target, show
 from stage import ENGINES, VIP, Director, Timing
 
 TARGET_SIZE, TARGET_MEGABYTES = 100, 50
-KINDS = ("the parent", "its children", "their helpers that start scripts")
 
 
-def read_memory(director: Director) -> list[tuple[int, float]]:
-    """For each process (its index in KINDS, megabytes), when their number has settled: the agent stores its table in
-    one that ends.
-    """
+def read_memory(director: Director) -> list[float]:
+    """The megabytes of each process, when their number has settled: the agent stores its table in one that ends."""
     time.sleep(2)
     stage.until(lambda: all(fields[16] != "19" for fields in director.list_processes().values()), 120, 0.5)  # nice
-    top = director.program.pid
-    return [
-        (
-            0 if int(folder.name) == top else 1 if int(fields[1]) == top else 2,
-            int(re.findall(r"^Pss: +(\d+)", (folder / "smaps_rollup").read_text(), re.MULTILINE)[0]) / 1024,
-        )
-        for folder, fields in director.list_processes().items()
-    ]
+    texts = [(folder / "smaps_rollup").read_text() for folder in director.list_processes()]
+    return [int(re.findall(r"^Pss: +(\d+)", text, re.MULTILINE)[0]) / 1024 for text in texts]
 
 
-def measure(engine: str, director: Director, servers: int) -> tuple[float, float, int, list[float]]:
-    """(megabytes after the start, after the reload, processes, megabytes of each of KINDS after the reload)."""
+def measure(engine: str, director: Director, servers: int) -> tuple[float, float, int]:
+    """(megabytes after the start, after the reload, processes)."""
 
     def write(weight: int) -> str:
         router = stage.configuration(Timing(3, 0.1), 100, extra="script_user root")
@@ -62,8 +53,7 @@ def measure(engine: str, director: Director, servers: int) -> tuple[float, float
     reloaded = read_memory(director)
     director.stop()
     director.ended()
-    by_kind = [sum(size for kind, size in reloaded if kind == index) for index in range(len(KINDS))]
-    return sum(size for _kind, size in started), sum(by_kind), len(started), by_kind
+    return sum(started), sum(reloaded), len(started)
 
 
 def prepare_director() -> Director:
@@ -82,19 +72,17 @@ def main() -> None:
     parser.add_argument("--sizes", type=stage.parse_numbers, default=[0, 100, 1000, 10_000])
     options = parser.parse_args()
     stage.in_guest(900, "1G")
-    director, rows, profile = prepare_director(), [], []
+    director, rows = prepare_director(), []
     for size in options.sizes:
         ours, theirs = (measure(engine, director, size) for engine in ENGINES)
         cells = [cell for one in (ours, theirs) for cell in (f"{one[0]:.1f} / {one[1]:.1f}", str(one[2]))]
-        rows.append((f"{size:,}" if size else "an address alone", *cells, f"{max(ours[:2]) / max(theirs[:2]):.1f}"))
-        profile.append((rows[-1][0], *(f"{megabytes:.1f}" for megabytes in ours[3])))
+        rows.append((f"{size:,}" if size else "a VIP alone", *cells, f"{max(ours[:2]) / max(theirs[:2]):.1f}"))
         if size == TARGET_SIZE:
             what, most = f"memory of all processes with {size} servers", max(ours[:2])
             show(Headline(what, most, max(theirs[:2]), "MB"))
             show(Target(what, most, TARGET_MEGABYTES, "MB", strict=True))
     head = ("real servers", "lvs-agent, MB: started / reloaded", "processes", "keepalived, MB", "processes")
-    print(stage.table((*head, "agent / keepalived"), rows), end="\n\n")
-    print(stage.table(("lvs-agent after the reload, MB", *KINDS), profile))
+    print(stage.table((*head, "agent / keepalived"), rows))
 
 
 if __name__ == "__main__":
