@@ -111,3 +111,6 @@ bugfixes:
     host no longer causes a FAULT.
   - vrrp - ``kernel_rx_buf_size`` only enlarges the receive buffer, because a small one loses adverts on a busy segment.
   - vrrp - ``use_vmac`` works on an interface that is itself a macvlan, as in containers.
+  - >-
+    peer link - the master no longer asks a director that is starting for its connections. That could send a large table back while it
+    was being received, and prolong the failback by minutes.

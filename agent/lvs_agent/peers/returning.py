@@ -32,6 +32,8 @@ class PeerState:
     reached: int = 0
     revision: str = ""
     """Of the cluster's description that its file was made from; '' if that is not known."""
+    starting: bool = False
+    """Its virtual routers have not begun, so it is still open whether it returns or serves."""
 
 
 @dataclass(frozen=True)
@@ -89,6 +91,16 @@ def takeover_blockers(
     if serving and not here.settled:
         blockers.insert(0, "the first results of all checks")
     return tuple(dict.fromkeys(blockers))
+
+
+def may_have_missed_connections(before: PeerState, state: PeerState, *, interrupted: bool) -> bool:
+    """Whether a director with this new state may have connections that did not reach this one.
+
+    One that starts or returns has only copies, and a request would fetch back all that it has just been sent.
+    """
+    if before.starting and state.master:
+        return True
+    return interrupted and not (state.starting or state.returning)
 
 
 def needs_connections(here: PeerState, peer: Peer, now: float) -> bool:

@@ -215,6 +215,10 @@ class Directors:
     def _is_serving(self) -> bool:
         return "MASTER" in self._states.values() or self.sharing.serving
 
+    def _is_starting(self) -> bool:
+        has_begun = self._is_serving() or any(state != "INIT" for state in self._states.values())
+        return bool(self.cluster.plan.routers) and not has_begun
+
     def _find_answering(self) -> list[str]:
         return self.cluster.find_answering(self.loop.now())
 
@@ -344,7 +348,7 @@ class Directors:
 
     def _send_report(self, *streams: Stream) -> None:
         self._sequence += 1
-        self.cluster.here = here = replace(self.cluster.here, master=self._is_serving())
+        self.cluster.here = here = replace(self.cluster.here, master=self._is_serving(), starting=self._is_starting())
         context, masters = self.sharing.context, list(self._find_masters().values())[:MAX_MASTERS]
         report = wire.Report(
             here,
@@ -431,7 +435,7 @@ class Directors:
                 self.host.streams.reconnect(name)
         if interrupted and self.cluster.plan.checked:
             self._repeat_checks()
-        if interrupted and not report.state.returning:
+        if returning.may_have_missed_connections(before.state, report.state, interrupted=interrupted):
             self.handover.catch_up(name)
         self.sharing.on_reports(name, report.name, report.shares, report.vrids)
         if interrupted or report.state != before.state:

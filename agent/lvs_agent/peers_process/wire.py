@@ -169,6 +169,7 @@ _STATE = {
     "syncid": _integer(-1, 255),
     "reached": _COUNT,
     "revision": _TEXT,
+    "starting": bool,
 }
 _WEIGHTS = vol.All(vol.Schema({_TEXT: _integer(1, MOST_WEIGHT)}), vol.Length(max=MAX_DIRECTORS))
 _SHARE = {

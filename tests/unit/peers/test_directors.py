@@ -301,3 +301,30 @@ def test_a_returning_director_reports_less_often_while_many_connections_arrive(p
     for _number in range(exchange.LONG_ANSWER):
         returns.host.exchange.receive("127.0.0.1", b"datagram", returning=False)
     assert 2 * short < returns._choose_interval() < directors.INTERRUPTION / 4
+
+
+@pytest.mark.parametrize(
+    ("first", "then", "is_asked"),
+    [
+        ({}, "BACKUP", False),
+        ({"VI_1": "INIT"}, "BACKUP", False),
+        ({}, "MASTER", True),
+        ({"VI_1": "BACKUP"}, "BACKUP", True),
+    ],
+    ids=["no states", "starting", "a new peers process of a master", "a backup that was cut off"],
+)
+def test_a_director_that_starts_is_not_asked_for_connections(pair, first, then, is_asked) -> None:
+    """It would send back the whole table while it receives it."""
+    loop, (serves, _outbox, _kernel, plan), (starts, _other_outbox, _other_kernel, other) = pair(0)
+    serves.on_states({"VI_1": "MASTER"})
+    serves.configure(plan)
+    until(loop, lambda: loop.now() > serves._expect_report("127.0.0.1"))
+    asked = []
+    serves.handover.catch_up = asked.append
+    starts.on_states(first)
+    starts.configure(replace(other, routers=(("VI_1", "51"),)))
+    until(loop, lambda: serves.cluster.find_answering(loop.now()))
+    starts.on_states({"VI_1": then})
+    starts.on_revision("later")
+    until(loop, lambda: serves.cluster.peers["127.0.0.1"].state.revision)
+    assert bool(asked) is is_asked
