@@ -89,8 +89,8 @@ def main() -> None:
             for checkout, results in runs.items() if weights else ():
                 duration, used, changed = map(statistics.median, zip(*results))
                 label = "site.yml" if checkout == ROOT else checkout.name
-                spread = f"{min(results)[0]:.1f} to {max(results)[0]:.1f}"
-                print(f"| {label} | {what} | {duration:.1f} ({spread}) | {used:.1f} | {changed:.0f} |", flush=True)
+                spread = f" ({min(results)[0]:.1f} to {max(results)[0]:.1f})" if len(results) > 1 else ""
+                print(f"| {label} | {what} | {duration:.1f}{spread} | {used:.1f} | {changed:.0f} |", flush=True)
 
 
 if __name__ == "__main__":
