@@ -128,7 +128,8 @@ class Exchange:
 
     def is_receiving_many(self) -> bool:
         """Whether a long answer is arriving, which can take minutes."""
-        return any(len(transfer.datagrams) >= LONG_ANSWER for transfer in self.transfers.values())
+        is_long = any(len(transfer.datagrams) >= LONG_ANSWER for transfer in self.transfers.values())
+        return is_long and self.is_progressing(self._loop.now() - SLOW)
 
     def is_progressing(self, since: float) -> bool:
         """Whether connections were received, passed to the kernel or compared with its table since that time."""

@@ -294,13 +294,16 @@ def test_datagrams_that_trickle_in_are_observed_in_full_bursts(monkeypatch: pyte
 
 
 def test_a_returning_director_reports_less_often_while_many_connections_arrive(pair: Callable[..., Any]) -> None:
-    _loop, (returns, _outbox, _kernel, plan), _other = pair(0)
+    loop, (returns, _outbox, _kernel, plan), _other = pair(0)
     returns.configure(plan)
     returns.on_returning()
     short = returns._choose_interval()
     for _number in range(exchange.LONG_ANSWER):
         returns.host.exchange.receive("127.0.0.1", b"datagram", returning=False)
     assert 2 * short < returns._choose_interval() < directors.INTERRUPTION / 4
+    later = loop.now() + exchange.SLOW + 1
+    loop.now = lambda: later
+    assert returns._choose_interval() == short, "the sender has died"
 
 
 @pytest.mark.parametrize(
