@@ -175,7 +175,10 @@ class Cloud:
             director.start()
 
     def send(self, sender, vrid, priority):
-        heard = SimpleNamespace(advert=SimpleNamespace(priority=priority, interval=100), source=sender.source)
+        settings = (router.plan.settings for router in sender.vrrp.routers.values())
+        interval = next((each.advert_int for each in settings if each.vrid == vrid), 1.0)
+        advert = SimpleNamespace(priority=priority, interval=round(100 * interval))
+        heard = SimpleNamespace(advert=advert, source=sender.source)
 
         def deliver():
             for other in self.directors:

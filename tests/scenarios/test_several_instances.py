@@ -142,3 +142,13 @@ def test_standby_fails_only_if_a_successor_with_priority_1_is_worse(lines, prior
     assert cloud.run(10) == ["d1"]
     d1.ask("standby")
     assert (cloud.run(30), [answer["ok"] for answer in d1.answers]) == ([holder], [holder == "d2"])
+
+
+def test_standby_fails_towards_a_director_in_standby_that_has_a_longer_interval():
+    cloud = Cloud(write_instance(200, "version 3"), write_instance(100, "version 3\nadvert_int 4"))
+    d1, d2 = cloud.directors
+    cloud.run(20)
+    d2.ask("standby")
+    cloud.run(1)
+    d1.ask("standby")
+    assert (cloud.run(30), [answer["ok"] for answer in d1.answers]) == (["d1"], [False])

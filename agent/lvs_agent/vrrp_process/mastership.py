@@ -161,7 +161,8 @@ class Mastership:
             return
         self._offered_back.add(name)
         if self._is_last_resort(name):
-            due = self.loop.now() + skew_time(router) + FIRST_OFFER * router.settings.advert_int
+            # The other director's patience follows its own interval.
+            due = self.loop.now() + skew_time(router) + FIRST_OFFER * router.active_adver_interval
             self.loop.wake(("offer back", name), due, functools.partial(self._offer_back, name))
 
     def has_request(self, name: str) -> bool:
