@@ -154,7 +154,7 @@ class Mastership:
         """Take an advert with priority 0.
 
         Priority 1 may also be a director's configured one. So one that takes over as the last resort offers the VIPs
-        back at once, and the other's standby fails only then.
+        back after FIRST_OFFER intervals, and the other's standby fails only then.
         """
         router = self.ports.routers[name].router
         if router.state is not State.BACKUP:
