@@ -98,7 +98,7 @@ def test_behind_a_router_a_director_proves_it(net):
     assert net.probe("far", mark_port=PORT, mark_token=TOKEN)["waits"] is True
     proof = {"name": "d", "state": "proved", "address": VIP, "probes": [f"10.2.0.10:{PORT}"], "limit": 1}
     net["stranger"].batch(f"addr add {VIP}/24 dev eth0")
-    assert "does not respond" in play(net["stranger"], "drill_fault", token="x", **proof)[0]["msg"]
+    assert "does not reply" in play(net["stranger"], "drill_fault", token="x", **proof)[0]["msg"]
     net["stranger"].batch(f"addr del {VIP}/24 dev eth0")
     assert f"this host does not have {VIP}" in play(net["director"], "drill_fault", token=TOKEN, **proof)[0]["msg"]
     assert net.sent("far") == before
