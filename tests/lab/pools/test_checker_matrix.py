@@ -87,7 +87,8 @@ CASES = {
     "group-port": both_ways("", ""),
     "group-any-port": both_ways("", ""),
     "group-mark": both_ways("inhibit_on_failure", "inhibit_on_failure"),
-    "service-gone": ((f"{SORRY}\nomega", PAIR), None),
+    # With the servers of a new service, this would be one service that changes its address.
+    "service-gone": ((f"{SORRY}\nomega", {"10.0.0.1 81": TCP, "10.0.0.2 81": TCP}), None),
     "service-new": (None, (SORRY, PAIR)),
     "service-new-alpha": (None, (f"alpha\n{SORRY}", PAIR)),
 }
@@ -102,6 +103,8 @@ GROUPS = {
 }
 DIFFERENT = {
     # where keepalived 2.2.7 does otherwise: why ours stays, and at which steps
+    "check-other": ("a server that is down gets clients until its edited check has failed", ["reload"]),
+    "check-mended": ("likewise", ["reload"]),
     "all-other-servers": ("it tells of a lost quorum, and never that it is there again", ["reload back"]),
     "sorry-inhibit-new": ("the sorry server stays with weight 0, although its file asks for removal", ["reload back"]),
     "method": ("servers that are down come into the table", ["reload", "one is back"]),

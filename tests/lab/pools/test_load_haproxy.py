@@ -179,7 +179,7 @@ class Both:
             text = sock.makefile(errors="replace").read()
         states = {}
         for row in csv.DictReader(io.StringIO(text.removeprefix("# "))):
-            if row["agent_status"] and not row["agent_status"].startswith("* "):
+            if row["agent_status"].removeprefix("* ") not in ("", "INI"):  # *: the next check is running
                 state = {"UP": "up", "DRAIN": "drain", "DOWN": "out", "MAINT": "out"}[row["status"].split()[0]]
                 most = int(row["slim"]) if row["slim"] else None
                 seen = Seen(state, int(row["weight"]), most) if state == "up" else Seen(state)
