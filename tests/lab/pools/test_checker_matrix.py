@@ -23,6 +23,8 @@ TCP = "TCP_CHECK {\n connect_port 80\n connect_timeout 3\n}"
 DEAD = "TCP_CHECK {\n connect_port 99\n connect_timeout 3\n}"
 ONE, TWO, THREE = "10.0.0.1 80", "10.0.0.2 80", "10.0.0.3 80"
 PAIR = {ONE: TCP, TWO: TCP}
+OTHER_PAIR = {f"10.0.0.1{last} 80": TCP.replace("{", f"{{\n connect_ip 10.0.0.{last}") for last in (1, 2)}
+"""Other servers, which fail and recover together with PAIR."""
 SORRY = "sorry_server 10.0.0.9 80"
 
 
@@ -88,7 +90,7 @@ CASES = {
     "group-any-port": both_ways("", ""),
     "group-mark": both_ways("inhibit_on_failure", "inhibit_on_failure"),
     # With the servers of a new service, this would be one service that changes its address.
-    "service-gone": ((f"{SORRY}\nomega", {"10.0.0.1 81": TCP, "10.0.0.2 81": TCP}), None),
+    "service-gone": ((f"{SORRY}\nomega", OTHER_PAIR), None),
     "service-new": (None, (SORRY, PAIR)),
     "service-new-alpha": (None, (f"alpha\n{SORRY}", PAIR)),
 }
