@@ -18,6 +18,7 @@ import time
 from pathlib import Path
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe
 from cluster import Cluster
 from netns import wait
 from topology import DEMO
@@ -36,6 +37,10 @@ ip -o link show dev eth0 | grep -o 'state [A-Z]*'; tc qdisc show dev eth0 | grep
 iptables-legacy -S 2>/dev/null; nft list ruleset 2>/dev/null
 systemctl is-active lvs-agent keepalived web; ls -A /run/lvs-drill 2>/dev/null | grep -E '[.]armed$|^lock$'
 """
+
+
+def list_probe_logs() -> set[str]:
+    return {str(path) for path in Path("/run").glob("*-????????T??????Z.jsonl")}
 
 
 class Lab:
@@ -66,6 +71,13 @@ class Lab:
         hosts = {"all": {"vars": common, "children": {"drill_probes": {"hosts": {"client": client}}}}}
         self.inventory.write_text(json.dumps(hosts))
         self.engine = ""
+        self.other_logs = list_probe_logs()
+
+    def down(self) -> None:
+        """End the cluster, and the probes of killed controllers, which would run until their limit."""
+        for log in list_probe_logs() - self.other_logs:
+            probe.stop(log)
+        self.cluster.down()
 
     def command(self, playbook: str, **variables):
         command = [sys.executable, "-m", "ansible", "playbook", str(ROOT / "playbooks" / playbook)]
@@ -172,7 +184,7 @@ def blackout(pcap: Path, log) -> float:
 def lab(tmp_path_factory):
     lab = Lab(tmp_path_factory.mktemp("drill"))
     yield lab
-    lab.cluster.down()
+    lab.down()
 
 
 AGENT = ("takeover", "standby")

@@ -34,7 +34,7 @@ def lab(tmp_path_factory):
     lab = Lab(tmp_path_factory.mktemp("game-day"))
     lab.site("agent")
     yield lab
-    lab.cluster.down()
+    lab.down()
 
 
 def plan(lab, drills, **variables):

@@ -39,7 +39,7 @@ def lab(tmp_path_factory):
     for name in ("d1", "d2"):
         lab.cluster.ssh(name, KEEP_JOURNAL)
     yield lab
-    lab.cluster.down()
+    lab.down()
 
 
 def cause_faults(cluster, unit):
