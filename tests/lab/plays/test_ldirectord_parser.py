@@ -64,7 +64,6 @@ FILES = {
     "comments": "# one\n" + WEB + "\treal=10.0.0.1:80 gate 2 # two\n\t# three\n\tscheduler=rr\n",
     "empty line": WEB + "\treal=10.0.0.1 gate\n\n\tscheduler=rr\n",
     "no method": WEB + "\treal=10.0.0.1:80\n",
-    "blank after yes": "quiescent=yes \n",
     "unknown": WEB + "\tweight=3\n",
 }
 if "LDIRECTORD_FILES" in os.environ:
@@ -154,3 +153,11 @@ def our_server(one, section):
 def test_both_read_the_same(tree, tmp_path, name):
     (tmp_path / "file").write_bytes(FILES[name].encode())
     assert ours(FILES[name]) == theirs(tree, tmp_path / "file")
+
+
+def test_a_trailing_space_that_ldirectord_refuses_is_ignored(tree, tmp_path):
+    text = "quiescent=yes \n" + WEB
+    (tmp_path / "file").write_text(text)
+    (tmp_path / "corrected").write_text(text.replace(" \n", "\n"))
+    assert theirs(tree, tmp_path / "file") == 1
+    assert ours(text) == theirs(tree, tmp_path / "corrected")
