@@ -156,7 +156,7 @@ def test_both_read_the_same(tree, tmp_path, name):
 
 
 def test_a_trailing_space_that_ldirectord_refuses_is_ignored(tree, tmp_path):
-    text = "quiescent=yes \n" + WEB
+    text = "quiescent=yes \n" + FILES["defaults"]
     (tmp_path / "file").write_text(text)
     (tmp_path / "corrected").write_text(text.replace(" \n", "\n"))
     assert theirs(tree, tmp_path / "file") == 1
