@@ -40,6 +40,7 @@ systemctl is-active lvs-agent keepalived web; ls -A /run/lvs-drill 2>/dev/null |
 
 
 def list_probe_logs() -> set[str]:
+    """The role names a probe's log after the scenario and the time."""
     return {str(path) for path in Path("/run").glob("*-????????T??????Z.jsonl")}
 
 
@@ -75,9 +76,11 @@ class Lab:
 
     def down(self) -> None:
         """End the cluster, and the probes of killed controllers, which would run until their limit."""
-        for log in list_probe_logs() - self.other_logs:
-            probe.stop(log)
-        self.cluster.down()
+        try:
+            for log in list_probe_logs() - self.other_logs:
+                probe.stop(log)
+        finally:
+            self.cluster.down()
 
     def command(self, playbook: str, **variables):
         command = [sys.executable, "-m", "ansible", "playbook", str(ROOT / "playbooks" / playbook)]
