@@ -23,7 +23,10 @@ TCP = "TCP_CHECK {\n connect_port 80\n connect_timeout 3\n}"
 DEAD = "TCP_CHECK {\n connect_port 99\n connect_timeout 3\n}"
 ONE, TWO, THREE = "10.0.0.1 80", "10.0.0.2 80", "10.0.0.3 80"
 PAIR = {ONE: TCP, TWO: TCP}
-OTHER_PAIR = {f"10.0.0.1{last} 80": TCP.replace("{", f"{{\n connect_ip 10.0.0.{last}") for last in (1, 2)}
+OTHER_PAIR = {
+    "10.0.0.11 80": "TCP_CHECK {\n connect_ip 10.0.0.1\n connect_port 80\n connect_timeout 3\n}",
+    "10.0.0.12 80": "TCP_CHECK {\n connect_ip 10.0.0.2\n connect_port 80\n connect_timeout 3\n}",
+}
 """Other servers, which fail and recover together with PAIR."""
 SORRY = "sorry_server 10.0.0.9 80"
 
