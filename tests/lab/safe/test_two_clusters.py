@@ -127,8 +127,6 @@ def test_one_cluster_is_changed_and_rolled_back_while_a_host_of_the_other_is_dea
 
 
 def test_commands_that_would_cut_clients_off_are_refused(site):
-    # The refusal of upgrade needs the settings of the servers, which the revision of 1.0 lacks.
-    site.change(lvs_clusters="web")
     with undisturbed(site):
         absent = site.start("site", "--limit", "r2", real_server_state="absent", ansible_timeout=20)
         for words in ("absent is refused for r2", "a real server on e1", "a real server on d1, d2"):
