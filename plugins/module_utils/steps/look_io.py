@@ -109,12 +109,12 @@ def read_fingerprint() -> str:
 
 
 def read_standing(present: DirectorState | None, own: set[str]) -> Standing | None:
-    """Where the director stands, without its history. None if that takes parsing its file, as director_info does."""
+    """Where the director stands. None if that takes parsing its file, as director_info does."""
     if present is None or not present.units or (present.before is None and not state_io.is_pending()):
         return Standing("none")
     history = history_io.read_history()
     if history and history_io.is_in_place(history[0], present.engine):
-        return state_io.make_standing(history[0], (), own)
+        return state_io.make_standing(history[0], history, own)
     return None
 
 
