@@ -23,9 +23,10 @@ LEFT_OUT = "left out"
 
 
 class Config(TypedDict):
-    """The file that is served."""
+    """The file that is served. `config_id`: the agent's option --config-id, empty without one."""
 
     file: str
+    config_id: str
     sha256: str
     revision: str
     loaded_at: float

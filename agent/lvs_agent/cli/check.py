@@ -76,11 +76,14 @@ def _read_regular_file(path: str) -> str:
         return ""
 
 
-def find_default_file() -> str:
-    """The file for a command that was given none."""
-    from .operate import served_file  # noqa: PLC0415 - only needed without a file
+def choose_file(file: str | None, config_id: str | None = None, socket: str = "") -> tuple[str, str | None]:
+    """Return the file that a command reads, and the id of its @ID lines. Without a file, the running agent is asked."""
+    if file:
+        return file, config_id
+    from .operate import find_running_file  # noqa: PLC0415 - only needed without a file
 
-    return served_file()
+    running_file, running_id = find_running_file(socket)
+    return running_file, config_id or running_id
 
 
 def check(arguments: list[str], tolerated_status: int = OK) -> int:
@@ -107,8 +110,11 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
         help="the id of @ID lines (default: the short host name; with --cluster, the file's name)",
     )
     options = p.parse_args(arguments)
+    if not options.file:
+        path, options.config_id = choose_file(None, options.config_id)
+        options.file = [path]
     worst, findings, configs = OK, [], []
-    for path in options.file or [find_default_file()]:
+    for path in options.file:
         config_id = os.path.basename(path).partition(".")[0] if options.cluster else None
         reader = read if options.as_start or options.cluster else read_any_format
         config = reader(path, options.config_id or config_id)

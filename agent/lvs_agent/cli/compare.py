@@ -8,8 +8,8 @@ import json
 import sys
 
 from ..control import unix
-from .check import ERRORS, OK, UNREADABLE, print_findings, print_skipped, read
-from .operate import request_parser, served_file
+from .check import ERRORS, OK, UNREADABLE, choose_file, print_findings, print_skipped, read
+from .operate import request_parser
 from .parser import DEFAULT_FILE_HELP, add_format, parse_duration
 
 
@@ -20,7 +20,7 @@ def diff(arguments: list[str]) -> int:
     add_format(p)
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
-    config = read(options.file or served_file(options.socket), options.config_id)
+    config = read(*choose_file(options.file, options.config_id, options.socket))
     if config is None:
         return UNREADABLE
     if config.errors:
@@ -61,7 +61,7 @@ def segment(arguments: list[str]) -> int:
         help="how long to listen (default: 3.3s)",
     )
     options = p.parse_args(arguments)
-    config = read(options.file or served_file(options.socket))
+    config = read(*choose_file(options.file, socket=options.socket))
     if config is None:
         return UNREADABLE
     if config.errors:

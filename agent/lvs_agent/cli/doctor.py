@@ -23,8 +23,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
 
 from ..control import unix
 from ..problem import make_finding
-from .check import ERRORS, OK, UNREADABLE, WARNED, print_findings, print_skipped, read
-from .operate import request_parser, served_file
+from .check import ERRORS, OK, UNREADABLE, WARNED, choose_file, print_findings, print_skipped, read
+from .operate import request_parser
 from .parser import add_format
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ def main(arguments: list[str]) -> int:
     if os.geteuid():
         print("lvs-agent: doctor needs root to read the firewall: run it with sudo", file=sys.stderr)
         return UNREADABLE
-    config = read(options.file or served_file(options.socket))
+    config = read(*choose_file(options.file, socket=options.socket))
     if config is None:
         return UNREADABLE
     if config.errors:

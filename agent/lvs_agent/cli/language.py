@@ -17,7 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.explanation i
 
 from ..atomic_io import replace_file
 from ..text import octets
-from .check import find_default_file, print_findings, print_skipped, read_yaml, report_foreign_file, report_other_format
+from .check import choose_file, print_findings, print_skipped, read_yaml, report_foreign_file, report_other_format
 from .output import data
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
@@ -55,7 +55,7 @@ def fmt(arguments: list[str]) -> int:
     options = p.parse_args(arguments)
     if options.write and not options.file:
         p.error("--write needs the name of the file")
-    paths = options.file or [find_default_file()]
+    paths = options.file or [choose_file(None)[0]]
     return max(_format_file(path, check=options.check, in_place=options.write) for path in paths)
 
 
@@ -99,7 +99,7 @@ def dump(arguments: list[str]) -> int:
     p.add_argument("--mask", action="store_true", help="hide passwords and keys")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
-    options.file = options.file or find_default_file()
+    options.file, options.config_id = choose_file(options.file, options.config_id)
     from_yaml = read_yaml(options.file, options.config_id)
     errors: list[str] = []
     try:

@@ -56,12 +56,13 @@ def _choose_socket(options: argparse.Namespace) -> None:
         options.socket = agents.find_default_socket(getattr(options, "file", None) or "")
 
 
-def served_file(path: str = "") -> str:
-    """The running agent's configuration file; keepalived's default path if none answers. path: the control socket."""
+def find_running_file(path: str = "") -> tuple[str, str | None]:
+    """Return the running agent's file and its --config-id; the defaults if none responds. path: the control socket."""
     try:
-        return str(unix.ask({"command": "status"}, path or agents.find_default_socket())["status"]["config"]["file"])
+        config = unix.ask({"command": "status"}, path or agents.find_default_socket())["status"]["config"]
+        return str(config["file"]), config.get("config_id") or None
     except (OSError, ValueError, LookupError, TypeError):
-        return CONFIG_FILE
+        return CONFIG_FILE, None
 
 
 def send_request(request: Mapping[str, object], path: str, timeout: float = 10.0) -> dict[str, Any] | None:

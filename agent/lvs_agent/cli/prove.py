@@ -10,7 +10,7 @@ import sys
 from collections.abc import Sequence
 
 from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
-from .check import find_default_file, print_findings, print_skipped, read
+from .check import choose_file, print_findings, print_skipped, read
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
 SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
@@ -32,7 +32,7 @@ def main(arguments: list[str]) -> int:
     add_format(p)
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
-    options.file = options.file or find_default_file()
+    options.file, options.config_id = choose_file(options.file, options.config_id)
     config = read(options.file, options.config_id)
     if config is None:
         return UNREADABLE

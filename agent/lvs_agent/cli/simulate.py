@@ -19,7 +19,7 @@ from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
 from ..text import printable
-from .check import find_default_file, print_findings, print_skipped, read_any_format
+from .check import choose_file, print_findings, print_skipped, read_any_format
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
 DONE, ERRORS, UNREADABLE = 0, 2, 3
@@ -50,7 +50,7 @@ def main(arguments: list[str]) -> int:
     except ValueError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return ERRORS
-    options.file = options.file or find_default_file()
+    options.file, options.config_id = choose_file(options.file, options.config_id)
     config = read_any_format(options.file, options.config_id)
     if config is None:
         return UNREADABLE

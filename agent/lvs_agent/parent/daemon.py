@@ -422,6 +422,7 @@ class Parent:
     def _own_status(self) -> status_types.Own:
         config: status_types.Config = {
             "file": self.options.file,
+            "config_id": self.options.config_id,
             "sha256": self.config.sha256,
             "loaded_at": self.loaded_at,
             "warnings": len(self.config.rendered),

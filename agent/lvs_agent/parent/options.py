@@ -38,6 +38,8 @@ class Options:
     """The SNMP master agent's socket, overriding the file (-A)."""
     as_keepalived: bool = False
     """The agent was called as `keepalived`: its processes have that name, and SIGHUP tolerates what a start does."""
+    config_id: str = ""
+    """The id of the file's @ID lines (-i); empty: the short host name."""
 
     @property
     def run_directory(self) -> str:

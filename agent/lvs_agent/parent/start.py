@@ -307,6 +307,7 @@ def _daemon_options(options: SimpleNamespace, keep: frozenset[str]) -> Options:
         snmp=options.snmp,
         snmp_socket=options.snmp_agent_socket,
         as_keepalived=options.as_keepalived,
+        config_id=options.config_id or "",
     )
     if options.socket is None:
         return daemon_options

@@ -18,6 +18,7 @@ import pytest
 from netns import wait
 from speaker import ENVIRONMENT
 
+from lvs_agent.cli.operate import find_running_file
 from lvs_agent.control import unix
 
 pytestmark = pytest.mark.needs("root")
@@ -34,7 +35,7 @@ class Agent:
         self.write(group)
         words = ["env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", "run", "-n", "-l", "-f", str(self.conf)]
         with open(folder / "log", "w") as log:
-            self.process = subprocess.Popen([*words, "--socket", self.socket], stdout=log, stderr=log)
+            self.process = subprocess.Popen([*words, "-i", "east", "--socket", self.socket], stdout=log, stderr=log)
         self.log = folder / "log"
         assert wait(lambda: os.path.exists(self.socket), 20, 0.02) is not None, self.log.read_text()
 
@@ -107,3 +108,9 @@ def test_the_word_for_those_who_stay_outside(agent: Agent) -> None:
     done = subprocess.run([*words, "status", "--socket", agent.socket], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout) == (3, "")
     assert done.stderr == f"lvs-agent: only root and members of socket_group may use {agent.socket}\n"
+
+
+@pytest.mark.parametrize("agent", [""], indirect=True)
+def test_commands_learn_the_file_and_its_id_from_the_agent(agent):
+    agent.reload("")
+    assert find_running_file(agent.socket) == (str(agent.conf), "east")

@@ -118,6 +118,21 @@ def test_json_of_the_running_file(capsys, monkeypatch, command, option):
     json.loads(capsys.readouterr().out)
 
 
+@pytest.mark.parametrize("command", ["check", "dump", "diff", "prove", "simulate", "segment", "doctor"])
+def test_the_running_file_is_read_with_the_id_of_the_agent(capsys, monkeypatch, tmp_path, command):
+    path = tmp_path / "running.conf"
+    path.write_text("@east includer east.conf\n@^east includer others.conf\n")
+    status = {"config": {"file": str(path), "config_id": "east"}}
+    monkeypatch.setattr(operate.unix, "ask", lambda *_request: {"ok": True, "status": status})
+    monkeypatch.setattr("os.geteuid", lambda: 0)
+    cases = [([], 1), ([str(path)], 2)]
+    if command not in ("segment", "doctor"):
+        cases.append((["-i", "west"], 2))
+    for words, line in cases:
+        assert main([command, *words]) == 2
+        assert f"running.conf:{line}:" in "".join(capsys.readouterr())
+
+
 def test_check_names_the_default_file(requests, capsys, tmp_path):
     assert main(["check"]) == 0
     assert capsys.readouterr().out.startswith(f"{tmp_path}/running.conf: ")

@@ -92,8 +92,8 @@ def test_a_start_does_not_wait_for_what_few_files_want() -> None:
 
 def test_which_file_is_served(agent: Agent, tmp_path, capfd) -> None:
     """`segment` without a file takes the one that the agent serves, or keepalived's own where nobody answers."""
-    assert operate.served_file(agent.socket) == "x.conf"
-    assert operate.served_file(str(tmp_path / "nobody")) == "/etc/keepalived/keepalived.conf"
+    assert operate.find_running_file(agent.socket) == ("x.conf", None)
+    assert operate.find_running_file(str(tmp_path / "nobody")) == ("/etc/keepalived/keepalived.conf", None)
     assert cli.main(["segment", "--socket", agent.socket]) == 3
     assert "x.conf: No such file" in capfd.readouterr().err
 
