@@ -97,7 +97,10 @@ def _describe_unprepared(change: Change, hosts: list[str]) -> str:
     for host in hosts:
         by_reason.setdefault(_explain_unprepared(change.servers[host]), []).append(host)
     servers = "; ".join(f"{', '.join(names)} ({reason})" for reason, names in by_reason.items())
-    remedy = "take them out of the cluster configuration for now, or run lvs.cluster.site when it can prepare them"
+    remedy = (
+        "take them out of the cluster configuration for now (those of a dns_pool: out of DNS and the inventory),"
+        " or run lvs.cluster.site when it can prepare them"
+    )
     if change.kind is Kind.ROLLBACK:
         remedy = "run the rollback when it can prepare them, or restore the earlier configuration without them"
     return (
