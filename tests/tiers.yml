@@ -254,6 +254,8 @@ tiers:
   tests/lab/transaction/test_transaction.py:
     test_an_edit_by_hand_is_shown_and_can_be_restored: all
     test_a_rerun_after_an_interruption_ends_on_one_revision: all
+    test_a_master_that_cannot_install_*: all
+    test_directors_that_have_lost_*: all
 
   tests/lab/vrrp/test_acquire.py: {"*": all, test_a_hanging_command_*: ci}
   tests/lab/vrrp/test_reset_connections.py:

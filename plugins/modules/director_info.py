@@ -107,6 +107,7 @@ director:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import observer, present_io, snapshot_io, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import describe_instance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
@@ -138,13 +139,14 @@ def main() -> None:
         for instance in (document.vrrp_instances if document else ())
         for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
     ]
+    holds = [address for address in dict.fromkeys(virtual) if address in own]
     change = state_io.read_state()
     try:
         director = snapshot_io.DirectorState(snapshot_io.run, module.params["path"], systemd=has_systemd())
         standing = present_io.read_standing(director, module.params["path"])
     except (OSError, ServiceError, HostError, RecordError) as error:
         module.warn(f"the revision is not known: {error}")
-        standing = Standing()
+        standing = Standing(engine=engine or "", holds=tuple(holds), routers=list_routers(document))
     agent_status = ask_agent("status") if engine == "agent" else None
     module.exit_json(
         changed=False,
@@ -157,7 +159,7 @@ def main() -> None:
                 "pending": standing.pending,
                 "problems": [finding.cause for finding in view.stuck],
                 "instances": {name: describe_instance(view, name) for name in view.instances},
-                "holds": [address for address in dict.fromkeys(virtual) if address in own],
+                "holds": holds,
                 "real_server_of": owners(read_record(module)),
                 "servers": {
                     str(key): sorted(servers)

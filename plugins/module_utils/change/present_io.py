@@ -72,7 +72,10 @@ def capture(director: DirectorState, history: Sequence[Revision], wanted: Revisi
     last = history[0]
     if not history_io.is_in_place(last, director.engine):
         # An edit on the director has not changed the real servers, so a rollback to it needs the same settings there.
-        return _name(replace(present, real_servers=last.real_servers), history)
+        edited = _name(replace(present, real_servers=last.real_servers), history)
+        if director.engine and not edited.data:  # the engine still runs what it read before its file was lost
+            return replace(edited, routers=last.routers)
+        return edited
     return replace(present, id=last.id, created=last.created, routers=last.routers, real_servers=last.real_servers)
 
 

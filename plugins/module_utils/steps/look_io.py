@@ -109,8 +109,12 @@ def read_fingerprint() -> str:
 
 
 def read_standing(present: DirectorState | None, own: set[str]) -> Standing | None:
-    """Where the director stands. None if that takes parsing its file, as director_info does."""
-    if present is None or not present.units or (present.before is None and not state_io.is_pending()):
+    """Where the director stands, if it is new or runs its last revision. None: director_info has to find out."""
+    if present is None:
+        return None
+    if not present.units:
+        return Standing("none")
+    if present.before is None and not (present.engine or history_io.list_paths() or state_io.is_pending()):
         return Standing("none")
     history = history_io.read_history()
     if history and history_io.is_in_place(history[0], present.engine):

@@ -113,3 +113,27 @@ def test_a_rerun_after_an_interruption_ends_on_one_revision(site):
     site.revision()
     assert site.prepared() == ["r2"]
     assert not any("192.168.140.137" in text for text in site.read("/etc/keepalived/keepalived.conf"))
+
+
+def test_a_master_that_cannot_install_a_script_keeps_the_vip_in_a_joint_change(site):
+    before = site.revision()
+    site.cluster.ssh("d2", "useradd checker")
+    scripts = [
+        {"dest": "/etc/keepalived/check.sh", "content": "#!/bin/sh\ntrue\n"},
+        {"dest": "/usr/local/bin/owned.sh", "content": "#!/bin/sh\n", "owner": "checker"},
+    ]
+    with site.undisturbed():
+        play = site.start(instance=JOINT, director_scripts=scripts)
+        assert not play.good, play.output
+    assert "d2 (held), then d1" in play.output, play.output
+    assert site.revision() == before
+
+
+def test_directors_that_have_lost_their_file_are_not_taken_for_new_hosts(site):
+    with site.undisturbed():
+        site.run("rm /etc/keepalived/keepalived.conf")
+        play = site.start("site", "--tags", "real_servers", real_server_state="absent")
+        assert not play.good, play.output
+        assert "d1 runs a file that no play has confirmed" in " ".join(play.output.split()), play.output
+        assert "d2 (held), then d1" in site.change(instance=JOINT)
+    assert all("virtual_router_id 52" in text for text in site.read("/etc/keepalived/keepalived.conf"))

@@ -1,29 +1,79 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The quick inspection of a director reports the history, which the planner needs to refuse a harmful change."""
+"""The quick inspection of a director gives the standing of the full one, or leaves the question to it."""
 
 from __future__ import annotations
 
-from dataclasses import replace
 from types import SimpleNamespace
 
-from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, state_io
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, history_io, present_io, state_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.original_state import read_file_state
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_io
 
+VIP = "192.0.2.80"
+TEXT = f"vrrp_instance V {{\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {{\n{VIP}\n}}\n}}\n"
+SETTINGS = {"r1": [{"name": "web", "services": [{"lvs_method": "DR", "virtual_ipaddress": [VIP]}]}]}
 
-def test_the_standing_has_the_stored_settings_of_the_real_servers(monkeypatch, tmp_path):
-    settings = {"r1": [{"name": "web", "services": [{"lvs_method": "DR", "virtual_ipaddress": ["192.0.2.80"]}]}]}
-    path = tmp_path / "keepalived.conf"
-    path.write_text("global_defs {\n}\n")
-    old = Revision("old", str(path), "agent", {str(path): read_file_state(str(path))})
-    history = (replace(old, id="new", real_servers=settings), old)
-    monkeypatch.setattr(history_io, "read_history", lambda: history)
+
+@pytest.fixture
+def path(monkeypatch, tmp_path):
+    """The file of a director that has the VIP and one confirmed revision."""
+    monkeypatch.setattr(history_io, "STORE", str(tmp_path / "confirmed"))
+    monkeypatch.setattr(history_io, "MARKER", str(tmp_path / "revision"))
     monkeypatch.setattr(state_io, "is_pending", lambda: False)
     monkeypatch.setattr(state_io, "is_guarded", lambda: False)
-    director = SimpleNamespace(units=["lvs-agent"], before=object(), engine="agent")
+    monkeypatch.setattr(present_io, "own_addresses", lambda: {VIP})
+    path = tmp_path / "keepalived.conf"
+    path.write_text(TEXT)
+    routers = adverts.list_routers(present_io.parse(str(path), TEXT.encode()))
+    files = {str(path): read_file_state(str(path))}
+    history_io.write_history([Revision("one", str(path), "agent", files, routers=routers, real_servers=SETTINGS)])
+    return path
 
-    standing = look_io.read_standing(director, set())
 
-    assert [(entry.id, entry.real_servers) for entry in standing.history] == [("new", settings), ("old", None)]
+def inspect(path, engine="agent"):
+    """Return the standings of the quick and of the full inspection."""
+    director = SimpleNamespace(units={"agent": None}, before=file_io.content(str(path)), engine=engine, program="")
+    return look_io.read_standing(director, {VIP}), present_io.read_standing(director, str(path))
+
+
+@pytest.mark.parametrize("has_history", [True, False])
+@pytest.mark.parametrize("engine", ["agent", "keepalived", None])
+@pytest.mark.parametrize("file", ["confirmed", "edited", "deleted"])
+def test_both_inspections_agree(path, file, engine, has_history):
+    if file == "edited":
+        path.write_text(TEXT.replace("51", "52"))
+    if file == "deleted":
+        path.unlink()
+    if not has_history:
+        history_io.remove()
+    quick, full = inspect(path, engine)
+    assert quick in (None, full)
+
+
+def test_the_standing_has_the_stored_settings_of_the_real_servers(path):
+    quick, _full = inspect(path)
+    assert [(entry.id, entry.real_servers) for entry in quick.history] == [("one", SETTINGS)]
+
+
+def test_a_new_host_needs_no_full_inspection(path):
+    path.unlink()
+    history_io.remove()
+    assert inspect(path, None)[0] == Standing("none")
+
+
+def test_a_director_whose_inspection_failed_is_not_taken_for_a_new_host():
+    assert look_io.read_standing(None, {VIP}) is None
+
+
+@pytest.mark.parametrize("lose", [lambda path: path.unlink(), lambda path: path.write_text("")], ids=["gone", "empty"])
+def test_an_engine_that_has_lost_its_file_still_has_its_virtual_routers(path, lose):
+    routers = inspect(path)[1].routers
+    lose(path)
+    standing = inspect(path)[1]
+    assert (standing.routers, standing.holds) == (routers, (VIP,))
+    assert inspect(path, None)[1].routers == ()
