@@ -42,9 +42,17 @@
         timeout: "{{ maintain_timeout | default(omit) }}"
       when: maintain_reboot | default(false) | bool
 
+    - name: Read the id of this boot
+      ansible.builtin.slurp:
+        src: /proc/sys/kernel/random/boot_id
+      register: maintain_boot
+      when: maintain_reboot | default(false) | bool
+
+    # The module takes any change in a login's output for a new boot, such as the time in a banner or the notice of the shutdown.
     - name: Reboot the director
       ansible.builtin.reboot:
         reboot_command: systemctl --no-block reboot # it needs no logind
+        test_command: grep -qvxF {{ maintain_boot.content | b64decode | trim | quote }} /proc/sys/kernel/random/boot_id
         reboot_timeout: "{{ maintain_timeout | default(300) }}"
       when: maintain_reboot | default(false) | bool
 

@@ -104,6 +104,7 @@ def test_a_rolling_reboot_loses_no_request_and_no_connection(cluster, tmp_path):
     (tmp_path / "patch.yml").write_text("- ansible.builtin.command: touch /var/patched\n")
     for name in DIRECTORS:
         cluster.ssh(name, "mkdir -p /var/log/journal; journalctl --flush")
+        cluster.ssh(name, "sed -i 's/Bienvenue/$RANDOM &/' ~ops/.bashrc")  # a banner that differs at every login
     with ThreadPoolExecutor(1, initializer=cluster.enter) as client, ThreadPoolExecutor(1) as reader:
         held = [connect() for _number in range(HELD)]
         load, boots = Load(cluster, tmp_path / "load", rate=20), []
