@@ -114,3 +114,9 @@ bugfixes:
   - >-
     peer link - the master no longer asks a director that is starting for its connections. That could send a large table back while it
     was being received, and prolong the failback by minutes.
+  - >-
+    playbooks - a running director is no longer taken for a new host if its ``keepalived.conf`` is missing, or if it cannot apply a
+    setting such as the owner of a script. A change of the VRID could then cause a split brain.
+  - >-
+    command line - without a file, ``doctor`` and ``segment`` read the running agent's file with its ``--config-id``, which the status
+    reports as ``config.config_id``.

@@ -6,3 +6,6 @@ known_issues:
   - >-
     In one of three tests, on an overloaded machine, replacing keepalived by the Debian packages interrupted the service for 17.6 seconds.
     The cause is not known (``docs/long-tests.md``).
+  - >-
+    Directors record which real servers are prepared only when they change themselves. If a server that has joined a ``dns_pool`` since
+    then is unreachable, a play refuses to change the directors until it is back or out of the inventory.
