@@ -71,11 +71,11 @@ def capture(director: DirectorState, history: Sequence[Revision], wanted: Revisi
         return _name(present, history)
     last = history[0]
     if not history_io.is_in_place(last, director.engine):
+        if director.engine and not present.data and present.path == last.path:
+            # The engine still runs what it read before its file was lost, and a revert has to bring that back.
+            present = replace(present, files={**files, last.path: last.files[last.path]})
         # An edit on the director has not changed the real servers, so a rollback to it needs the same settings there.
-        edited = _name(replace(present, real_servers=last.real_servers), history)
-        if director.engine and not edited.data:  # the engine still runs what it read before its file was lost
-            return replace(edited, routers=last.routers)
-        return edited
+        return _name(replace(present, real_servers=last.real_servers), history)
     return replace(present, id=last.id, created=last.created, routers=last.routers, real_servers=last.real_servers)
 
 

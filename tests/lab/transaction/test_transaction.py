@@ -137,3 +137,15 @@ def test_directors_that_have_lost_their_file_are_not_taken_for_new_hosts(site):
         assert "d1 runs a file that no play has confirmed" in " ".join(play.output.split()), play.output
         assert "d2 (held), then d1" in site.change(instance=JOINT)
     assert all("virtual_router_id 52" in text for text in site.read("/etc/keepalived/keepalived.conf"))
+
+
+def test_directors_that_have_lost_their_file_get_it_back_from_a_revert(site):
+    path = "/etc/keepalived/keepalived.conf"
+    before = site.read(path)
+    site.cluster.ssh("d1", f": >{path}")
+    site.cluster.ssh("d2", f"rm {path}")
+    play = site.start(instance={}, check='test "$(hostname)" != d1')
+    assert not play.good, play.output
+    site.wait_for_holder("d1")
+    assert site.read(path) == before, play.output
+    assert all("vrid 52" in text and "FAULT" not in text for text in site.run("lvs-agent status")), site.journals()

@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_io
 VIP = "192.0.2.80"
 TEXT = f"vrrp_instance V {{\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {{\n{VIP}\n}}\n}}\n"
 SETTINGS = {"r1": [{"name": "web", "services": [{"lvs_method": "DR", "virtual_ipaddress": [VIP]}]}]}
+LOSSES = {"deleted": lambda path: path.unlink(), "emptied": lambda path: path.write_text("")}
 
 
 @pytest.fixture
@@ -70,10 +71,18 @@ def test_a_director_whose_inspection_failed_is_not_taken_for_a_new_host():
     assert look_io.read_standing(None, {VIP}) is None
 
 
-@pytest.mark.parametrize("lose", [lambda path: path.unlink(), lambda path: path.write_text("")], ids=["gone", "empty"])
+@pytest.mark.parametrize("lose", LOSSES.values(), ids=LOSSES)
 def test_an_engine_that_has_lost_its_file_still_has_its_virtual_routers(path, lose):
     routers = inspect(path)[1].routers
     lose(path)
     standing = inspect(path)[1]
     assert (standing.routers, standing.holds) == (routers, (VIP,))
     assert inspect(path, None)[1].routers == ()
+
+
+@pytest.mark.parametrize("lose", LOSSES.values(), ids=LOSSES)
+def test_a_revert_gives_such_an_engine_the_file_that_it_ran(path, lose):
+    lose(path)
+    history = history_io.read_history()
+    director = SimpleNamespace(units={}, engine="agent", program="")
+    assert present_io.capture(director, history, history[0]).data == TEXT.encode()
