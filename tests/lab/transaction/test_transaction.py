@@ -118,9 +118,9 @@ def test_a_rerun_after_an_interruption_ends_on_one_revision(site):
 def test_a_master_that_cannot_install_a_script_keeps_the_vip_in_a_joint_change(site):
     before = site.revision()
     site.cluster.ssh("d2", "useradd checker")
-    scripts = [
-        {"dest": "/etc/keepalived/check.sh", "content": "#!/bin/sh\ntrue\n"},
+    scripts = [  # the inspection stops at the first script that differs
         {"dest": "/usr/local/bin/owned.sh", "content": "#!/bin/sh\n", "owner": "checker"},
+        {"dest": "/etc/keepalived/check.sh", "content": "#!/bin/sh\ntrue\n"},
     ]
     with site.undisturbed():
         play = site.start(instance=JOINT, director_scripts=scripts)
