@@ -131,7 +131,9 @@ def find_reverts(before: Standings, now: Standings, changed: Collection[str], re
                 reverts[host] = previous
             continue
         is_ahead = stays is not None and previous.id == stays.revision and standing.revision not in holders
-        if (host in changed and standing.revision != earlier.revision) or (host not in changed and is_ahead):
+        # The revision alone also differs if the guard's revert has restored a lost file.
+        has_advanced = standing.revision != earlier.revision and standing.history != earlier.history
+        if (host in changed and has_advanced) or (host not in changed and is_ahead):
             reverts[host] = previous
     return reverts
 

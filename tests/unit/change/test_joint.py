@@ -113,6 +113,13 @@ def test_a_director_whose_engine_stopped_on_the_new_revision_is_reverted_jointly
     assert [(turn.host, bool(turn.hold)) for turn in turns] == [("d2", True), ("d1", False)]
 
 
+def test_a_director_whose_guard_has_restored_its_lost_file_is_not_reverted_further():
+    history = (Entry("last"), Entry("older"))
+    before = {"d1": Standing("lost", "agent", history=history)}
+    now = {"d1": Standing("last", "agent", history=history)}
+    assert find_reverts(before, now, ["d1"], "d1") == {}
+
+
 @pytest.mark.parametrize("standing", [MASTER, Standing("r", "agent", (), OLD)], ids=["holder", "backup"])
 def test_a_joint_change_needs_all_directors(standing):
     with pytest.raises(RefusalError, match=r"virtual_router_id must change on all .* reach d2.*director_force=true"):
