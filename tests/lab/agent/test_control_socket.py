@@ -37,7 +37,7 @@ class Agent:
         with open(folder / "log", "w") as log:
             self.process = subprocess.Popen([*words, "-i", "east", "--socket", self.socket], stdout=log, stderr=log)
         self.log = folder / "log"
-        assert wait(lambda: os.path.exists(self.socket), 20, 0.02) is not None, self.log.read_text()
+        assert wait(lambda: self.let_in("root") == "in", 20, 0.05) is not None, self.log.read_text()
 
     def write(self, group: str) -> None:
         line = f"@lvs_agent socket_group {group}\n" if group else ""
