@@ -3,12 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Makes and ends hosts that are namespaces: own network, host name, and files below /etc, /var/lib and /usr/local.
 # usage: hosts.sh up FOLDER NAME=ADDRESS/LENGTH... | hosts.sh down FOLDER
-# The switch between them is a bridge in a network namespace of its own. FOLDER/NAME/python enters a host.
+# The switch between them is a bridge in a network namespace of its own. FOLDER/NAME/python3 enters a host.
+# Linux gives the numbers of ended processes and namespaces to new ones. So a stored number only says where to look: a process
+# must prove that it belongs to a host, or we would enter or kill an unrelated container as root.
 # The scripts in single quotes are expanded by the shells that run them.
-# shellcheck disable=SC2016
+# shellcheck disable=SC2016,SC3013
 set -eu
 command=$1
-folder=$2
+folder=$(realpath -m "$2")
 shift 2
 
 SWITCH='ip link add br0 type bridge forward_delay 0
@@ -22,23 +24,56 @@ HOST='mount -t tmpfs tmpfs "$1/files"
   mount -t sysfs sysfs /sys
   hostname "$0"
   ip link set lo up'
+# A working directory in /proc stays with its process, even if the id is used again between the test and nsenter.
+PYTHON='#!/bin/sh
+host=$(dirname "$(realpath "$0")")
+if cd "/proc/$(cat "$host/pid")" 2>/dev/null && [ fd/1 -ef "$host/log" ]; then
+  exec nsenter --mount=ns/mnt --net=ns/net --uts=ns/uts --ipc=ns/ipc -- /usr/bin/python3 "$@"
+fi
+echo "$host: this host has ended, as it does after an hour. Run molecule destroy, then molecule create." >&2
+exit 1'
 
-# Every process in the network namespace that a host was given, daemons that left their session too.
-processes() {
-  space=$(cat "$1/space")
-  [ "$space" != "$(readlink /proc/self/ns/net)" ] || return 0
+# belongs_to /proc/PID HOST: whether the process writes the host's log, or sees the files that are mounted only in the host.
+belongs_to() {
+  [ "$1/fd/1" -ef "$2/log" ] && return
+  [ "$1/root$2/log" -ef "$2/log" ] && [ -d "$1/root$2/files/etc" ] && [ ! -d "$2/files/etc" ]
+}
+
+# Opens the host's network namespace as descriptor 9, which reserves its number. Fails if the host has no process left.
+open_network() {
   for process in /proc/[0-9]*; do
-    [ "$(readlink "$process/ns/net" 2>/dev/null)" != "$space" ] || basename "$process"
+    belongs_to "$process" "$1" || continue
+    { command exec 9<"$process/ns/net"; } 2>/dev/null || continue
+    [ ! /proc/self/fd/9 -ef /proc/self/ns/net ] || continue
+    [ "$(readlink /proc/self/fd/9)" != "$(cat "$1/space")" ] || return 0
   done
+  return 1
+}
+
+# Kills all processes in that namespace, including daemons that left their session and children that they start meanwhile.
+kill_processes() {
+  for _ in $(seq 100); do
+    found=
+    for process in /proc/[0-9]*; do
+      [ "$process/ns/net" -ef /proc/self/fd/9 ] || continue
+      found=${process#/proc/}
+      kill -KILL "$found" 2>/dev/null || true
+    done
+    [ -n "$found" ] || return 0
+    sleep 0.1
+  done
+  echo "$1: process $found does not end. Run molecule destroy again when it has." >&2
+  exit 1
 }
 
 down() {
   for space in "$folder"/*/space; do
     [ -s "$space" ] || continue
     host=$(dirname "$space")
-    for process in $(processes "$host"); do
-      kill -KILL "$process" 2>/dev/null || true
-    done
+    if open_network "$host"; then
+      kill_processes "$host"
+    fi
+    exec 9<&-
     rm -rf "$host"
     echo "ended $(basename "$host")"
   done
@@ -47,6 +82,7 @@ down() {
 # keep NAME SCRIPT: a process in namespaces of its own that has run the script and stays; its id in FOLDER/NAME/pid.
 keep() {
   mkdir -p "$folder/$1/files"
+  rm -f "$folder/$1/pid"
   setsid unshare --net --mount --uts --ipc --propagation private \
     sh -ec "$2"'
       readlink /proc/self/ns/net >"$1/space"
@@ -72,9 +108,10 @@ up() {
     nsenter --target "$switch" --net ip link set "v-$name" master br0 up
     nsenter --target "$pid" --net ip link set eth0 up
     nsenter --target "$pid" --net ip address add "${host#*=}" dev eth0
-    printf '#!/bin/sh\nexec nsenter --target %s --mount --net --uts --ipc -- /usr/bin/python3 "$@"\n' "$pid" \
-      >"$folder/$name/python"
-    chmod 755 "$folder/$name/python"
+    # The inventory uses python3, because a `python` that version 1.1.0 has left enters whichever process has the id.
+    echo "$PYTHON" >"$folder/$name/python3"
+    chmod 755 "$folder/$name/python3"
+    ln -sf python3 "$folder/$name/python"
   done
 }
 

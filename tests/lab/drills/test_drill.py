@@ -52,9 +52,7 @@ class Lab:
         for name in ("r1", "r2"):
             self.cluster.ssh(name, "systemctl enable --now web")
         python = folder / "client-python"
-        python.write_text(
-            f'#!/bin/sh\nexec nsenter --net=/proc/{self.cluster.keeper.pid}/ns/net /usr/bin/python3 "$@"\n'
-        )
+        python.write_text(f'#!/bin/sh\nexec nsenter --net={self.cluster.namespace} /usr/bin/python3 "$@"\n')
         python.chmod(0o755)
         self.reports = folder / "reports"
         client = {"ansible_connection": "local", "ansible_python_interpreter": str(python)}

@@ -235,7 +235,7 @@ def test_a_reload_of_the_firewall_keeps_the_rules(site):
 
 def test_a_failover_keeps_the_connections_that_the_page_says(site, tmp_path):
     cluster = site.cluster
-    client = SimpleNamespace(fd=os.open(f"/proc/{cluster.keeper.pid}/ns/net", os.O_RDONLY))
+    client = SimpleNamespace(fd=os.open(cluster.namespace, os.O_RDONLY))
     places = [(address, port) for address in WEB.values() for port in (MASQUERADED, KEPT)]
     held = {
         place: [KeepOpen(client, *place, every=2, timeout=SETTLED * SLOWER) for _n in range(20)] for place in places

@@ -86,15 +86,15 @@ class Cluster:
             raise LabError(f"{folder} is too long a path for ssh's sockets in it, the limit is {PATH_LIMIT}")
         images = {release: str(image(release)) for release in sorted({host.release for host in topology.hosts})}
         shutil.rmtree(folder, ignore_errors=True)
-        folder.mkdir(parents=True)
-        command = [*tie(tied), "setsid", "unshare", "--net", "sleep", str(ttl)]
+        (folder / ".keeper").mkdir(parents=True)
+        command = [*tie(tied), "setsid", "env", "-C", str(folder / ".keeper"), "unshare", "--net", "sleep", str(ttl)]
         with open(folder / "keeper.log", "wb") as log:
             keeper = Program.start(command, log)
         own = os.readlink("/proc/self/ns/net")
         while os.readlink(f"/proc/{keeper.pid}/ns/net") == own:
             time.sleep(0.01)
         state = {
-            "keeper": [keeper.pid, keeper.began],
+            "keeper": [keeper.pid, keeper.began, keeper.boot],
             "images": images,
             "ends": time.time() + ttl,
             "memory": topology.memory,
@@ -105,6 +105,7 @@ class Cluster:
         cluster = cls(folder)
         cluster.keeper = keeper
         try:
+            cluster.namespace.symlink_to(f"/proc/{keeper.pid}/ns/net")
             cluster.run(["sh", "-ec", "\n".join(network(topology))])
             cluster.write_ssh()
             cluster.boot(*cluster.hosts)
@@ -113,13 +114,21 @@ class Cluster:
             raise
         return cluster
 
+    @property
+    def namespace(self) -> Path:
+        """The network namespace, through a link in the keeper's working directory.
+
+        /proc/PID/ns/net would lead into the network of whichever process gets the id after the cluster has ended.
+        """
+        return Path(f"/proc/{self.keeper.pid}/cwd/net-{self.keeper.boot}-{self.keeper.began}")
+
     def write_ssh(self) -> None:
         """ssh_config and inventories. Only this ssh_config knows the names NAME.lab.invalid: a command that
         lacks it fails, rather than sending packets to this machine's default gateway. It knows the addresses too,
         for inventories that have them."""
         lines: list[str] = []
         for name, host in self.hosts.items():
-            proxy = f"nsenter --net=/proc/{self.keeper.pid}/ns/net socat - TCP:{host.address}:%p"
+            proxy = f"nsenter --net={self.namespace} socat - TCP:{host.address}:%p"
             lines += [
                 f"Host {name} {name}.lab.invalid {host.address}",
                 f"  ProxyCommand {proxy}",
@@ -148,7 +157,7 @@ class Cluster:
 
     def inside(self, command: Sequence[str]) -> list[str]:
         """The command line that runs `command` in the cluster's network namespace, as the client."""
-        return ["nsenter", f"--net=/proc/{self.keeper.pid}/ns/net", *command]
+        return ["nsenter", f"--net={self.namespace}", *command]
 
     def run(self, command: Sequence[str], check: bool = True) -> subprocess.CompletedProcess[str]:
         """Run a program as the client, with its output captured."""
@@ -182,7 +191,7 @@ class Cluster:
         """Move the calling thread (and the programs that it starts) into the client's namespace."""
         import ctypes
 
-        fd = os.open(f"/proc/{self.keeper.pid}/ns/net", os.O_RDONLY)
+        fd = os.open(self.namespace, os.O_RDONLY)
         try:
             if ctypes.CDLL(None, use_errno=True).setns(fd, 0x40000000):
                 raise OSError(ctypes.get_errno(), "setns")
@@ -211,7 +220,7 @@ class Cluster:
         # Hosts take their processors in turn (uml-jail), so that those of one group, which work at once, get different ones.
         while not host.qemu and started.runs() and not (folder / ".seated").exists():
             time.sleep(0.01)
-        (folder / "program").write_text(json.dumps([started.pid, started.began]))
+        (folder / "program").write_text(json.dumps([started.pid, started.began, started.boot]))
         self._programs[host.name] = started
 
     def _wait(self, names: Sequence[str]) -> dict[str, float]:
@@ -272,11 +281,10 @@ class Cluster:
         """End the shared ssh connections that have another ControlPath, such as Ansible's default one."""
         if not self.keeper.runs():
             return
-        namespace = os.readlink(f"/proc/{self.keeper.pid}/ns/net")
         for process in Path("/proc").glob("[0-9]*"):
             with contextlib.suppress(OSError, IndexError):  # it has ended meanwhile
                 is_proxy = (process / "cmdline").read_bytes().startswith(b"socat\0-\0TCP:")
-                if is_proxy and os.readlink(process / "ns" / "net") == namespace:
+                if is_proxy and self.namespace.samefile(process / "ns" / "net"):
                     Program.of(int(process.name)).kill()
 
 

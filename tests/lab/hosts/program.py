@@ -13,13 +13,16 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import IO
 
+BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
+
 
 @dataclass(frozen=True)
 class Program:
-    """A program that was started: its process id, and when (a process id comes round again)."""
+    """A program that was started: its process id, when, and in which boot (both numbers come round again)."""
 
     pid: int
     began: int
+    boot: str = ""
     popen: subprocess.Popen[bytes] | None = field(default=None, compare=False, repr=False)
 
     @classmethod
@@ -31,10 +34,12 @@ class Program:
     @classmethod
     def of(cls, pid: int) -> Program:
         """The program that has this process id now, whoever started it."""
-        return cls(pid, int(_stat(pid)[19]))
+        return cls(pid, int(_stat(pid)[19]), BOOT_ID.read_text().strip())
 
     def runs(self) -> bool:
         """True while it lives."""
+        if self.boot != BOOT_ID.read_text().strip():
+            return False
         stat = _stat(self.pid)
         return bool(stat) and stat[0] not in "ZX" and int(stat[19]) == self.began
 

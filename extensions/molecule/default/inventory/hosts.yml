@@ -35,4 +35,4 @@ all:
     ansible_connection: local
     ansible_python_interpreter: >-
       {{ '/usr/bin/python3' if inventory_hostname == 'localhost'
-         else lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') ~ '/' ~ inventory_hostname ~ '/python' }}
+         else lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') ~ '/' ~ inventory_hostname ~ '/python3' }}
