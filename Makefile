@@ -140,7 +140,7 @@ build/lvs-agent:       # a script that runs the agent from this checkout
 	@tools/setup venv
 	@mkdir -p build
 	@printf '#!/bin/sh\ncase $$0 in keepalived|*/keepalived) set -- keepalived "$$@" ;; esac\nPYTHONPATH=%s exec %s -m lvs_agent "$$@"\n' \
-	  "$(CURDIR)/agent:$$(python conftest.py)$$(printf ':%s' "$(CURDIR)"/agent/[hj]*.whl)" "$(CURDIR)/.venv/bin/python" > $@ && chmod 755 $@
+	  "$$(python conftest.py --agent-path)" "$(CURDIR)/.venv/bin/python" > $@ && chmod 755 $@
 
 clean:                 # remove what was built in the checkout
 	-@python3 tests/lab/hosts/lab down 2>/dev/null

@@ -26,8 +26,10 @@ def link() -> pathlib.Path:
 
 
 collections = link()
-libraries = ("jeepney", "h2", "hpack", "hyperframe", "dnspython")
-wheels = [wheel for name in libraries for wheel in ROOT.glob(f"agent/{name}-*.whl")]
+INSTALLED = ("pyroute2-", "voluptuous-")  # in the virtual environment, whose compiled files load faster than a wheel
+wheels = [wheel for wheel in sorted(ROOT.glob("agent/*.whl")) if not wheel.name.startswith(INSTALLED)]
+AGENT_PATH = ":".join(map(str, (ROOT / "agent", collections, *wheels)))
+"""PYTHONPATH for this checkout's agent."""
 for folder in (collections, ROOT / "agent", ROOT / "tools", *wheels):
     if str(folder) not in sys.path:
         sys.path.insert(0, str(folder))
@@ -35,4 +37,4 @@ os.environ["ANSIBLE_COLLECTIONS_PATH"] = str(collections)
 pytest_plugins = ["testrun.plugin"]
 
 if __name__ == "__main__":
-    print(collections)
+    print(AGENT_PATH if "--agent-path" in sys.argv else collections)

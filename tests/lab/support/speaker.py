@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import runpy
 import signal
 import sys
 from pathlib import Path
@@ -12,9 +13,7 @@ from pathlib import Path
 from netns import Host
 
 ROOT = Path(__file__).parents[3]
-_LIBRARIES = ("jeepney", "h2", "hpack", "hyperframe", "dnspython")
-WHEELS = ":".join(str(next(ROOT.glob(f"agent/{name}-*.whl"))) for name in _LIBRARIES)
-ENVIRONMENT = f"PYTHONPATH={ROOT / 'agent'}:{ROOT / '.ansible' / 'collections'}:{WHEELS}"
+ENVIRONMENT = "PYTHONPATH=" + runpy.run_path(str(ROOT / "conftest.py"))["AGENT_PATH"]
 """For `env`, before a Python that is to run this checkout's agent."""
 ENGINES = ("lvs-agent", "keepalived")
 

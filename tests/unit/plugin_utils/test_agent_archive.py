@@ -111,3 +111,17 @@ def test_what_the_controller_has_installed_changes_nothing(archive, tmp_path):
 
 def test_the_library_is_the_one_that_the_tests_run_with(archive):
     assert importlib.metadata.version("pyroute2") == agent_archive.WHEELS[0].split("-")[1]
+
+
+def test_the_archive_and_the_python_package_have_every_wheel():
+    wheels = {wheel.name for wheel in agent_archive.ROOT.glob("agent/*.whl")}
+    assert set(agent_archive.WHEELS) == wheels
+    project = (agent_archive.ROOT / "pyproject.toml").read_text()
+    for name in {wheel.partition("-")[0] for wheel in wheels} - {"hpack", "hyperframe"}:  # h2 requires these
+        assert f'"{name}>=' in project
+
+
+def test_the_agent_of_a_checkout_finds_every_library():
+    path = subprocess.check_output([sys.executable, agent_archive.ROOT / "conftest.py", "--agent-path"], text=True)
+    packages = ", ".join(wheel.partition("-")[0].replace("dnspython", "dns") for wheel in agent_archive.WHEELS)
+    subprocess.run([sys.executable, "-c", f"import {packages}"], env={"PYTHONPATH": path.strip()}, check=True)
