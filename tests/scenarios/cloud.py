@@ -124,7 +124,7 @@ class Director:
         if is_replacement:
             self.vrrp.loop.kill()
         loop, memory = host.Loop(self), Memory(self.memory, functools.partial(setattr, self, "memory"))
-        self.vrrp = routers.Routers(loop, self._on_message, Scripts(self, loop), loop.now, memory)
+        self.vrrp = routers.Routers(loop, self._on_message, host.make_vrrp_host(Scripts(self, loop), memory, loop))
         self.vrrp.netlink = self
         self.vrrp.mastership.resume(self._requests if is_replacement else {})
         self.vrrp.start(_plan(self.text), self._states)

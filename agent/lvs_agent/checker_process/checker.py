@@ -13,9 +13,7 @@ from __future__ import annotations
 import json
 import logging
 import os
-import random
 import select
-import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import (
@@ -31,9 +29,7 @@ from ..checks.protocols.track_file import FileCheck
 from ..checks.runner_io import Runner
 from ..control import events
 from ..ipvs.diff import diff
-from ..ipvs.netlink_io import load_module
 from ..ipvs.table import ServiceKey
-from ..memory import Memory
 from ..paths import find_weights_journal
 from ..plan import checks as plan_checks
 from ..plan import mail as plan_mail
@@ -70,12 +66,12 @@ if TYPE_CHECKING:
     from ..ipc.events import StateEvent
     from ..ipvs.table import Entry, Table
     from ..loop import Loop
-    from ..notify.scripts import Scripts
     from ..plan.checkers import CheckKey
     from ..pool.idle import Packets
     from .announcements_io import Announcements
     from .dns_members import FollowedPool
     from .ha_suspend import Presence
+    from .host_io import Host
 
 log = logging.getLogger("checker")
 
@@ -99,15 +95,16 @@ class Checker:
     """Checks, pools and the kernel's table of one document."""
 
     def __init__(
-        self, loop: Loop, document: model.Document, scripts: Scripts, planned: plan_checks.Plan | None = None
+        self, loop: Loop, document: model.Document, host: Host, planned: plan_checks.Plan | None = None
     ) -> None:
         self.loop = loop
-        self.scripts = scripts
+        self.host = host
+        self.scripts = host.scripts
         self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self.plan = plan_checks.plan(document, default_user(document), planned)
         self.states: dict[str, pool_state.State] = {}
-        self.runner = Runner(loop, self._on_result, random.random, merge=True)
-        self.notices = Notices(scripts.start)
+        self.runner = Runner(loop, self._on_result, host.random, merge=True)
+        self.notices = Notices(host.scripts.start)
         self.notices.configure_services(self.plan.services.values())
         self.send_event: Callable[[StateEvent], None] | None = None
         """Passes changes on to SNMP; None while SNMP is off."""
@@ -115,14 +112,16 @@ class Checker:
         """Called with the virtual servers whose pools have got new verdicts."""
         self.on_replanned: Callable[[], None] = lambda: None
         """Called when DNS has changed the plan."""
-        self.drains = Drains(loop, time.time, self._on_drains_changed)
+        self.drains = Drains(loop, host.clock, self._on_drains_changed)
         self.weights = RuntimeWeights(self._on_weights_changed)
-        self.dns = DnsPools(loop, self._read_wall_clock, self._observe_members, self._on_members_reviewed)
+        self.dns = DnsPools(
+            loop, host.open_lookups, self._read_wall_clock, self._observe_members, self._on_members_reviewed
+        )
         self.loads = Loads()
         self._load_changed: set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
         self.methods = MethodChanges(lambda: self.document.net_namespace_ipvs)
-        self.table = KernelTable(lambda: self.document.net_namespace_ipvs)
+        self.table = KernelTable(lambda: self.document.net_namespace_ipvs, host.open_ipvs)
         self._verdicts: dict[str, list[pool_state.Verdict]] = {}
         self._changes: dict[str, list[CheckChange]] = {}
         self._foreign: set[ServiceKey] = set()
@@ -141,8 +140,8 @@ class Checker:
         """Only with announce_table."""
         self.process = plan_process.Process()
         """The process's own settings: name, priority, memory."""
-        self.history = History()
-        self._memory = Memory()
+        self.history = History(host.history)
+        self._memory = host.memory
         self._recorder = Recorder(self._has_result)
         self._inherited: set[CheckKey] = set()
         """Checks whose verdict was reported before they began, so that a first result which agrees is no news."""
@@ -174,18 +173,17 @@ class Checker:
                 self._verdicts.setdefault(name, [])
         self._apply_verdicts()
 
-    def start(self, resume: Mapping[str, str], memory: Memory) -> None:
+    def start(self, resume: Mapping[str, str]) -> None:
         """Continue from the previous checker, bring the kernel's table up to date and start the checks. Services of the
         previous checker that the document does not name are removed.
         """
-        self._memory = memory
         self.loop.watch(self.scripts.fileno(), select.EPOLLIN, self._on_scripts)
         self._set_process()
         self._apply_requests()
         self.runner.context.paths.original.update(json.loads(resume.get(ACCEPT_LOCAL, "{}")))
         self.sync.configured = bool(resume.get("sync"))
         self.timeouts.configure(resume.get(TIMEOUTS, ""))
-        load_module()
+        self.host.load_module()
         current = self.table.dump()
         self.dns.configure(self.document, lambda: current)
         if self.dns.pools:

@@ -19,7 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine imp
 
 from ..checks.path_io import Paths
 from ..ipc import handover_file as handover
-from ..ipc import memory_io, messages
+from ..ipc import messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..ipvs.netlink_io import Ipvs
 from ..loop import Loop
@@ -30,7 +30,7 @@ from ..system import open_files_io
 from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, TIMEOUTS, Checker
 from .examiner import Examiner
 from .group_marks_io import GroupMarks
-from .history import History
+from .host_io import Host
 from .host_settings_io import find_blocked_servers, list_lost_settings, list_stuck_clients
 from .ledger_keeper import LedgerKeeper
 from .log_names import NameFilter
@@ -99,8 +99,7 @@ def run(
     loop = Loop()
     # It forks before the plan is made: later it would keep the old copy of each page that this process then changes.
     scripts = Scripts(insecure, on_demand=not script_helper.is_needed_by_checker(document))
-    checker = Checker(loop, document, scripts, planned)
-    checker.history = History(memory_io.open_memory(channel.handover_path, f"checker{memory_io.HISTORY_SUFFIX}"))
+    checker = Checker(loop, document, Host.open(scripts, channel.handover_path), planned)
     names = NameFilter(lambda: checker.plan.services)
     logging.getLogger("checker").addFilter(names)
     marks = GroupMarks(loop)
@@ -167,7 +166,7 @@ def run(
         without_parent=handover.make_orphan_handler(loop, channel.handover_path, TABLE_LINGER),
     )
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
-    checker.start(resume, memory_io.open_memory(channel.handover_path, "checker"))
+    checker.start(resume)
     keeper.open()
     Supervision(loop, scripts, checker.notices.notifier)
     examiner.configure()

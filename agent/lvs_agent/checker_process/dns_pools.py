@@ -15,7 +15,6 @@ from functools import partial
 from typing import TYPE_CHECKING, Callable
 
 from ..control import events
-from ..dns_pool.helper_io import Lookups
 from ..dns_pool.members import Members, Observation, advance, follow_selection
 from ..dns_pool.records import Query, Response, select_servers
 from ..plan import dns_pools as plan_pools
@@ -28,6 +27,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import DnsPool
 
+    from ..dns_pool.helper_io import Lookups
     from ..ipvs.table import Entry, Table
     from ..loop import Loop
 
@@ -43,6 +43,7 @@ class DnsPools:
     def __init__(
         self,
         loop: Loop,
+        open_lookups: type[Lookups],
         clock: Callable[[], float],
         observe: Callable[[str, FollowedPool], Observation],
         update: Callable[[list[str]], None],
@@ -52,7 +53,7 @@ class DnsPools:
         update: called after each review with the pools whose members have changed.
         """
         self._loop, self._clock, self._observe, self._update = loop, clock, observe, update
-        self._lookups = Lookups(loop, self._on_response)
+        self._lookups = open_lookups(loop, self._on_response)
         self.folder = ""
         """Where the members are stored."""
         self.pools: dict[str, FollowedPool] = {}

@@ -11,12 +11,12 @@ from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..ipvs.diff import Verb, diff, diff_hash_weights, with_hash_weights
-from ..ipvs.netlink_io import Ipvs
 from ..ipvs.order import diff_order
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
     from ..ipvs.diff import Change
+    from ..ipvs.netlink_io import Ipvs
     from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Entry, ServiceKey, Table
 
@@ -30,9 +30,9 @@ EXPIRE_SYSCTL = "/proc/sys/net/ipv4/vs/expire_nodest_conn"
 class KernelTable:
     """The socket to IPVS, which `dump` opens when there is none."""
 
-    def __init__(self, namespace: Callable[[], str | None]) -> None:
+    def __init__(self, namespace: Callable[[], str | None], open_ipvs: Callable[[], Ipvs]) -> None:
         """namespace: returns the name of the table's network namespace, None for that of the process."""
-        self._namespace = namespace
+        self._namespace, self._open_ipvs = namespace, open_ipvs
         self.ipvs: Ipvs | None = None
         self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0}
         self.refused: tuple[str, ...] = ()
@@ -110,7 +110,7 @@ class KernelTable:
         try:
             if self.ipvs is None:
                 with inside(self._namespace()):
-                    self.ipvs = Ipvs()
+                    self.ipvs = self._open_ipvs()
             table = self.ipvs.dump(keys)
         except OSError as error:
             self.close_after_error(error)

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, insecure
 
-from ..ipc import handover_file, memory_io, messages
+from ..ipc import handover_file, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..loop import Loop
 from ..notify.scripts import Scripts
@@ -32,6 +32,7 @@ from ..realtime import real_time
 from ..system import nftables_io, open_files_io
 from ..system.title_io import rename
 from . import problems, status
+from .host_io import Host
 from .leftovers_io import remove_objects
 from .planned_standby import PlannedStandby
 from .planned_stop import PlannedStop
@@ -78,7 +79,7 @@ def run(
         left_out[:] = _list_left_out(document)
         shared.configure(plan_shares.plan(document))
 
-    routers = Routers(loop, send, scripts, time.time, memory_io.open_memory(channel.handover_path, "vrrp"))
+    routers = Routers(loop, send, Host.open(loop, scripts, channel.handover_path))
     shared = SharedAddresses(loop, routers.routers, line, PlainService(routers.netlink, routers.pacer.announcer))
 
     stays = [keep]

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Callable
 
 from ..link import debounce
 from ..link import state as link
-from ..link.netlink_io import Monitor
 
 if TYPE_CHECKING:
+    from ..link.netlink_io import Monitor
     from ..loop import Loop
 
 log = logging.getLogger("lvs-agent")
@@ -41,11 +41,11 @@ class Changes:
 class KernelView:
     """`changed` is called when there is something to `read`."""
 
-    def __init__(self, loop: Loop, changed: Callable[[], None]) -> None:
+    def __init__(self, loop: Loop, monitor: Monitor, changed: Callable[[], None]) -> None:
         self.reported: link.Links = {}
         self.debounced: link.Links = {}
         self._loop, self._changed = loop, changed
-        self._monitor = Monitor()
+        self._monitor = monitor
         self._steadies: debounce.DebouncedStates = {}
         self._delays: debounce.Delays = {}
         self._changes = Changes()

@@ -12,11 +12,10 @@ import functools
 import logging
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING
 
 from ..control import events
 from ..ipc import messages
-from ..link.netlink_io import Netlink
 from ..link.settings_io import is_ipv6_router
 from ..plan import vrrp as plan_vrrp
 from ..vrrp import group, overheard, track
@@ -37,11 +36,9 @@ from ..vrrp.events import (
     Startup,
     TimerExpired,
 )
-from ..vrrp.listener_io import Listener
 from ..vrrp.pacing import Pacer
 from ..vrrp.planned import STANDBY
 from ..vrrp.router import State
-from ..vrrp.socket_io import Announcer
 from . import acquisitions, carry_over
 from .address_log import log_addresses
 from .continuity import Continuity, list_replacements
@@ -64,9 +61,9 @@ from .tracking import Tracking
 if TYPE_CHECKING:
     from ..link import state as link
     from ..loop import Loop
-    from ..memory import Memory
-    from ..notify.scripts import Job, Scripts
+    from ..notify.scripts import Job
     from ..vrrp import packet
+    from .host_io import Host
 
 log = logging.getLogger("lvs-agent")
 
@@ -82,15 +79,13 @@ _READ, _WRITE = 0x001, 0x004  # EPOLLIN, EPOLLOUT
 
 
 class Routers:
-    """All virtual routers of this host. `send_to_parent` sends to the parent, `clock` gives seconds since the epoch."""
+    """All virtual routers of this host. `send_to_parent` sends to the parent."""
 
-    def __init__(
-        self, loop: Loop, send_to_parent: messages.Send, scripts: Scripts, clock: Callable[[], float], memory: Memory
-    ) -> None:
-        self.loop, self.send_to_parent, self.scripts, self.clock = loop, send_to_parent, scripts, clock
-        self.netlink, self.view = Netlink(), KernelView(loop, self._on_link_messages)
+    def __init__(self, loop: Loop, send_to_parent: messages.Send, host: Host) -> None:
+        self.loop, self.send_to_parent, self.scripts, self.clock = loop, send_to_parent, host.scripts, host.clock
+        self.netlink, self.view = host.netlink, KernelView(loop, host.monitor, self._on_link_messages)
         self.static_objects = StaticObjects(self.netlink, self.view.read_all)
-        self.pacer = Pacer(loop, Announcer())
+        self.pacer = Pacer(loop, host.announcer)
         self.plan = plan_vrrp.Plan()
         self.notices = Notices(self._run, lambda happened: send_to_parent(messages.Event(happened)))
         self.tracking = Tracking(
@@ -103,10 +98,10 @@ class Routers:
         )
         self.routers: dict[str, VirtualRouter] = {}
         self.overheard: dict[str, overheard.Overheard] = {}  # since the last change of state, faults or interface
-        self.sockets = AdvertSockets(loop, self._on_advert)
+        self.sockets = AdvertSockets(loop, host.open_socket, self._on_advert)
         self.members: dict[str, tuple[str, ...]] = {}
         self.returning = Returning(loop, self.routers, self._deliver, send_to_parent)
-        self.continuity = Continuity(loop, memory, self.routers, self.tracking, self.returning)
+        self.continuity = Continuity(loop, host.memory, self.routers, self.tracking, self.returning)
         self.tracking.on_score = self.returning.on_change = self.continuity.save_soon
         self.mastership = Mastership(
             loop,
@@ -123,7 +118,7 @@ class Routers:
         )
         self.returning.is_requested = lambda name: name in self.mastership.mastership_requests
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
-        self.refresh = Refresh(loop, self.routers, Listener(loop), VirtualRouter.announce)
+        self.refresh = Refresh(loop, self.routers, host.listener, VirtualRouter.announce)
         self.last_resort = LastResort(
             loop,
             self.routers,
@@ -134,7 +129,7 @@ class Routers:
         )
         self.acquisitions = acquisitions.Acquisitions(
             loop,
-            memory,
+            host.memory,
             acquisitions.Ports(
                 self.routers,
                 lambda name: self.members.get(name, (name,)),

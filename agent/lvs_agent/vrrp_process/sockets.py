@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING, Callable
 
 from ..link import state as link
 from ..vrrp import ah, packet
-from ..vrrp.socket_io import AdvertSocket
 
 if TYPE_CHECKING:
     from ..loop import Loop
+    from ..vrrp.socket_io import AdvertSocket
     from .instance import VirtualRouter
 
 log = logging.getLogger("lvs-agent")
@@ -38,10 +38,15 @@ Receivers = dict[int, list[tuple["VirtualRouter", packet.Expect]]]
 class AdvertSockets:
     """`heard` is called for every advert that a router accepts."""
 
-    def __init__(self, loop: Loop, on_advert: Callable[[VirtualRouter, packet.ValidAdvert, float], None]) -> None:
+    def __init__(
+        self,
+        loop: Loop,
+        open_socket: type[AdvertSocket],
+        on_advert: Callable[[VirtualRouter, packet.ValidAdvert, float], None],
+    ) -> None:
         self.unheard = 0  # packets for virtual routers that are not ours, and invalid packets
         self.log_unknown_vrids = False
-        self._loop, self._on_advert = loop, on_advert
+        self._loop, self._open_socket, self._on_advert = loop, open_socket, on_advert
         self._sockets: dict[Key, AdvertSocket] = {}
         self._receivers: dict[Key, Receivers] = {}
         self._buffers: dict[Key, int] = {}
@@ -91,7 +96,7 @@ class AdvertSockets:
         have, index = self._sockets.get(key), _index(links, key[0])
         if have is not None or index is None:
             return have
-        opened = AdvertSocket(key[0], index, *key[1:], buffer=self._buffers[key])
+        opened = self._open_socket(key[0], index, *key[1:], buffer=self._buffers[key])
         self._sockets[key] = opened
         self._loop.watch(opened.fileno(), _READ, lambda _events: self._read(key))
         return opened

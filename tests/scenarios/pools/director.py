@@ -13,7 +13,7 @@ from unittest import mock
 
 from lvs_agent.checker_process import checker as checker_module
 from lvs_agent.checker_process import drain_file, ha_suspend
-from lvs_agent.checker_process.history import History
+from lvs_agent.checker_process.host_io import Host as CheckerHost
 from lvs_agent.checker_process.quorums import report_quorums
 from lvs_agent.checks import runner_io
 from lvs_agent.ipc import messages
@@ -35,12 +35,9 @@ _RIVAL_ADVERT = SimpleNamespace(
     advert=SimpleNamespace(priority=RIVAL_PRIORITY, interval=100 * INTERVAL), source=bytes((192, 0, 2, 2)), notes=()
 )
 _UNUSED = (
-    "Netlink",
     "KernelView",
     "StaticObjects",
-    "Announcer",
     "AdvertSockets",
-    "Listener",
     "Refresh",
     "Sysctls",
     "Repairs",
@@ -52,10 +49,8 @@ def simulated_host():
     """Replace the agent's access to the host by the models. Only names in the agent's modules change."""
     patches = (
         mock.patch.multiple(routers, VirtualRouter=host.Router, **dict.fromkeys(_UNUSED, host.Unused)),
-        mock.patch.multiple(checker_module, load_module=host.ignore, rename=host.ignore, realtime=host.Unused()),
-        mock.patch.multiple(
-            checker_module, default_user=lambda _document: None, random=SimpleNamespace(random=lambda: 0.5)
-        ),
+        mock.patch.multiple(checker_module, rename=host.ignore, realtime=host.Unused()),
+        mock.patch.multiple(checker_module, default_user=lambda _document: None),
         mock.patch.object(checker_module.Checker, "_sync_settings", host.ignore),
         mock.patch.object(checker_module, "MethodChanges", host.Unused),
         mock.patch.object(runnable, "without_unrunnable_scripts", lambda document, _log: document),
@@ -83,6 +78,8 @@ def _plan_checks(features, edits):
 
 class Director:
     """`seen` has what clients and scripts have seen, as (time, subject, what)."""
+
+    lookups = host.Unused
 
     def __init__(self, features):
         self.features, self.edits = features, frozenset()
@@ -160,12 +157,14 @@ class Director:
 
     def _start_checker(self, loop):
         report = self.checker.handover() if self.checker else {}
-        checker = self.checker = checker_module.Checker(loop, self.document, host.Scripts(loop), self.plan_checks())
-        checker.table.ipvs, checker.drains.clock = self.ipvs, loop.now
+        memories = self._open_memory("checker"), self._open_memory("history")
+        parts = CheckerHost(
+            host.ignore, lambda: self.ipvs, self.lookups, host.Scripts(loop), *memories, loop.now, lambda: 0.5
+        )
+        checker = self.checker = checker_module.Checker(loop, self.document, parts, self.plan_checks())
         checker.drains.drains, checker.weights.overrides = self.drains, self.overrides
-        checker.history = History(self._open_memory("history"))
         self.prepare_checker(checker)
-        checker.start(report, self._open_memory("checker"))
+        checker.start(report)
 
     def prepare_checker(self, checker):
         """For subclasses: called before a checker starts."""
@@ -180,7 +179,9 @@ class Director:
     def _start_vrrp(self, loop):
         is_first, scripts = self.vrrp is None, host.Scripts(loop)
         self.vrrp = routers.Routers(
-            loop, functools.partial(self._on_message, "vrrp"), scripts, loop.now, self._open_memory("vrrp")
+            loop,
+            functools.partial(self._on_message, "vrrp"),
+            host.make_vrrp_host(scripts, self._open_memory("vrrp"), loop),
         )
         self.vrrp.netlink, scripts.on_results = self, self.vrrp.tracking.ended
         if self._tracked_checks is not None:

@@ -11,7 +11,7 @@ from unittest import mock
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
-from lvs_agent.checker_process import dns_journal, dns_pools
+from lvs_agent.checker_process import dns_journal
 from lvs_agent.checker_process.kernel_table_io import KernelTable
 from lvs_agent.dns_pool.records import Record, Response
 from lvs_agent.ipvs.stats import Counters, DestinationStats, ServiceStats
@@ -95,7 +95,6 @@ def simulated_dns_host():
     disk = Disk()
     with contextlib.ExitStack() as stack:
         stack.enter_context(simulated_host())
-        stack.enter_context(mock.patch.object(dns_pools, "Lookups", Lookups))
         stack.enter_context(mock.patch.object(dns_journal, "drain_file", disk))
         stack.enter_context(mock.patch.object(KernelTable, "_expires_connections", return_value=False))
         yield disk
@@ -124,6 +123,8 @@ class Ipvs(host.Ipvs):
 
 class DnsDirector(Director):
     """passed: the addresses that have passed a check. cut: those that left the table with a connection."""
+
+    lookups = Lookups
 
     def __init__(self, features, folder):
         super().__init__(features)

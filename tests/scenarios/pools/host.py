@@ -13,6 +13,7 @@ from lvs_agent.checks.task import Task
 from lvs_agent.ipvs.diff import Verb
 from lvs_agent.ipvs.table import Entry
 from lvs_agent.notify.scripts import TIMED_OUT
+from lvs_agent.vrrp_process.host_io import Host
 from lvs_agent.vrrp_process.instance import VirtualRouter
 from lvs_agent.vrrp_process.interface import Place
 
@@ -38,6 +39,10 @@ class Unused:
 
     def read(self, *_arguments):
         return SimpleNamespace(names=set(), routes=False, raised=False, settings=(), overflow=False)
+
+
+def make_vrrp_host(scripts, memory, loop):
+    return Host(Unused(), Unused(), Unused, Unused(), Unused(), scripts, memory, loop.now)
 
 
 class Clock:

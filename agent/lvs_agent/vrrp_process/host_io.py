@@ -1,0 +1,40 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the virtual routers use of their host."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Callable
+
+from ..ipc import memory_io
+from ..link.netlink_io import Monitor, Netlink
+from ..vrrp.listener_io import Listener
+from ..vrrp.socket_io import AdvertSocket, Announcer
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+    from ..memory import Memory
+    from ..notify.scripts import Scripts
+
+
+@dataclass(frozen=True)
+class Host:
+    """The parts that use the kernel, the network, the disk or the wall clock."""
+
+    netlink: Netlink
+    monitor: Monitor
+    open_socket: type[AdvertSocket]
+    announcer: Announcer
+    listener: Listener
+    scripts: Scripts
+    memory: Memory
+    clock: Callable[[], float]
+    """Returns seconds since the epoch."""
+
+    @classmethod
+    def open(cls, loop: Loop, scripts: Scripts, handover_path: str) -> Host:
+        """Those of this host."""
+        memory = memory_io.open_memory(handover_path, "vrrp")
+        return cls(Netlink(), Monitor(), AdvertSocket, Announcer(), Listener(loop), scripts, memory, time.time)
