@@ -170,6 +170,7 @@ tiers:
     test_no_guarantee_is_broken[3?]: ci
     test_the_shortcuts_change_no_result: all
   tests/scenarios/test_cluster_acquire.py: ci
+  tests/scenarios/test_directors.py: {"*": ci, test_a_failback_*: quick}
   tests/scenarios/test_dns_pools.py: {test_no_property_is_broken: ci}
   tests/scenarios/test_linked_directors.py: {test_random_faults: ci}
   tests/scenarios/test_pools.py: {test_no_property_is_broken: ci}

@@ -1,0 +1,278 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A director's kernel, and models of the agent's classes that read and change it. It has two interfaces, and IPv4 only."""
+
+import errno
+import json
+import math
+import socket
+from types import SimpleNamespace
+
+from lvs_agent.ipvs.diff import Verb
+from lvs_agent.ipvs.failure import failure
+from lvs_agent.ipvs.stats import STATE_BACKUP, Counters, DestinationStats, ServiceStats
+from lvs_agent.ipvs.table import Entry
+from lvs_agent.link import state as link
+from lvs_agent.link.netlink_io import ALREADY_ABSENT, Failure
+from lvs_agent.peers import takeover_filter
+from lvs_agent.peers_process import exchange, sharing_io, wire
+
+from .processes import Descriptor, running
+
+FRONT, BACK = "eth0", "eth1"
+NETWORKS = {FRONT: "192.0.2.", BACK: "10.1.0."}
+INDEXES = {FRONT: 2, BACK: 3}
+
+
+def find_interface(address):
+    return BACK if address.startswith("10.") else FRONT
+
+
+class Kernel:
+    """What outlasts the processes, until the power is cut."""
+
+    def __init__(self, director):
+        self.director = director
+        self.addresses = {}
+        """The virtual ones: link.Address by text."""
+        self.routes = set()
+        """Also rules."""
+        self.services, self.destinations, self.daemons = {}, {}, {}
+        self.connections = set()
+        self.filters = {}
+        """By class: the rules, and when they were set."""
+        self.listeners, self.advert_sockets, self.arp_listeners, self.monitors = {}, [], [], []
+
+    def has_takeover_filter(self, address):
+        rules, since = self.filters.get(takeover_filter.TakeoverFilter, (None, -math.inf))
+        return self.director.cluster.clock.now - since < takeover_filter.LASTS and address in rules.addresses
+
+    def receive_arp(self, address, mac):
+        for listener in self.arp_listeners:
+            listener.deliver((address, mac))
+
+    def describe_link(self, name):
+        flags = link.IFF_UP | (0 if name in self.director.unplugged else link.IFF_RUNNING)
+        return link.LinkSeen(INDEXES[name], name, flags, self.director.macs[name], 1500)
+
+    def notify(self, message):
+        for monitor in self.monitors:
+            monitor.deliver(message)
+
+    def add(self, thing):
+        """Set an address, route or rule; return the errno, or 0."""
+        if not isinstance(thing, link.Address):
+            number = errno.EEXIST if thing in self.routes else 0
+            self.routes.add(thing)
+            return number
+        text = socket.inet_ntoa(thing.address)
+        if text in self.addresses:
+            return errno.EEXIST
+        self.addresses[text] = thing
+        self.notify(_describe_address(thing, link.IFA_F_SECONDARY))
+        self.director.cluster.record_arrival(self.director, text)
+        return 0
+
+    def remove(self, thing):
+        """A route goes with its source address."""
+        if not isinstance(thing, link.Address):
+            self.routes.discard(thing)
+        elif self.addresses.pop(socket.inet_ntoa(thing.address), None):
+            self.routes = {route for route in self.routes if getattr(route, "source", None) != thing.address}
+            self.notify(link.AddressGone(INDEXES[thing.interface], thing.address, thing.prefixlen))
+
+
+def _describe_address(address, flags):
+    return link.AddressSeen(
+        INDEXES[address.interface], link.KernelAddress(address.address, address.prefixlen, 0, flags)
+    )
+
+
+class Netlink(Descriptor):
+    def apply(self, batch):
+        failures = []
+        for thing in batch.kernel_objects:
+            if batch.tolerated == ALREADY_ABSENT:
+                self.kernel.remove(thing)
+            elif (number := self.kernel.add(thing)) and number not in batch.tolerated:
+                failures.append(Failure(thing, number))
+        return tuple(failures)
+
+
+class Monitor(Descriptor):
+    def __init__(self):
+        super().__init__()
+        self.kernel.monitors.append(self)
+
+    def routes(self, *, enabled):
+        pass
+
+    def dump(self):
+        messages = [self.kernel.describe_link(name) for name in INDEXES]
+        for name, address in self.process.director.addresses.items():
+            messages.append(_describe_address(link.Address(socket.inet_aton(address), 24, name), 0))
+        return messages + [_describe_address(each, link.IFA_F_SECONDARY) for each in self.kernel.addresses.values()]
+
+    def messages(self):
+        return self.take_all()
+
+
+class Ipvs:
+    def __init__(self):
+        self._kernel, self._director = running.process.kernel, running.process.director
+        self._check_module()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_error):
+        pass
+
+    def close(self):
+        pass
+
+    def _check_module(self):
+        if not self._director.has_ipvs:
+            raise OSError(errno.ENOENT, "the kernel has no ip_vs")
+
+    def dump(self, keys=None):
+        self._check_module()
+        services, destinations = self._kernel.services, self._kernel.destinations
+        present = [key for key in services if keys is None or key in keys]
+        return {key: Entry(services[key], tuple(destinations[key].values())) for key in present}
+
+    def stats(self, keys=None):
+        rows = []
+        for entry in self.dump(keys).values():
+            servers = tuple(DestinationStats(each, 0, 0, 0, Counters()) for each in entry.destinations)
+            rows.append(ServiceStats(entry.service, Counters(), servers))
+        return tuple(rows)
+
+    def connections(self):
+        return iter(())
+
+    def apply(self, changes):
+        self._check_module()
+        return tuple(failure(change, number) for change in changes if (number := self._change(change)))
+
+    def _change(self, change):
+        """Return the errno, or 0."""
+        services, destinations = self._kernel.services, self._kernel.destinations
+        key, server = change.service.key, change.destination
+        if change.verb is Verb.NEW_SERVICE:
+            if f"{key.address}:{key.port}" in self._director.refused_services:
+                return errno.ENOENT
+            services[key], destinations[key] = change.service, {}
+        elif key not in services:
+            return errno.ESRCH
+        elif change.verb is Verb.DEL_SERVICE:
+            del services[key], destinations[key]
+        elif server is None:
+            services[key] = change.service
+        elif change.verb is Verb.DEL_DEST:
+            del destinations[key][server.key]
+        else:
+            destinations[key][server.key] = server
+        return 0
+
+    def daemons(self):
+        return tuple(self._kernel.daemons.values())
+
+    def start_daemon(self, daemon):
+        self._kernel.daemons[daemon.state] = daemon
+
+    def stop_daemon(self, state):
+        self._kernel.daemons.pop(state, None)
+
+
+class Worker:
+    """Each piece of work is a run of nft."""
+
+    def __init__(self, loop):
+        self._loop, self._pending = loop, []
+
+    def run(self, work, done):
+        self._pending.append((work, done))
+        if len(self._pending) == 1:
+            self._begin()
+
+    def _begin(self):
+        self._loop.wake(self, self._loop.now() + self._loop.process.director.nft_seconds, self._finish)
+
+    def _finish(self, _now=0.0):
+        work, done = self._pending.pop(0)
+        if self._pending:
+            self._begin()
+        done(work())
+
+    def close(self):
+        while self._pending:
+            self._finish()
+        self._loop.cancel(self)
+
+
+class Rules:
+    """The takeover filter or the partition guard."""
+
+    def __init__(self):
+        self._process, self._kind = running.process, None
+
+    def set(self, wanted):
+        if self._process.director.nft_error:
+            return False
+        self._kind = type(wanted)
+        self._process.kernel.filters[self._kind] = wanted, self._process.clock.now
+        return True
+
+    def remove(self):
+        self._process.kernel.filters.pop(self._kind, None)
+        return True
+
+    def remove_leftovers(self, *kinds):
+        for kind in kinds:
+            self._process.kernel.filters.pop(type(kind), None)
+
+
+class SharingKernel(sharing_io.Kernel):
+    """It has no packet sockets, so active_active uses its fallback."""
+
+    def find_name(self, peers):
+        return running.process.director.addresses[find_interface(min(peers, default=""))]
+
+
+class Exchange(exchange.Exchange):
+    """The agent's requests and rounds, with a set of numbers as the kernel's table of connections."""
+
+    def __init__(self, loop):
+        super().__init__(loop)
+        self._kernel = loop.process.kernel
+        self.receiver = SimpleNamespace(
+            take=self._take,
+            compare=self._compare,
+            when_in=loop.afterwards,
+            close=tuple,
+            resent_count=0,
+            active_at=-math.inf,
+        )
+
+    def _take(self, datagram, _receipt=None):
+        self._kernel.connections.update(json.loads(datagram))
+
+    def _compare(self, datagrams, done):
+        for datagram in datagrams:
+            self._take(datagram)
+        done(0)
+
+    def find_daemon(self):
+        self._daemon = self._kernel.daemons.get(STATE_BACKUP)
+        return -1 if self._daemon is None else self._daemon.syncid
+
+    def give(self, stream, _syncid, **_options):
+        if not self._kernel.director.has_ipvs:
+            stream.send(wire.encode(wire.Refused("its table is out of reach")))
+            return
+        new = sorted(self._kernel.connections - self.givers.get(stream, set()))
+        self.givers[stream] = set(self._kernel.connections)
+        if new:
+            stream.send(wire.encode(wire.Datagram(json.dumps(new).encode())))
+        stream.send(wire.encode(wire.EndOfConnections(len(new))))
