@@ -12,6 +12,7 @@ import random
 from dataclasses import dataclass, field, replace
 from typing import Callable
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import group, packet
 from lvs_agent.vrrp.events import (
     AdvertReceived,
@@ -93,7 +94,9 @@ class World:
         node = self.nodes[name]
         node.alive = True
         router = create(node.settings)
-        self.routers[name] = router if node.linked else replace(router, faults=frozenset({"link"}))
+        self.routers[name] = (
+            router if node.linked else replace(router, faults=frozenset({Cause(CauseKind.INTERFACE_DOWN, "eth0")}))
+        )
         self.give(name, Startup())
 
     def kill(self, name: str) -> None:

@@ -14,6 +14,7 @@ from unittest import mock
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import acquisition
 from lvs_agent.vrrp_process import routers
 
@@ -201,8 +202,8 @@ def test_a_command_is_terminated_when_the_mastership_is_lost_and_never_runs_twic
     d1.ask("takeover")
     cloud.run(1)
     d1.fault = ""
-    d1.vrrp._deliver("V", routers.FaultRaised("blip"))
-    d1.vrrp._deliver("V", routers.FaultCleared("blip"))
+    d1.vrrp._deliver("V", routers.FaultRaised(Cause(CauseKind.INTERFACE_DOWN, "eth0")))
+    d1.vrrp._deliver("V", routers.FaultCleared(Cause(CauseKind.INTERFACE_DOWN, "eth0")))
     d1.ask("takeover")
     assert (cloud.serves(1), d1.list_codes()) == ("d1", [])
 

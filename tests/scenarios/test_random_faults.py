@@ -21,6 +21,7 @@ from typing import Callable
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import packet, trailer
 from lvs_agent.vrrp.events import (
     ConfigChanged,
@@ -196,7 +197,12 @@ class Faulty(World):
 
     def _link(self, name: str, up: bool) -> None:
         self.nodes[name].linked = up
-        self.give(name, FaultCleared("link") if up else FaultRaised("link"))
+        self.give(
+            name,
+            FaultCleared(Cause(CauseKind.INTERFACE_DOWN, "eth0"))
+            if up
+            else FaultRaised(Cause(CauseKind.INTERFACE_DOWN, "eth0")),
+        )
 
     def _reload(self, name: str, rng: random.Random) -> None:
         node, version = self.nodes[name], self.nodes[name].settings.version

@@ -10,6 +10,7 @@ from typing import Callable
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp.events import (
     ConfigChanged,
     FaultCleared,
@@ -138,7 +139,12 @@ class Script:
     def do_link(self, words: list[str]) -> None:
         name, up = words[0], words[1] == "up"
         self.world.nodes[name].linked = up
-        self.world.give(name, FaultCleared("link") if up else FaultRaised("link"))
+        self.world.give(
+            name,
+            FaultCleared(Cause(CauseKind.INTERFACE_DOWN, "eth0"))
+            if up
+            else FaultRaised(Cause(CauseKind.INTERFACE_DOWN, "eth0")),
+        )
 
     def do_partition(self, words: list[str]) -> None:
         self.world.islands = [frozenset(part.split()) for part in " ".join(words).split("|")]

@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Union
 
 if TYPE_CHECKING:
+    from lvs_agent.fault_cause import Cause
+
     from .router import Settings
 
 
@@ -48,14 +50,14 @@ class AdvertReceived:
 class FaultRaised:
     """A named cause for FAULT: the link, the address, a tracked script, the sync group."""
 
-    cause: str
+    cause: Cause
 
 
 @dataclass(frozen=True)
 class FaultCleared:
     """That cause is gone; FAULT ends with the last one."""
 
-    cause: str
+    cause: Cause
 
 
 @dataclass(frozen=True)

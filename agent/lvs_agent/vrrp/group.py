@@ -13,6 +13,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from lvs_agent.fault_cause import GROUP_FAULT, GROUP_PENDING
+
 from . import machine
 from .events import (
     AdvertReceived,
@@ -31,11 +33,9 @@ from .events import (
     TimerExpired,
     WantMaster,
 )
-from .router import UNKNOWN, Router, State, replace
+from .router import Router, State, replace
 
 WANTS_MASTER = WantMaster()
-CAUSE = "sync group"
-"""The fault of a member whose only cause is another member's fault."""
 
 
 @dataclass(frozen=True)
@@ -128,16 +128,16 @@ class _Progress:
 
 def _share_faults(progress: _Progress, now: float) -> None:
     """Put the others in FAULT if a member has a fault of its own, or if that is still unknown."""
-    own = {name: router.faults - {CAUSE, CAUSE + UNKNOWN} for name, router in progress.members.items()}
-    faulty = {name for name, faults in own.items() if any(not fault.endswith(UNKNOWN) for fault in faults)}
+    own = {name: router.faults - {GROUP_FAULT, GROUP_PENDING} for name, router in progress.members.items()}
+    faulty = {name for name, faults in own.items() if any(not fault.is_pending for fault in faults)}
     unsure = {name for name, faults in own.items() if faults} - faulty
     for name, router in list(progress.members.items()):
-        held = {CAUSE: bool(faulty - {name}), CAUSE + UNKNOWN: bool(unsure - {name})}
-        for cause in sorted(held):
-            if held[cause] and cause not in router.faults:
+        held = {GROUP_FAULT: bool(faulty - {name}), GROUP_PENDING: bool(unsure - {name})}
+        for cause, is_held in held.items():
+            if is_held and cause not in router.faults:
                 progress.apply_event(name, FaultRaised(cause), now, silent=router.undecided)
-        for cause in sorted(held):
-            if not held[cause] and cause in router.faults:
+        for cause, is_held in held.items():
+            if not is_held and cause in router.faults:
                 progress.apply_event(name, FaultCleared(cause), now)
 
 

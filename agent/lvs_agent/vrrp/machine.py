@@ -14,6 +14,8 @@ import math
 from collections.abc import Mapping
 from typing import Any, Callable
 
+from lvs_agent.fault_cause import format_causes
+
 from . import planned
 from .events import (
     AdvertReceived,
@@ -38,7 +40,7 @@ from .events import (
     TimerExpired,
     WantMaster,
 )
-from .router import OWNER, UNKNOWN, Router, State, active_down_interval, replace, skew_time
+from .router import OWNER, Router, State, active_down_interval, replace, skew_time
 from .transitions import backup as _backup
 from .transitions import fault as _fault
 from .transitions import inactive as _resting
@@ -368,7 +370,7 @@ def _fault_cleared(router: Router, event: FaultCleared, now: float) -> Step:
     settings = router.settings
     router = replace(router, faults=router.faults - {event.cause}, active_adver_interval=settings.advert_int)
     if router.faults:
-        return replace(router, reason=", ".join(sorted(router.faults))), ()
+        return replace(router, reason=format_causes(router.faults)), ()
     if router.priority == OWNER and not settings.sync and now >= router.not_before:
         return _take_over(router, now, f"{event.cause} recovered")
     return _backup(router, now, f"{event.cause} recovered"), (Notify(Notice.BACKUP, router.priority),)
@@ -376,9 +378,9 @@ def _fault_cleared(router: Router, event: FaultCleared, now: float) -> Step:
 
 def _fault_raised(router: Router, event: FaultRaised, _now: float) -> Step:
     faults = router.faults | {event.cause}
-    after = replace(router, faults=faults, reason=", ".join(sorted(faults)))
+    after = replace(router, faults=faults, reason=format_causes(faults))
     # as in keepalived: a failed first run is notified, the unknown state before it is not
-    if (router.undecided or router.silent_fault) and not event.cause.endswith(UNKNOWN):
+    if (router.undecided or router.silent_fault) and not event.cause.is_pending:
         return replace(after, silent_fault=False), (Notify(Notice.FAULT, router.priority),)
     return after, ()
 

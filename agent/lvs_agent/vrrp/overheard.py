@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 
-from .router import UNKNOWN
+from lvs_agent.fault_cause import Cause, CauseKind
 
 if TYPE_CHECKING:
     from .events import AdvertReceived
@@ -36,6 +36,6 @@ class Overheard(NamedTuple):
         return not self.is_resignation and now - self.time < max(3 * self.advert.interval, MIN_SILENCE)
 
 
-def are_failed_checks(causes: Collection[str]) -> bool:
+def are_failed_checks(causes: Collection[Cause]) -> bool:
     """Whether there are faults, and each is a vrrp_track_check that is down."""
-    return bool(causes) and all(cause.startswith("check ") and not cause.endswith(UNKNOWN) for cause in causes)
+    return bool(causes) and all(cause.kind is CauseKind.CHECK and not cause.is_pending for cause in causes)

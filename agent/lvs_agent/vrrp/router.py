@@ -17,10 +17,10 @@ if TYPE_CHECKING:
     # pylint: disable-next=useless-import-alias
     from dataclasses import replace as replace  # noqa: PLC0414 - for the other modules of this package
 
+    from lvs_agent.fault_cause import Cause
+
 LEAD = 0.0005
 """Seconds before the end of a backup's timer at which it wakes up to compute the takeover (group.rehearse)."""
-UNKNOWN = " not known yet"
-"""The suffix of a fault whose cause is still unknown; there is no notification for it."""
 OWNER = 255  # RFC 9568 5.2.4: the priority of the address owner
 
 
@@ -106,7 +106,7 @@ class Router:
     assert_at: float | None = None
     not_before: float = -math.inf
     wants_master: bool = False
-    faults: frozenset[str] = frozenset()
+    faults: frozenset[Cause] = frozenset()
     master: bytes | None = None
     master_priority: int = 0
     since: float = 0.0
@@ -124,7 +124,7 @@ class Router:
     @property
     def undecided(self) -> bool:
         """Whether it is in FAULT only because the state of its tracked objects is still unknown."""
-        return self.state is State.FAULT and all(cause.endswith(UNKNOWN) for cause in self.faults)
+        return self.state is State.FAULT and all(cause.is_pending for cause in self.faults)
 
 
 if not TYPE_CHECKING:  # type checkers know the names and types of the fields from dataclasses.replace

@@ -14,7 +14,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Optional
 
-from .router import OWNER, UNKNOWN
+from lvs_agent.fault_cause import Cause, CauseKind
+
+from .router import OWNER
 
 
 @dataclass(frozen=True)
@@ -33,23 +35,27 @@ Verdicts = Mapping[tuple[str, str], Verdict]
 """By (kind, name)."""
 
 
-def effective(priority: int, tracked: Iterable[Tracked], verdicts: Verdicts) -> tuple[int, tuple[str, ...]]:
-    """The effective priority (1 to 254, or 255 for an owner), and the names of the faults.
+def effective(priority: int, tracked: Iterable[Tracked], verdicts: Verdicts) -> tuple[int, tuple[Cause, ...]]:
+    """The effective priority (1 to 254, or 255 for an owner), and the causes of FAULT.
 
     All unknown objects together are one fault, so that thousands of scripts do not give thousands of events at start.
     """
     total = priority
-    faults: list[str] = []
-    unknown: list[str] = []
+    faults: list[Cause] = []
+    unknown: list[Tracked] = []
     for each in tracked:
         verdict = verdicts.get((each.kind, each.name))
         change = priority_change(each, verdict)
         if change is not None:
             total += change
+        elif verdict is None:
+            unknown.append(each)
         else:
-            (unknown if verdict is None else faults).append(f"{each.kind} {each.name}")
-    if unknown:
-        faults.append((unknown[0] if len(unknown) == 1 else "what it tracks") + UNKNOWN)
+            faults.append(Cause(CauseKind(each.kind), each.name))
+    if len(unknown) == 1:
+        faults.append(Cause(CauseKind(unknown[0].kind), unknown[0].name, is_pending=True))
+    elif unknown:
+        faults.append(Cause(CauseKind.SEVERAL_TRACKED, is_pending=True))
     if priority == OWNER:
         return OWNER, tuple(faults)
     return max(1, min(OWNER - 1, total)), tuple(faults)

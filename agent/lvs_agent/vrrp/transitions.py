@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from lvs_agent.fault_cause import format_causes
+
 from .events import Effects, Notice, Notify, RemoveAddresses
 from .router import Router, State, active_down_interval, replace
 
@@ -56,7 +58,7 @@ def master(router: Router, now: float, reason: str) -> Router:
 
 def fault(router: Router, now: float) -> Router:
     """Enter FAULT, with all present causes as the reason."""
-    return inactive(router, State.FAULT, now, ", ".join(sorted(router.faults)))
+    return inactive(router, State.FAULT, now, format_causes(router.faults))
 
 
 def leave_master(router: Router, notice: Notice) -> Effects:

@@ -17,6 +17,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
 from ..control import events
+from ..fault_cause import Cause, CauseKind
 from ..link import state as link
 from ..link.netlink_io import Batch, Netlink, batch
 from ..vrrp import ah, packet, trailer
@@ -55,13 +56,13 @@ class VirtualRouter:
         self.plan, self.clock = plan, clock
         self.place, self.interfaces = Place(), interfaces_of(plan)
         self.router = create(plan.settings)
-        self.causes: tuple[str, ...] = ()  # of FAULT, as reported to the state machine
+        self.causes: tuple[Cause, ...] = ()  # of FAULT, as reported to the state machine
         self.socket: AdvertSocket | None = None
         self.receives_on = plan.own.advert_interfaces[0]
         self.counters: Counter[str] = Counter()
         self.discards: Counter[str] = Counter()
         self.complaints: dict[str, tuple[float, int]] = {}
-        self.socket_faults: tuple[str, ...] = ()
+        self.socket_faults: tuple[Cause, ...] = ()
         self.kernel = KernelWriter(netlink)
         self.sending = Sending()
         self.announcements = Announcements(pacer, self.counters)
@@ -85,11 +86,7 @@ class VirtualRouter:
     @property
     def virtual(self) -> frozenset[bytes]:
         """The packed virtual addresses, excluded ones too."""
-        return frozenset(address.address for address in self._addresses)
-
-    @property
-    def _addresses(self) -> tuple[link.Address, ...]:
-        return self.plan.addresses
+        return frozenset(address.address for address in self.plan.addresses)
 
     def depends_on(self, names: AbstractSet[str]) -> bool:
         """Whether a change of these interfaces may concern it."""
@@ -117,7 +114,7 @@ class VirtualRouter:
     def missing(self, links: link.Links, *, untracked: bool = False) -> tuple[link.Address, ...]:
         """Virtual addresses that the kernel lacks, on existing interfaces and on those of our macvlans that are up."""
         own = {device.name for device in self.plan.devices}
-        places = ((each, link.named(links, each.interface)) for each in self._addresses)
+        places = ((each, link.named(links, each.interface)) for each in self.plan.addresses)
         return tuple(
             each
             for each, interface in places
@@ -153,10 +150,10 @@ class VirtualRouter:
             self.counters["address_errors"] += refused
 
     @property
-    def own_faults(self) -> tuple[str, ...]:
+    def own_faults(self) -> tuple[Cause, ...]:
         """Why it cannot take part although its interface is in order."""
         errors = (*self.kernel.refused.values(), *self.kernel.removal_errors.values())
-        forbidden = ("no permission to set addresses (CAP_NET_ADMIN)",) if errno.EPERM in errors else ()
+        forbidden = (Cause(CauseKind.NO_PERMISSION),) if errno.EPERM in errors else ()
         return (*self.socket_faults, *self.sending.faults, *forbidden)
 
     def prepare(self, links: link.Links, is_router: Callable[[str], bool]) -> None:
@@ -268,7 +265,7 @@ class VirtualRouter:
             return self._all[remove]
         have = self._batches.get((addresses, remove))
         if have is None:
-            indexes = link.places(self._links, self._addresses if remove else ())
+            indexes = link.places(self._links, self.plan.addresses if remove else ())
             wanted = [
                 each for each in addresses if isinstance(each, (link.Address, link.Route, link.Rule, link.Raised))
             ]

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
+from ..fault_cause import Cause, CauseKind
 from ..link import state as link
 
 if TYPE_CHECKING:
@@ -26,7 +27,7 @@ class Place:
     index: int = 0
     mac: bytes = b""
     source: bytes = b""
-    faults: tuple[str, ...] = ()
+    faults: tuple[Cause, ...] = ()
     others: tuple[tuple[str, int, bytes], ...] = ()
     there: bool = False
     up: bool = True
@@ -49,17 +50,19 @@ def read_place(plan: Instance, links: link.Links, vips: frozenset[bytes] = froze
     if not name:
         return Place(0, b"", plan.source or b"", tuple(_own_faults(plan, links)), others, there=True)
     if interface is None:
-        return Place(faults=(f"interface {name} is not there",), others=others)
-    faults: list[str] = []
+        return Place(faults=(Cause(CauseKind.INTERFACE_MISSING, name),), others=others)
+    faults: list[Cause] = []
     if not interface.up and plan.track_primary:
-        faults.append(f"interface {name} is down")
+        faults.append(Cause(CauseKind.INTERFACE_DOWN, name))
     faults += [
-        f"interface {each.name} is not there" for each in plan.devices if not link.is_device_present(links, each)
+        Cause(CauseKind.INTERFACE_MISSING, each.name)
+        for each in plan.devices
+        if not link.is_device_present(links, each)
     ]
     speaks = link.named(links, plan.own.advert_interfaces[0])
     source = plan.source or (link.primary(speaks, plan.family, vips, current) if speaks else None) or b""
     if not source:
-        faults.append(f"interface {name} has no address to send from")
+        faults.append(Cause(CauseKind.NO_ADDRESS, name))
     faults += _own_faults(plan, links)
     return Place(interface.index, interface.mac, source, tuple(faults), others, there=True, up=interface.up)
 
@@ -76,14 +79,14 @@ def _carriers(plan: Instance) -> set[str]:
     return {address.interface for address in plan.addresses} | {hop.interface for each in routes for hop in each.hops}
 
 
-def _own_faults(plan: Instance, links: link.Links) -> Iterator[str]:
+def _own_faults(plan: Instance, links: link.Links) -> Iterator[Cause]:
     """Faults from missing unicast peers and a missing source address."""
     if plan.needs_peer:
-        yield "no unicast_peer"
+        yield Cause(CauseKind.NO_PEER)
     # peers send to the source address, and the kernel sends IPv6 only from an address of its own
     needed = plan.track_source or plan.peers or (plan.family == 6 and not plan.own.vmac)
     if needed and plan.source and not link.has_address(links, plan.source):
-        yield f"source address {text(plan.source)} is not there"
+        yield Cause(CauseKind.SOURCE_MISSING, text(plan.source))
 
 
 def text(address: bytes) -> str:

@@ -59,6 +59,7 @@ from .sysctls import Sysctls, states_of
 from .tracking import Tracking
 
 if TYPE_CHECKING:
+    from ..fault_cause import Cause
     from ..link import state as link
     from ..loop import Loop
     from ..notify.scripts import Job
@@ -432,7 +433,7 @@ class Routers:
         if last is not None and last.is_resignation and router.router.state is State.BACKUP:
             self._deliver(name, last.advert)  # as if it came now: a promoted standby waits only for Skew_Time
 
-    def _raise_faults(self, router: VirtualRouter, causes: tuple[str, ...]) -> None:
+    def _raise_faults(self, router: VirtualRouter, causes: tuple[Cause, ...]) -> None:
         """Raise the faults that are not raised yet."""
         known = set(router.causes)
         new = tuple(cause for cause in causes if cause not in known)
@@ -441,7 +442,7 @@ class Routers:
             self.overheard.pop(router.plan.name, None)
             self._deliver(router.plan.name, FaultRaised(cause))
 
-    def _effective(self, router: VirtualRouter) -> tuple[int, tuple[str, ...]]:
+    def _effective(self, router: VirtualRouter) -> tuple[int, tuple[Cause, ...]]:
         priority, faults = track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
         priority = self.acquisitions.limit(router, priority)
         return self.last_resort.limit(router, priority), faults

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 
+from ..fault_cause import Cause, CauseKind
 from .interface import text
 
 SILENT_INTERVALS = 2.5
@@ -21,7 +22,7 @@ class Sending:
 
     def __init__(self) -> None:
         self.errors: dict[bytes, int] = {}
-        self.faults: tuple[str, ...] = ()
+        self.faults: tuple[Cause, ...] = ()
         self._other = b""
         self._other_until = 0.0  # until when another master counts as serving; 0: none does
         self._is_heard = False  # whether its last advert as MASTER was sent
@@ -67,7 +68,7 @@ class Sending:
     def give_up(self) -> None:
         """Raise the fault if adverts do not reach the other master, unless the neighbours send here instead."""
         if self.is_blocked and not self._has_diverted:
-            self.faults = (f"adverts cannot be sent: {os.strerror(self.errors[self._other])}",)
+            self.faults = (Cause(CauseKind.CANNOT_SEND, error=os.strerror(self.errors[self._other])),)
 
     def reset(self) -> None:
         """The router is not MASTER, or has new peers: old errors count only as the cause of its fault."""

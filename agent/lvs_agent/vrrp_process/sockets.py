@@ -14,6 +14,7 @@ import os
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Callable
 
+from ..fault_cause import Cause, CauseKind
 from ..link import state as link
 from ..vrrp import ah, packet
 
@@ -77,19 +78,18 @@ class AdvertSockets:
             own = (*(faults[key] for key in router.keys), _open_sender(router)) if router.place.there else ()
             router.socket_faults = tuple(filter(None, own))
 
-    def _join(self, key: Key, groups: list[bytes], links: link.Links) -> str:
-        """Open a socket if need be and join these groups; return the fault, '' on success."""
-        where = f" on {key[0]}" if key[0] else ""
+    def _join(self, key: Key, groups: list[bytes], links: link.Links) -> Cause | None:
+        """Open a socket if need be and join these groups; return the fault, None on success."""
         try:
             member = self._open(key, links)
         except OSError as error:
-            return f"no VRRP socket{where}: {_reason(error.errno or 0)}"
+            return Cause(CauseKind.NO_SOCKET, key[0], _reason(error.errno or 0))
         try:
             if member is not None:
                 member.join(groups)
         except OSError as error:
-            return f"no membership of the VRRP group{where}: {error.strerror}"
-        return ""
+            return Cause(CauseKind.NO_MEMBERSHIP, key[0], str(error.strerror))
+        return None
 
     def _open(self, key: Key, links: link.Links) -> AdvertSocket | None:
         """None if the interface does not exist. Raises OSError."""
@@ -133,11 +133,11 @@ class AdvertSockets:
             log.info("%s: adverts for the virtual router %d, which is not configured there", interface, vrid)
 
 
-def _open_sender(router: VirtualRouter) -> str:
-    """Open the packet socket for adverts with a virtual MAC; return the fault, '' on success."""
+def _open_sender(router: VirtualRouter) -> Cause | None:
+    """Open the packet socket for adverts with a virtual MAC; return the fault, None on success."""
     plan = router.plan
     error = router.announcer.open(plan.interface, router.place.index) if plan.own.vmac else None
-    return "" if error is None else f"no packet socket on {plan.interface}: {_reason(error)}"
+    return None if error is None else Cause(CauseKind.NO_PACKET_SOCKET, plan.interface, _reason(error))
 
 
 def _reason(error: int) -> str:

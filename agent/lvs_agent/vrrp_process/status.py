@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ..fault_cause import Cause, CauseKind
 from ..vrrp import group
 from ..vrrp.router import State
 from .interface import text
@@ -56,7 +57,7 @@ def _is_standby(routers: Routers, name: str, now: float) -> bool:
         return False
     members = (routers.routers[each] for each in routers.members.get(name, (name,)))
     causes = {cause for each in members for cause in each.causes}
-    return bool(causes) and causes <= {f"check {each}" for each in routers.tracking.standbys}
+    return bool(causes) and causes <= {Cause(CauseKind.CHECK, each) for each in routers.tracking.standbys}
 
 
 def instance(one: VirtualRouter, tracked: list[Tracked], now: float, *, standby: bool = False) -> Instance:
@@ -82,7 +83,7 @@ def instance(one: VirtualRouter, tracked: list[Tracked], now: float, *, standby:
         "unicast_peer": [text(peer) for peer in one.plan.peers],
         "master": text(router.master or b""),
         "master_priority": router.master_priority,
-        "faults": sorted(router.faults),
+        "faults": sorted(map(str, router.faults)),
         "standby": standby,
         "heard_from": text(one.reasons.heard_from),
         "master_reason": one.reasons.master,

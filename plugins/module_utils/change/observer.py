@@ -17,6 +17,7 @@ from ..engine import keepalived_io
 from ..engine import systemd_io as service
 from ..engine.commands import ENGINES
 from ..engine.systemd_io import ask_agent
+from ..fault_cause import GROUP_FAULT, GROUP_PENDING, Cause, CauseKind
 from ..health import engine_state
 from ..host import ipvs_table
 from ..segment.listener import SegmentListener
@@ -36,8 +37,8 @@ MIN_LISTEN_TIME = 0.1
 PROBE_TIMEOUT = 0.8
 RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x10, 0x100
 _PROPERTIES = ("Id", "ActiveState", "MainPID", "NRestarts")
-_HOLDING = f"file {HOLD_NAME}"
-_FOLLOWING = "sync group"  # the agent's name for the fault of a member whose group has one
+_HOLDING = {str(Cause(CauseKind.FILE, HOLD_NAME)), str(Cause(CauseKind.FILE, HOLD_NAME, is_pending=True))}
+_FOLLOWING = {str(GROUP_FAULT), str(GROUP_PENDING)}
 
 
 class Observer:
@@ -240,11 +241,11 @@ def _verdicts(tracking: Mapping[str, Tracker], kind: str) -> dict[str, bool]:
 
 def _describe_faults(instances: Mapping[str, Instance]) -> dict[str, str]:
     """Return `View.faults`: without the hold itself, and without following a sync group into the hold."""
-    is_held = any(fault.startswith(_HOLDING) for instance in instances.values() for fault in instance["faults"])
-    intended = (_HOLDING, _FOLLOWING) if is_held else ()
+    is_held = any(fault in _HOLDING for instance in instances.values() for fault in instance["faults"])
+    intended = _HOLDING | _FOLLOWING if is_held else set()
     described = {}
     for name, instance in instances.items():
-        faults = [fault for fault in instance["faults"] if not fault.startswith(intended)]
+        faults = [fault for fault in instance["faults"] if fault not in intended]
         if faults:
             described[name] = f"on {instance.get('interface')} ({', '.join(faults)})"
     return described

@@ -32,6 +32,7 @@ SHARED_FILES = (
     "network.py",
     "paths.py",
     "service_key.py",
+    "fault_cause.py",
     "programs_io.py",
     "text.py",
     "drain/ledger.py",

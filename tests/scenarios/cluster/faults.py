@@ -8,6 +8,7 @@ import math
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger, ledger_io
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.peers_process.directors import INTERRUPTION
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised
 from lvs_agent.vrrp.router import State
@@ -43,7 +44,9 @@ def cable(world, name, _other):
     def plug(*, up):
         world.nodes[name].linked = up
         if name in world.machines:
-            world.machines[name].vrrp.run(lambda: world.give(name, (FaultCleared if up else FaultRaised)("link")))
+            world.machines[name].vrrp.run(
+                lambda: world.give(name, (FaultCleared if up else FaultRaised)(Cause(CauseKind.INTERFACE_DOWN, "eth0")))
+            )
 
     plug(up=False)
     return lambda: plug(up=True)

@@ -12,6 +12,7 @@ from collections import Counter
 from dataclasses import replace
 from types import SimpleNamespace
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.ipc import messages
 from lvs_agent.link.state import Address
 from lvs_agent.parent import watchdog
@@ -256,7 +257,9 @@ class Machine:
             self.vrrp.alive = False
         self.vrrp, node = self._make_process(), world.nodes[self.name]
         node.alive, node.paused, node.waiting, self.on_announcement = True, False, [], None
-        world.routers[self.name] = replace(create(node.settings), faults=frozenset(() if node.linked else {"link"}))
+        world.routers[self.name] = replace(
+            create(node.settings), faults=frozenset(() if node.linked else {Cause(CauseKind.INTERFACE_DOWN, "eth0")})
+        )
         self.returning = Returning(self.vrrp, routers, world.give, self.send)
         self.returning.wait = PEER_WAIT if world.linked else 0.0
         ports = Ports(routers, dict, lambda name: (name,), world.give, self.send, self.returning.on_operator_request)

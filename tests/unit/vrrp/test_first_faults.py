@@ -8,12 +8,16 @@ from dataclasses import replace
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import group
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised, Notify, Startup
-from lvs_agent.vrrp.router import UNKNOWN, Router, Settings, State, create
+from lvs_agent.vrrp.router import Router, Settings, State, create
+
+LINK = Cause(CauseKind.INTERFACE_DOWN, "eth0")
 
 ALONE = Settings("a", 3, 1, 100, 1.0, b"\n\0\0\1", ())
-SCRIPT = "script s"
+SCRIPT = Cause(CauseKind.SCRIPT, "s")
+PENDING = SCRIPT._replace(is_pending=True)
 
 
 def notices_of(members: dict[str, Router], *events: tuple[str, object]) -> tuple[list[str], list[str]]:
@@ -28,7 +32,7 @@ def notices_of(members: dict[str, Router], *events: tuple[str, object]) -> tuple
     return notices, states
 
 
-def start(*faults: str) -> dict[str, Router]:
+def start(*faults: Cause | None) -> dict[str, Router]:
     """Members named a, b, ... with the fault that each has before it starts."""
     names = "abc"[: len(faults)]
     members = {name: create(replace(ALONE, name=name, sync=len(names) > 1)) for name in names}
@@ -37,7 +41,7 @@ def start(*faults: str) -> dict[str, Router]:
     return members
 
 
-SUCCESS = ("a", FaultCleared(SCRIPT + UNKNOWN))
+SUCCESS = ("a", FaultCleared(PENDING))
 FAILURE = (("a", FaultRaised(SCRIPT)), SUCCESS)
 BOTH = (("a", Startup()), ("b", Startup()))
 
@@ -45,23 +49,23 @@ BOTH = (("a", Startup()), ("b", Startup()))
 @pytest.mark.parametrize(
     ("members", "events", "expected"),
     [
-        pytest.param([SCRIPT + UNKNOWN], [BOTH[0], SUCCESS], (["a BACKUP"], ["BACKUP"]), id="a clean start"),
-        pytest.param([SCRIPT + UNKNOWN], [BOTH[0], *FAILURE], (["a FAULT"], ["FAULT"]), id="the first run fails"),
-        pytest.param(["link"], [BOTH[0]], (["a FAULT"], ["FAULT"]), id="no link"),
-        pytest.param([SCRIPT + UNKNOWN, ""], [*BOTH, *FAILURE], (["a FAULT"], ["FAULT"]), id="in a group"),
+        pytest.param([PENDING], [BOTH[0], SUCCESS], (["a BACKUP"], ["BACKUP"]), id="a clean start"),
+        pytest.param([PENDING], [BOTH[0], *FAILURE], (["a FAULT"], ["FAULT"]), id="the first run fails"),
+        pytest.param([LINK], [BOTH[0]], (["a FAULT"], ["FAULT"]), id="no link"),
+        pytest.param([PENDING, None], [*BOTH, *FAILURE], (["a FAULT"], ["FAULT"]), id="in a group"),
         pytest.param(
-            [SCRIPT + UNKNOWN, ""], [*BOTH, SUCCESS], (["a BACKUP", "b BACKUP"], ["BACKUP"]), id="a group's clean start"
+            [PENDING, None], [*BOTH, SUCCESS], (["a BACKUP", "b BACKUP"], ["BACKUP"]), id="a group's clean start"
         ),
         pytest.param(
-            [SCRIPT + UNKNOWN] * 2,
-            [*BOTH, *FAILURE, ("b", FaultRaised(SCRIPT)), ("b", FaultRaised("link"))],
+            [PENDING] * 2,
+            [*BOTH, *FAILURE, ("b", FaultRaised(SCRIPT)), ("b", FaultRaised(LINK))],
             (["a FAULT", "b FAULT"], ["FAULT"]),
             id="the script of a whole group",
         ),
-        pytest.param(["", "link"], [*BOTH], (["a FAULT", "b FAULT"], ["FAULT"]), id="a group without a link"),
+        pytest.param([None, LINK], [*BOTH], (["a FAULT", "b FAULT"], ["FAULT"]), id="a group without a link"),
     ],
 )
-def test_first_faults(members: list[str], events: list, expected: tuple[list[str], list[str]]) -> None:
+def test_first_faults(members: list[Cause | None], events: list, expected: tuple[list[str], list[str]]) -> None:
     assert notices_of(start(*members), *events) == expected
 
 

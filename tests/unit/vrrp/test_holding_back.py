@@ -10,6 +10,7 @@ from typing import Any, Callable
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.ipc import messages
 from lvs_agent.vrrp import group, machine
 from lvs_agent.vrrp.events import (
@@ -23,6 +24,8 @@ from lvs_agent.vrrp.events import (
 )
 from lvs_agent.vrrp.router import Settings, State, create
 from lvs_agent.vrrp_process.returning import Returning
+
+LINK = Cause(CauseKind.INTERFACE_DOWN, "eth0")
 
 OTHER = b"\xc0\x00\x02\x02"
 
@@ -139,10 +142,10 @@ def test_back_from_a_fault() -> None:
     host.returning.returned(switch=True)
     host.serves = False
     host.run(5)
-    host.give("V", FaultRaised("eth0 down"))
+    host.give("V", FaultRaised(LINK))
     host.serves = True
     host.run(9)
-    host.give("V", FaultCleared("eth0 down"))
+    host.give("V", FaultCleared(LINK))
     assert host.run(15) is State.BACKUP
     assert host.returning.status() == {"V": {"seconds_left": pytest.approx(14.0, abs=0.1)}}
 

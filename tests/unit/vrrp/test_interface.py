@@ -26,7 +26,7 @@ PLACES: list[tuple[str, str, str]] = [
 @pytest.mark.parametrize(("lines", "before", "fault"), PLACES)
 def test_faults_of_the_place(lines: str, before: str, fault: str) -> None:
     links = {1: Interface(1, "eth0", 0x41, bytes(6), 1500, (KernelAddress(ip("10.0.0.1"), 24, 0, 0),))}
-    assert read_place(one(lines, before=before), links).faults == ((fault,) if fault else ())
+    assert tuple(map(str, read_place(one(lines, before=before), links).faults)) == ((fault,) if fault else ())
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import group, machine
 from lvs_agent.vrrp.events import (
     EVENTS,
@@ -37,6 +38,8 @@ from lvs_agent.vrrp.events import (
 )
 from lvs_agent.vrrp.router import LEAD, Router, Settings, State, create, wake_at
 
+LINK = Cause(CauseKind.INTERFACE_DOWN, "eth0")
+
 INIT, BACKUP, MASTER, FAULT = State.INIT, State.BACKUP, State.MASTER, State.FAULT
 VIP = ("192.0.2.100",)
 LOW, OURS, HIGH = b"\x0a\x00\x00\x01", b"\x0a\x00\x00\x7f", b"\x0a\x00\x00\x80"
@@ -54,7 +57,7 @@ def master(settings: Settings = V2, priority: int | None = None) -> Router:
 
 
 def fault(settings: Settings = V2) -> Router:
-    return machine.step(backup(settings), FaultRaised("link"), T)[0]
+    return machine.step(backup(settings), FaultRaised(LINK), T)[0]
 
 
 def in_state(state: State, settings: Settings = V2) -> Router:
@@ -71,8 +74,8 @@ def test_the_table_is_total() -> None:
 
 SOME: dict[type, Event] = {
     AdvertReceived: heard(50),
-    FaultRaised: FaultRaised("script x"),
-    FaultCleared: FaultCleared("link"),
+    FaultRaised: FaultRaised(Cause(CauseKind.SCRIPT, "x")),
+    FaultCleared: FaultCleared(LINK),
     PriorityChanged: PriorityChanged(90),
     ConfigChanged: ConfigChanged(replace(V2, priority=90), 90),
 }
@@ -148,19 +151,19 @@ def test_the_owner_starts_as_master(settings: Settings) -> None:  # S01
 
 
 def test_a_router_that_starts_in_fault_waits_for_its_end() -> None:
-    router, _ = machine.step(create(V2), FaultRaised("link"), T)
+    router, _ = machine.step(create(V2), FaultRaised(LINK), T)
     router, effects = machine.step(router, Startup(), T)
     assert (router.state, wake_at(router)) == (FAULT, None)
     assert effects == (RemoveAddresses(VIP), Notify(Notice.FAULT, 100))
-    router, _ = machine.step(router, FaultCleared("link"), T + 9)
+    router, _ = machine.step(router, FaultCleared(LINK), T + 9)
     assert (router.state, router.deadline) == (BACKUP, T + 9 + 3 + 156 / 256)
 
 
 def test_fault_ends_with_the_last_cause() -> None:
-    router, _ = machine.step(fault(), FaultRaised("script x"), T)
-    router, effects = machine.step(router, FaultCleared("link"), T)
+    router, _ = machine.step(fault(), FaultRaised(Cause(CauseKind.SCRIPT, "x")), T)
+    router, effects = machine.step(router, FaultCleared(LINK), T)
     assert (router.state, effects, router.reason) == (FAULT, (), "script x")
-    assert machine.step(router, FaultCleared("script x"), T)[0].state is BACKUP
+    assert machine.step(router, FaultCleared(Cause(CauseKind.SCRIPT, "x")), T)[0].state is BACKUP
 
 
 def test_resuming_says_so_and_tells_no_script() -> None:
@@ -170,7 +173,7 @@ def test_resuming_says_so_and_tells_no_script() -> None:
 
 
 def test_resuming_with_a_fault_is_no_resuming() -> None:
-    router, _ = machine.step(create(V2), FaultRaised("link"), T)
+    router, _ = machine.step(create(V2), FaultRaised(LINK), T)
     assert machine.step(router, Resume(), T)[0].state is FAULT
 
 
@@ -364,12 +367,12 @@ def test_one_to_backup_drags_all() -> None:
 
 @pytest.mark.parametrize("state", [BACKUP, MASTER])
 def test_one_fault_holds_all_until_it_is_gone(state: State) -> None:
-    after, _ = group.step(members(state), "a", FaultRaised("link"), T + 1)
+    after, _ = group.step(members(state), "a", FaultRaised(LINK), T + 1)
     assert (states(after), group.state(after)) == ((FAULT, FAULT), FAULT)
-    after, _ = group.step(after, "b", FaultRaised("script x"), T + 1)
-    after, _ = group.step(after, "a", FaultCleared("link"), T + 2)
+    after, _ = group.step(after, "b", FaultRaised(Cause(CauseKind.SCRIPT, "x")), T + 1)
+    after, _ = group.step(after, "a", FaultCleared(LINK), T + 2)
     assert states(after) == (FAULT, FAULT)
-    after, _ = group.step(after, "b", FaultCleared("script x"), T + 3)
+    after, _ = group.step(after, "b", FaultCleared(Cause(CauseKind.SCRIPT, "x")), T + 3)
     assert states(after) == (BACKUP, BACKUP)
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp.track import Tracked, effective
 
 from .test_plan_vrrp import one
@@ -46,4 +47,4 @@ def test_interfaces_of_addresses_routes_and_rules(lines: str, addresses: str, ex
 def test_a_process_without_a_weight_is_a_fault_when_it_is_gone() -> None:
     (tracked,) = one("track_process {\nP\n}", before=PROCESS).tracked
     assert tracked == Tracked("process", "P", 0)
-    assert effective(100, (tracked,), {("process", "P"): 0}) == (100, ("process P",))
+    assert effective(100, (tracked,), {("process", "P"): 0}) == (100, (Cause(CauseKind.PROCESS, "P"),))

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import machine, planned
 from lvs_agent.vrrp.events import (
     AdvertReceived,
@@ -30,6 +31,8 @@ from lvs_agent.vrrp.events import (
     TimerExpired,
 )
 from lvs_agent.vrrp.router import Router, Settings, State, create, wake_at
+
+LINK = Cause(CauseKind.INTERFACE_DOWN, "eth0")
 
 VIP = ("192.0.2.100",)
 LOW, OURS, HIGH = b"\x0a\x00\x00\x01", b"\x0a\x00\x00\x7f", b"\x0a\x00\x00\x80"
@@ -101,7 +104,7 @@ def test_nobody_takes_over() -> None:
     assert planned.longest_standby(router) == pytest.approx(4.55)
 
 
-@pytest.mark.parametrize("event", [FaultRaised("link"), ConfigChanged(replace(V2, advert_int=2.0), 100)])
+@pytest.mark.parametrize("event", [FaultRaised(LINK), ConfigChanged(replace(V2, advert_int=2.0), 100)])
 def test_a_yielding_master_is_still_one(event) -> None:
     router, _ = steps(master(), PlannedStandBy(), event)
     assert (router.farewells, router.let_go_at) == (None, None)
@@ -120,9 +123,9 @@ def test_tracking_and_reload_count_afterwards(ask) -> None:
 
 
 def test_a_fault_beats_a_request_and_the_request_is_back_after_it() -> None:
-    router, _ = steps(backup(), PlannedTakeOver(), FaultRaised("link"))
+    router, _ = steps(backup(), PlannedTakeOver(), FaultRaised(LINK))
     assert router.state is State.FAULT
-    router, _ = steps(router, FaultCleared("link"))
+    router, _ = steps(router, FaultCleared(LINK))
     assert (router.state, router.priority) == (State.BACKUP, 254)
 
 
@@ -143,8 +146,8 @@ def test_a_request_from_before_the_start(ask, priority) -> None:
         (backup(254, HIGH), PlannedTakeOver(), "higher address"),
         (backup(255, LOW), PlannedTakeOver(), "address owner"),
         (master(), PlannedTakeOver(), ""),
-        (steps(backup(), FaultRaised("link"))[0], PlannedTakeOver(), "FAULT: link"),
-        (steps(backup(), FaultRaised("link"))[0], PlannedStandBy(), ""),
+        (steps(backup(), FaultRaised(LINK))[0], PlannedTakeOver(), "FAULT: interface eth0 is down"),
+        (steps(backup(), FaultRaised(LINK))[0], PlannedStandBy(), ""),
         (create(V2), PlannedTakeOver(), "INIT"),
         (backup(settings=replace(V2, priority=255)), PlannedStandBy(), "this host's own"),
         (backup(settings=replace(V2, priority=255)), PlannedEnd(), ""),

@@ -8,16 +8,19 @@ from dataclasses import replace
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import group, machine
 from lvs_agent.vrrp.events import AdvertReceived, FaultRaised, Startup, TakeOver
 from lvs_agent.vrrp.router import Router, Settings, State, create
+
+LINK = Cause(CauseKind.INTERFACE_DOWN, "eth0")
 
 SETTINGS = Settings("a", 2, 51, 100, 1.0, b"\n\0\0\1", ("192.0.2.100",), sync=True)
 
 
 def router(name: str, state: State) -> Router:
     running, _ = machine.step(create(replace(SETTINGS, name=name)), Startup(), 0.0)
-    change = {State.MASTER: TakeOver(), State.FAULT: FaultRaised("link")}.get(state)
+    change = {State.MASTER: TakeOver(), State.FAULT: FaultRaised(LINK)}.get(state)
     return running if change is None else machine.step(running, change, 0.0)[0]
 
 
@@ -52,7 +55,7 @@ def test_a_master_yields_if_another_router_keeps_a_member_backup(priority: int, 
 
 
 def test_a_member_that_leaves_is_held_by_no_one_s_fault() -> None:
-    held = group.step({name: router(name, State.MASTER) for name in "ab"}, "a", FaultRaised("link"), 0.0)[0]
+    held = group.step({name: router(name, State.MASTER) for name in "ab"}, "a", FaultRaised(LINK), 0.0)[0]
     assert held["b"].state is State.FAULT
     assert regrouped({"b": held["b"]}) == {"b": "BACKUP"}
     assert regrouped({"a": held["a"]}) == {"a": "FAULT"}

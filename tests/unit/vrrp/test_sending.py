@@ -25,7 +25,7 @@ def test_the_fault_ends_when_an_advert_is_sent_or_the_other_master_is_gone() -> 
         sending.give_up()
         sending.reset()
         sending.expire(2.4)
-        assert sending.faults == ("adverts cannot be sent: Operation not permitted",)
+        assert tuple(map(str, sending.faults)) == ("adverts cannot be sent: Operation not permitted",)
         end(sending)
         assert not sending.faults
         assert sending.may_announce(alone=True)

@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 from pathlib import Path
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import machine
 from lvs_agent.vrrp.events import (
     EVENTS,
@@ -20,6 +21,8 @@ from lvs_agent.vrrp.router import OWNER, State, create
 
 from .test_machine import HIGH, LOW, V2, V3, T
 
+LINK = Cause(CauseKind.INTERFACE_DOWN, "eth0")
+
 PAGE = Path(__file__).parents[3] / "docs" / "DESIGN.md"
 LATER = 60.0
 
@@ -30,7 +33,7 @@ def _events(settings):
         if kind is AdvertReceived:
             yield from (AdvertReceived(priority, 1.0, source) for priority in (0, 50, 200) for source in (LOW, HIGH))
         elif kind in (FaultRaised, FaultCleared):
-            yield kind("link")
+            yield kind(LINK)
         elif kind is PriorityChanged:
             yield kind(150)
         elif kind is ConfigChanged:
@@ -44,7 +47,10 @@ def drawing() -> str:
     arrows: dict[tuple[State, State], set[str]] = {}
     for settings in (V2, V3, replace(V2, priority=OWNER), replace(V2, sync=True)):
         fresh = create(settings)
-        seen, waiting = {fresh.state}, [(fresh, T), (machine.step(fresh, FaultRaised("link"), T)[0], T)]
+        seen, waiting = (
+            {fresh.state},
+            [(fresh, T), (machine.step(fresh, FaultRaised(LINK), T)[0], T)],
+        )
         while waiting:
             router, now = waiting.pop()
             for event in _events(settings):

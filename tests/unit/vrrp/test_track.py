@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp.track import Hysteresis, Tracked, after_result, begin, effective, in_group
 
 UP, DOWN, UNKNOWN = 1, 0, None
@@ -42,7 +43,11 @@ def test_a_fault_says_what() -> None:
     tracked = [Tracked("script", "a", 0), Tracked("script", "b", 0), Tracked("interface", "eth1", 0)]
     assert effective(100, tracked, {("script", "a"): 0, ("interface", "eth1"): 0}) == (
         100,
-        ("script a", "interface eth1", "script b not known yet"),
+        (
+            Cause(CauseKind.SCRIPT, "a"),
+            Cause(CauseKind.INTERFACE, "eth1"),
+            Cause(CauseKind.SCRIPT, "b", is_pending=True),
+        ),
     )
 
 
