@@ -5,11 +5,19 @@
 # of them. It writes a new inventory, with the description of the whole cluster, into a new directory on the controller
 # (by default `adopted`), and shows what the site playbook would change with that inventory.
 - name: Describe an existing cluster
-  hosts: all
+  # A play without hosts would pass.
+  hosts: "{{ 'all' if groups['all'] else undef('the inventory has no host') if ansible_limit is defined else 'localhost' }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Check that there are hosts
+      ansible.builtin.assert:
+        that: groups['all'] | length > 0
+        fail_msg: "the inventory has no host: name one with -i, and see Ansible's warnings above"
+        quiet: true
+      run_once: true
+
     - name: Read the settings of each host
       lvs.cluster.cluster_host_info:
       register: adopt_found

@@ -3,7 +3,8 @@
 # The other playbooks import this one first. It fails if the inventory has no director, and contacts no host. The plays after
 # it can then use the groups that lvs_directors_group and lvs_real_servers_group name.
 - name: Find the directors in the inventory
-  hosts: all
+  # A play without hosts would pass.
+  hosts: "{{ 'all' if groups['all'] else undef('the inventory has no host') if ansible_limit is defined else 'localhost' }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

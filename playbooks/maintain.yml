@@ -5,7 +5,8 @@
 # the last director that can serve. After a failure the director stays in standby, and the rest of its cluster is left
 # alone; other clusters go on.
 - name: Check the clusters on the controller
-  hosts: all
+  # A play without hosts would pass.
+  hosts: "{{ 'all' if groups['all'] else undef('the inventory has no host') if ansible_limit is defined else 'localhost' }}"
   gather_facts: false
   strategy: ansible.builtin.linear
   any_errors_fatal: true

@@ -5,7 +5,8 @@
 # changes nothing, and fails if a cluster does not serve or none of its directors can be examined. A host that cannot be
 # reached is no failure as long as the others serve.
 - name: Check the clusters on the controller
-  hosts: all
+  # A play without hosts would pass.
+  hosts: "{{ 'all' if groups['all'] else undef('the inventory has no host') if ansible_limit is defined else 'localhost' }}"
   gather_facts: false
   strategy: ansible.builtin.linear
   any_errors_fatal: true
@@ -17,6 +18,14 @@
 
     - name: Check the cluster configurations
       ansible.builtin.import_tasks: tasks/check.yml
+
+    - name: Check that a cluster is selected
+      ansible.builtin.assert:
+        that: hostvars | lvs.cluster.change_hosts(groups, 'examine') | select('in', site_check.clusters.values() | flatten) | list | length > 0
+          or site_check.clusters | length == 0
+        fail_msg: "no director was examined: --limit or lvs_clusters leaves out all of them"
+        quiet: true
+      run_once: true
 
 - name: Report whether the clusters serve
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'examine') }}"

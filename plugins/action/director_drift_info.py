@@ -13,11 +13,13 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
+from ansible_collections.lvs.cluster.plugins.module_utils.health.dns_servers import summarize_pools
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_ahead_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.running import runs_confirmed
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
 
@@ -46,7 +48,8 @@ class ActionModule(ActionBase):
         result.pop("invocation", None)
         if "differs" not in result:
             return result
-        if result["standing"] is None:
+        pools = _find_wanted_pools(variables) if args.get("revision") and result["differs"] else set()
+        if result["standing"] is None or pools:
             info: dict[str, Any] = self._execute_module(
                 module_name="lvs.cluster.director_info",
                 module_args={"path": configuration.get_path(args)},
@@ -55,7 +58,18 @@ class ActionModule(ActionBase):
             if "standing" not in info:
                 return info
             result["standing"] = info["standing"]
+            if pools and runs_confirmed(info):
+                result["keeps_pools"] = pools <= summarize_pools(info["expected"])
         if "file" in result["differs"]:  # the addresses that count are those of the file that the host has
             result["director"] = {**result["director"], "holds": result["standing"]["holds"]}
         result["token"] = secrets.token_hex(8)
         return result
+
+
+def _find_wanted_pools(variables: dict[str, Any]) -> set[tuple[object, ...]]:
+    """Return the DNS pools that the playbook's check has found for this director."""
+    host = variables["inventory_hostname"]
+    for cluster in variables.get("site_check", {}).get("expected", {}).values():
+        if host in cluster["directors"]:
+            return summarize_pools(cluster["directors"][host])
+    return set()

@@ -106,7 +106,13 @@ director:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import observer, present_io, snapshot_io, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import (
+    history_io,
+    observer,
+    present_io,
+    snapshot_io,
+    state_io,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import describe_instance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
@@ -144,6 +150,8 @@ def main() -> None:
     try:
         director = snapshot_io.DirectorState(snapshot_io.run, module.params["path"], systemd=has_systemd())
         standing = present_io.read_standing(director, module.params["path"])
+        if damage := history_io.describe_damage():
+            module.warn(damage)
     except (OSError, ServiceError, HostError, RecordError) as error:
         module.warn(f"the revision is not known: {error}")
         standing = Standing(engine=engine or "", holds=tuple(holds), routers=list_routers(document))

@@ -140,3 +140,20 @@ def test_an_inventory_without_real_servers_gets_no_warning(tmp_path, name):
     _status, output = run(tmp_path, FOLDER / f"{name}.yml", "directors", lvs_cluster=floating)
     assert "Examine the host" in output
     assert "Could not match" not in output
+
+
+@pytest.mark.parametrize("command", ["verify", "site", "maintain", "rollback", "adopt", "verify --limit d1"])
+def test_a_broken_inventory_fails_the_play(tmp_path, command):
+    name, *options = command.split()
+    (tmp_path / "hosts.yml").write_text("directors: {hosts: {d1:\n")
+    words = [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.yml", str(FOLDER / f"{name}.yml"), *options]
+    done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode != 0
+    assert "the inventory has no host" in " ".join((done.stdout + done.stderr).split())
+
+
+def test_verify_fails_if_it_selects_no_director(tmp_path):
+    floating = {"vrrp_instances": CLUSTER["vrrp_instances"]}
+    status, output = run(tmp_path, FOLDER / "verify.yml", "directors", lvs_cluster=floating, lvs_clusters="mistyped")
+    assert status == 2
+    assert "no director was examined" in output

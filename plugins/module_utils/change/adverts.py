@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -14,7 +13,7 @@ from ..conf.kinds.fields import keywords
 from ..conf.kinds.values import Track
 from ..conf.model import effective
 from .judge import HOLD_NAME
-from .standing import Router
+from .standing import Router, digest_value, salt_secrets
 
 HOLD_FILE = "/run/lvs-cluster/hold"
 """A track_file with this path keeps an instance in FAULT, with both engines, while it contains 1."""
@@ -28,7 +27,7 @@ def list_routers(document: model.Document | None) -> tuple[Router, ...]:
         Router(
             instance.name,
             tuple(item.address for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)),
-            {word: _digest(value) for word, value in _read_values(document, instance).items()},
+            salt_secrets({word: digest_value(value) for word, value in _read_values(document, instance).items()}),
         )
         for instance in document.vrrp_instances
     )
@@ -53,10 +52,6 @@ def _read_values(document: model.Document, instance: model.VrrpInstance) -> dict
     return values
 
 
-def _digest(value: object) -> str:
-    return hashlib.sha256(ascii(value).encode()).hexdigest()[:12]
-
-
 def name_by_content(document: model.Document | None, engine: str | None) -> str:
     """An id for a configuration that no play has named. It covers only what is equal on all directors of a cluster."""
     if document is None or engine is None:
@@ -68,7 +63,7 @@ def name_by_content(document: model.Document | None, engine: str | None) -> str:
         for one in document.virtual_servers
     ]
     routers = [(one.values["virtual_router_id"], one.addresses) for one in list_routers(document)]
-    return f"file{_digest((services or routers, engine))[:8]}"
+    return f"file{digest_value((services or routers, engine))[:8]}"
 
 
 def write_held(document: model.Document, held: Sequence[Router]) -> str:

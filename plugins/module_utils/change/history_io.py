@@ -19,6 +19,7 @@ from ..host.settings import RecordError
 from .revision import MARKER, Revision
 
 STORE = "/var/lib/lvs-cluster/confirmed"
+_DAMAGE = (ValueError, KeyError, TypeError, AttributeError, RecordError)
 
 
 def read_history() -> tuple[Revision, ...]:
@@ -26,19 +27,48 @@ def read_history() -> tuple[Revision, ...]:
     try:
         rows = json.loads(file_io.content(f"{STORE}/revisions.json") or b"[]")
         history = tuple(Revision.load(row) for row in rows)
-    except (ValueError, KeyError, TypeError, RecordError):
+        contents = [revision.data for revision in history]
+    except _DAMAGE:
         return ()
-    return history if history and history[0].data == file_io.content(f"{STORE}/current.conf") else ()
+    current = file_io.content(f"{STORE}/current.conf")
+    is_outdated = bool(current) and contents[:1] != [current]
+    return () if is_outdated else history
+
+
+def describe_damage() -> str:
+    """Return a warning if stored revisions cannot be used, or ''."""
+    if read_history():
+        return ""
+    names = ["revisions.json"] if os.path.exists(f"{STORE}/revisions.json") else []
+    for name in ("current", "previous"):
+        if os.path.exists(f"{STORE}/{name}.conf") and _read_single_file(name) is None:
+            names.append(f"{name}.*")
+    if not names:
+        return ""
+    return (
+        f"{STORE}: {', '.join(names)}: damaged or out of date, so a rollback cannot return to these revisions."
+        " Restore the directory from a backup, or let the next change begin a new history"
+    )
+
+
+def _read_single_file(name: str) -> tuple[bytes, str] | None:
+    """Return the content and the engine of `current` or `previous`. None if one is missing or damaged."""
+    data = file_io.content(f"{STORE}/{name}.conf")
+    try:
+        engine = json.loads(file_io.content(f"{STORE}/{name}.json") or b"")["engine"]
+    except _DAMAGE:
+        return None
+    return (data, str(engine)) if data else None
 
 
 def read_earlier_format(path: str) -> tuple[Revision, ...]:
     """The last two confirmed files with their engines, as revisions without an id, the newer one first."""
     revisions = []
     for name, created in (("current", 2.0), ("previous", 1.0)):
-        data, about = file_io.content(f"{STORE}/{name}.conf"), file_io.content(f"{STORE}/{name}.json")
-        if data is not None and about is not None:
+        if stored := _read_single_file(name):
+            data, engine = stored
             file = File(data.decode("latin-1"), True, file_io.MODE, os.geteuid(), os.getegid())
-            revisions.append(Revision("", path, str(json.loads(about)["engine"]), {path: file}, created=created))
+            revisions.append(Revision("", path, engine, {path: file}, created=created))
     return tuple(revisions)
 
 

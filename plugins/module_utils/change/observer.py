@@ -20,6 +20,7 @@ from ..engine.systemd_io import ask_agent
 from ..fault_cause import GROUP_FAULT, GROUP_PENDING, Cause, CauseKind
 from ..health import engine_state
 from ..host import ipvs_table
+from ..interfaces import InterfaceError, read_interfaces
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
 from .judge import HOLD_NAME, NOBODY, SELF, ExpectedState, RouterKey, View, list_waiting
@@ -52,11 +53,11 @@ class Observer:
         self._unit = ("", 0, 0)
         self._loop = Loop(lambda _late: None)
         self._listeners: list[SegmentListener] = []
+        self._fixed = _read_fixed_addresses(expected.addresses)
         for name in dict.fromkeys(interfaces):
+            asked = (*self._fixed.get(name, ()), *expected.addresses)
             try:
-                self._listeners.append(
-                    SegmentListener(self._loop, name, expected.addresses, REQUEST_INTERVAL, self._log(name))
-                )
+                self._listeners.append(SegmentListener(self._loop, name, asked, REQUEST_INTERVAL, self._log(name)))
             except OSError:
                 continue  # no host can answer on an interface that does not exist
 
@@ -95,12 +96,13 @@ class Observer:
         self._refresh_unit()
         engine = read_engine(ask_keepalived=bool(self.expected.interfaces), unit=self._unit)
         table = read_text(IP_VS)
-        holders = {
-            f"{address} {listener.segment.interface}": self._holders(address, listener.segment.interface, now - recent)
-            | ({SELF} if address in own else NOBODY)
-            for address in self.expected.addresses
-            for listener in self._listeners
-        }
+        holders = {}
+        for interface in (listener.segment.interface for listener in self._listeners):
+            proxies = self._find_proxies(interface)
+            for address in self.expected.addresses:
+                who = self._holders(address, interface, now - recent) | ({SELF} if address in own else NOBODY)
+                # A proxy is no second holder. Where it alone responds, it stands for the holder behind it.
+                holders[f"{address} {interface}"] = who - proxies or frozenset(sorted(who)[:1])
         return View(
             engine.engine,
             engine.deaths,
@@ -131,6 +133,17 @@ class Observer:
             mac for (ip, name, mac), when in sightings if (ip, name) == (address, interface) and when >= since
         )
 
+    def _find_proxies(self, interface: str) -> frozenset[str]:
+        """Return the MAC addresses that respond for all fixed addresses of one family that this host has.
+
+        One address would not do: it may be a VIP of the previous file, for which another director responds.
+        """
+        by_family: dict[bool, frozenset[str]] = {}
+        for address in self._fixed.get(interface, ()):
+            macs, is_ipv6 = self._holders(address, interface, 0.0), ":" in address
+            by_family[is_ipv6] = by_family.get(is_ipv6, macs) & macs
+        return NOBODY.union(*by_family.values())
+
     def _masters(self, router: RouterKey, now: float, window: float) -> frozenset[str]:
         """The senders of adverts for a virtual router in about the last two intervals, or else in the last `window`
         seconds."""
@@ -143,6 +156,22 @@ class Observer:
         for listener in self._listeners:
             listener.close()
         self._addresses.close()
+
+
+def _read_fixed_addresses(vips: Sequence[str]) -> dict[str, list[str]]:
+    """Return some addresses of each interface that are no VIPs, in the families of the VIPs."""
+    try:
+        interfaces = read_interfaces(run) if vips else []
+    except InterfaceError:
+        return {}
+    fixed: dict[str, list[str]] = {}
+    for interface in interfaces:
+        for is_ipv6 in {":" in vip for vip in vips}:
+            own = [address for address, _length in interface.addresses if (":" in address) == is_ipv6]
+            own = [address for address in own if address not in vips]
+            # The oldest IPv4 address is listed first, and the link-local IPv6 address last.
+            fixed.setdefault(interface.name, []).extend(own[-2:] if is_ipv6 else own[:1])
+    return fixed
 
 
 class AddressCache:

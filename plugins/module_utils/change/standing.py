@@ -9,7 +9,16 @@ import hashlib
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
+from functools import lru_cache
 from typing import Any, TypedDict
+
+from ..paths import PEER_KEY_FILE
+
+SECRET_WORDS = ("authentication", "auth_hmac", "peer_key")
+_SALT_WORDS = ("virtual_router_id", "virtual_ipaddress")
+"""A new salt looks like a new secret, so it is made of values whose change is a joint one anyway."""
+_SALTED = "pbkdf2:"
+_ROUNDS = 20_000
 
 
 @dataclass(frozen=True)
@@ -33,9 +42,33 @@ class RouterRow(TypedDict):
     values: dict[str, str]
 
 
+def digest_value(value: object) -> str:
+    """Return the digest of a keyword's value."""
+    return hashlib.sha256(ascii(value).encode()).hexdigest()[:12]
+
+
+def salt_secrets(digests: Mapping[str, str]) -> dict[str, str]:
+    """Return `Router.values`. Plays print them with -v, and one table of plain digests would reveal every auth_pass.
+
+    It starts from the plain digests, because revisions of earlier versions have stored those.
+    """
+    public = (digest_value(None), digest_value(f"file:{PEER_KEY_FILE}"))
+    salt = "".join(digests.get(word, "") for word in _SALT_WORDS)
+    values = dict(digests)
+    for word in SECRET_WORDS:
+        if word in values and values[word] not in public and not values[word].startswith(_SALTED):
+            values[word] = _stretch(values[word], salt)
+    return values
+
+
+@lru_cache(maxsize=1024)
+def _stretch(digest: str, salt: str) -> str:
+    return _SALTED + hashlib.pbkdf2_hmac("sha256", digest.encode(), salt.encode(), _ROUNDS).hex()[:12]
+
+
 def load_routers(rows: Sequence[RouterRow] | None) -> tuple[Router, ...]:
     """The routers of a JSON document."""
-    return tuple(Router(str(row["name"]), tuple(row["addresses"]), dict(row["values"])) for row in rows or ())
+    return tuple(Router(str(row["name"]), tuple(row["addresses"]), salt_secrets(row["values"])) for row in rows or ())
 
 
 def dump_routers(routers: Sequence[Router]) -> list[RouterRow]:
@@ -54,6 +87,8 @@ def compare_routers(old: Sequence[Router], new: Sequence[Router]) -> dict[str, t
     for router in new:
         earlier = [one for one in old if router.matches(one)]
         words = {word for one in earlier for word, value in router.values.items() if one.values.get(word) != value}
+        if words.intersection(_SALT_WORDS):
+            words.difference_update(SECRET_WORDS)
         if words:
             changed[router.name] = tuple(sorted(words))
     return changed

@@ -14,10 +14,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from .. import network
 from ..director_files import file_io
 from ..engine import keepalived_io
-from ..engine.systemd_io import ask_agent, extract_status
+from ..engine.commands import ENGINES
+from ..engine.systemd_io import ServiceError, ask_agent, extract_status, read_units
 from ..host.service_rules import SNAT_TABLE
 from ..paths import DRAINED_WEIGHTS_FILE, MAINTENANCE_FILE, REVISION_FILE, UNDO_SCRIPT
 from ..problems.finding import make_finding
+from ..programs_io import run_program
 from ..segment.observe import ROUTE_PROTOCOL
 from ..service_key import format_destination
 from . import (
@@ -47,6 +49,7 @@ REMOVAL_TIMEOUT = 15.0
 """Seconds that the health checks get to take out a server that has just failed."""
 SESSION_TIMEOUT, RECHECK_TIMEOUT = 10.0, 1.0
 """Seconds for a BGP session to come up after a change, and otherwise for a busy BIRD to respond."""
+UNIT_DIRECTORY = "/etc/systemd/system"
 _ENGINES = {"lvs-agent": "agent", "keepalived": "keepalived"}
 
 
@@ -87,6 +90,8 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     digest = file_io.digest(file_io.content(options.path) or b"")
     revision, file_findings = _read_revision(options.path, digest)
     findings += file_findings
+    if engine:
+        findings += check_boot(engine)
     is_floating = all(service["address"] in virtual for service in expected["services"])
     return links, {
         "engine": engine,
@@ -109,6 +114,22 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "dns_servers": from_dns,
         "findings": findings,
     }
+
+
+def check_boot(engine: str) -> list[Finding]:
+    """Return a finding if systemd runs the engine now, and would not start it after a reboot."""
+    name = ENGINES[engine]
+    is_masked = os.path.realpath(f"{UNIT_DIRECTORY}/{name}") == os.devnull
+    if os.path.exists(f"{UNIT_DIRECTORY}/multi-user.target.wants/{name}") and not is_masked:
+        return []  # the usual case needs no call of systemctl
+    try:
+        unit = read_units(run_program)[engine]
+    except ServiceError:
+        return []
+    if not unit.runs or unit.enabled not in ("disabled", "masked", "enabled-runtime"):
+        return []
+    remedy = f"systemctl unmask {name}; systemctl enable {name}" if is_masked else f"systemctl enable {name}"
+    return [make_finding("not-enabled", "", f"{name} is {unit.enabled}, so it will not start at boot", remedy)]
 
 
 def _await_election(

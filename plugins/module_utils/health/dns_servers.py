@@ -47,6 +47,20 @@ def _convert_servers(pool: DnsPool, reported: ReportedService) -> list[Server]:
     return servers
 
 
+def summarize_pools(expected: Requirements) -> set[tuple[object, ...]]:
+    """Return all that decides which hosts can get clients through DNS, and which settings they need for that."""
+    vips = frozenset(item["address"] for router in expected["routers"] for item in router["addresses"])
+    pools: set[tuple[object, ...]] = set()
+    for service in expected["services"]:
+        if pool := service.get("dns_pool"):
+            server = pool["server"]
+            forwarding = (server["method"], server["port"], server["tunnel_type"], server["tunnel_port"])
+            may_need_any_vip = service["fwmark"] or (server["method"] == "NAT" and not service["snat"])
+            needed = vips if may_need_any_vip else None
+            pools.update((service["name"], pool["name"], network, forwarding, needed) for network in pool["networks"])
+    return pools
+
+
 def guess_servers(expected: Requirements, addresses: Iterable[str]) -> dict[str, list[Server]]:
     """Return by service the servers that a host with these addresses would be if DNS listed it."""
     servers: dict[str, list[Server]] = {}

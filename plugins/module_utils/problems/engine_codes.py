@@ -17,6 +17,13 @@ CODES = (
         patience=0.5,
     ),
     Code(
+        "not-enabled",
+        WARNING,
+        Source.PLAY,
+        "A director's engine runs, but will not start at boot.",
+        "enable its unit, or run lvs.cluster.site",
+    ),
+    Code(
         "engine-stuck",
         ERROR,
         Source.HOST | Source.GUARD,

@@ -43,6 +43,7 @@ from ..drain import records_io
 from ..engine import commands, layout, service_options
 from ..engine import install_io as package
 from ..host import dr_routes_io, firewall
+from ..host.linux_io import has_systemd
 from ..paths import CONFIG_FILE
 from ..text import from_octets, octets
 
@@ -242,7 +243,7 @@ def settle(task: Task) -> Values:
     """End a pending change, announce the addresses, and return where the director stands."""
     was_pending, reasons = state_io.is_pending(), end_pending(task)
     path = task.options["path"]
-    standing = present_io.read_standing(DirectorState(install_io.run_tool, path), path)
+    standing = present_io.read_standing(DirectorState(install_io.run_tool, path, systemd=has_systemd()), path)
     if not task.check_mode:
         addresses_io.announce_own(standing.holds)
     return {"changed": was_pending, "standing": standing.dump(), "rejection": "; ".join(reasons)}

@@ -160,6 +160,8 @@ def examine(task: Task) -> tuple[Values, DirectorState | None]:
         "real_server_of": owners(record),
     }
     standing = read_standing(present, own)
+    if standing is None and present is not None and (damage := history_io.describe_damage()):
+        task.warn(damage)
     is_managed = present is not None and present.units and task.options["state"] == "present"
     version = task.options["version"] if is_managed and task.options["engine"] == "agent" else ""
     # The files of an agent that does not run may be damaged.
@@ -174,5 +176,6 @@ def examine(task: Task) -> tuple[Values, DirectorState | None]:
         "lacks_version": lacks_version,
         "key_fingerprint": fingerprint,
         "revision": task.options["revision"],
+        "is_guarded": task.options["service_manager"] == "systemd",
         "leaves": task.options["state"] == "absent",
     }, present

@@ -58,6 +58,16 @@ def find_target(cluster: Cluster) -> Settings | None:
 
 def list_doubtful(change: Change, cluster: Cluster) -> list[str]:
     """Return the servers that get new traffic from the turns, and that are not known to be prepared for it."""
+    return [host for host in _list_unconfirmed(change, cluster) if host not in cluster.pooled]
+
+
+def select_stored(change: Change, cluster: Cluster) -> Settings:
+    """Return the settings to store with the new revision. Later plays trust that the servers have them."""
+    unconfirmed = _list_unconfirmed(change, cluster) if cluster.pooled else []
+    return {host: memberships for host, memberships in cluster.settings.items() if host not in unconfirmed}
+
+
+def _list_unconfirmed(change: Change, cluster: Cluster) -> list[str]:
     turns = progress.plan_turns(cluster)
     if cluster.force or not change.changes_directors or all(cluster.directors[host].leaves for host in turns):
         return []
@@ -113,6 +123,8 @@ def find_final(cluster: Cluster) -> Settings | Obstacle:
     if obstacle:
         return obstacle
     if cluster.is_rollback or cluster.list_rejections():
+        if not all(director.is_guarded for director in cluster.directors.values()):
+            return Obstacle("a director has no service manager, so the play does not know what it runs")
         used = [_find_used(director.latest) for director in cluster.directors.values() if director.latest]
         if None in used:
             return Obstacle("a director runs a file that no play has confirmed")

@@ -87,6 +87,7 @@ class Director:
     needs_change, revision, target: whether it differs from the cluster configuration, and that one's id and routers.
     is_master: its priority makes it master when all directors run.
     leaves: it has director_state=absent.
+    is_guarded: it has a service manager, without which no change is watched or reverted.
     is_idle: it has no engine, no VIP and no IPVS service, not even another tool's.
     lacks_version: it needs the agent's files.
     wants_agent: the cluster configuration gives it the agent.
@@ -105,6 +106,7 @@ class Director:
     leaves: bool = False
     is_behind_routers: bool = False
     has_new_file: bool = False
+    is_guarded: bool = True
     is_idle: bool = False
     lacks_version: bool = False
     wants_agent: bool = False
@@ -199,6 +201,7 @@ class Cluster:
     settings: what the cluster configuration needs of the real servers. A rollback has none.
     refusal: why the check or the preflight has refused the cluster.
     is_excluded: the operator has named other clusters.
+    pooled: the servers that only DNS can name, if the change leaves the DNS pools as they are.
     silent: the VIPs for which no host responded in the preflight.
     """
 
@@ -209,6 +212,7 @@ class Cluster:
     refusal: str = ""
     is_excluded: bool = False
     silent: tuple[str, ...] = ()
+    pooled: tuple[str, ...] = ()
 
     @property
     def is_selected(self) -> bool:

@@ -114,6 +114,8 @@ def _describe_director(director: Director) -> str:
     now, before = director.latest, director.initial
     if before is None:
         return "not reached, and not changed"
+    if not director.is_guarded and Stage.TURN in director.outcomes:
+        return "keeps the files and settings that the play has written; without a service manager nothing reverts them"
     if now is None:
         return "lost; it reverts an unconfirmed change by itself"
     if director.outcomes.get(Stage.REVERT, Outcome()).standing:

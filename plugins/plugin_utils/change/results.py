@@ -35,6 +35,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.peer_link import choose_fingerprint
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.real_server_plan import normalise
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -184,6 +185,17 @@ class Run:
             refusal=self._find_refusal(name),
             is_excluded=self._is_excluded(hosts[0]),
             silent=tuple(self._preflight.get("silent", {}).get(name, ())),
+            pooled=self._list_pooled(name, hosts),
+        )
+
+    def _list_pooled(self, name: str, directors: Sequence[str]) -> tuple[str, ...]:
+        if not any(self._read(host, "director_inspection").get("keeps_pools") for host in directors):
+            return ()
+        named: set[str] = set()
+        for expected in self._check["expected"][name]["directors"].values():
+            named.update(server["address"] for service in expected["services"] for server in service["servers"])
+        return tuple(
+            host for host in self._servers if named.isdisjoint(map(normalise, self._inventory.addresses(host)))
         )
 
     def _read_director(self, host: str, outcomes: Mapping[Stage, Outcome], regression: str, key: str) -> Director:
@@ -207,6 +219,7 @@ class Run:
             leaves=bool(inspection.get("leaves")),
             is_behind_routers=checked.get("needs", {}).get("announce") is not None,
             has_new_file="file" in inspection.get("differs", ()),
+            is_guarded=bool(inspection.get("is_guarded", True)),
             is_idle=bool(report) and not (report["engine"] or report["holds"] or report["table"] or standing.engine),
             lacks_version=bool(inspection.get("lacks_version")),
             wants_agent=bool(inspection.get("version")),

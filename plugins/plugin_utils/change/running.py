@@ -28,7 +28,7 @@ def describe_running(
     results: those of director_info, in a loop over directors.
     configured: the descriptions from the inventory, as far as they are known.
     """
-    files = {result["item"]: result["expected"] for result in results if _runs_confirmed(result)}
+    files = {result["item"]: result["expected"] for result in results if runs_confirmed(result)}
     clusters: dict[str, Description] = {}
     for name, hosts in inventory.clusters().items():
         described: Result = configured.get(name, {})
@@ -43,7 +43,8 @@ def describe_running(
     return clusters
 
 
-def _runs_confirmed(result: Result) -> bool:
+def runs_confirmed(result: Result) -> bool:
+    """Return whether the file in a result of director_info is that of the last confirmed revision."""
     if not result.get("expected"):
         return False
     standing = Standing.load(result["standing"])

@@ -187,7 +187,7 @@ def _plan_turns(change: Change) -> Requests:
             requests[host] = CommitRequest(
                 director.revision,
                 step.hold,
-                real_servers=cluster.settings,
+                real_servers=real_servers.select_stored(change, cluster),
                 has_version=bool(unpacked and not unpacked.error),
                 lacks_key=director.lacks_key,
                 leaves=director.leaves,

@@ -12,6 +12,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
     Router,
     Standing,
     compare_routers,
+    digest_value,
+    dump_routers,
+    load_routers,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.keepalived_io import parse_dump
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import (
@@ -157,3 +160,22 @@ def test_the_dump_of_keepalived(start, status, states, scripts):
     text += f" VRRP Script = check\n   Init state = {start}\n   Status = {status}\n   State = idle\n"
     state = parse_dump(text)
     assert (state.instances, state.scripts) == (states, scripts)
+
+
+WITH_PASSWORD = TEXT.replace(OWN, "authentication {\nauth_type PASS\nauth_pass x\n}")
+
+
+def test_one_password_has_another_digest_in_another_cluster():
+    ours = adverts.list_routers(read(WITH_PASSWORD))
+    theirs = adverts.list_routers(read(WITH_PASSWORD.replace("id 51", "id 52")))
+    assert ours[0].values["authentication"] != theirs[0].values["authentication"]
+    assert compare_routers(ours, theirs) == {"V": ("virtual_router_id",)}
+
+
+def test_a_stored_digest_without_salt_is_no_change_of_the_password():
+    document = read(WITH_PASSWORD)
+    routers = adverts.list_routers(document)
+    rows = dump_routers(routers)
+    assert load_routers(rows) == routers
+    rows[0]["values"]["authentication"] = digest_value(document.vrrp_instances[0].authentication)
+    assert load_routers(rows) == routers

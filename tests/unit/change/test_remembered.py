@@ -82,3 +82,21 @@ def test_a_stopped_engine_makes_a_rollback_go_no_less_far_unless_its_file_was_ed
         "d2": Standing("none", history=history, stopped=stopped),
     }
     assert choose_rollback(standings) == revision
+
+
+@pytest.mark.parametrize("content", [b"", b"\0\xff", b"{}", b"[1]", b"null", b'[{"files": 1}]'])
+def test_damaged_files_are_named_and_the_intact_revision_is_kept(store, content):
+    history_io.write_history((make("b"), make("a")))
+    for name in ("revisions.json", "current.json"):
+        (store / name).write_bytes(content)
+    assert [one.data for one in present_io.read_history(PATH)] == [make("a").data]
+    assert history_io.describe_damage().startswith(f"{store}: revisions.json, current.*: damaged")
+
+
+def test_an_emptied_copy_loses_no_revision(store):
+    assert not history_io.describe_damage()
+    history = (make("c"), make("b"), make("a"))
+    history_io.write_history(history)
+    (store / "current.conf").write_bytes(b"")
+    assert present_io.read_history(PATH) == history
+    assert not history_io.describe_damage()

@@ -294,7 +294,22 @@ def test_the_report_says_where_each_host_stands(inspected, outcomes, line, serve
     ]
 
 
+def test_a_director_without_a_service_manager_is_not_said_to_revert():
+    play = Play(BARE)
+    play.set("d2", is_guarded=False)
+    play.record("d2", Stage.TURN, error="no such sysctl")
+    assert "d2: keeps the files and settings that the play has written" in play.failure
+    assert not play.list_removals(), "its engine may run, and use the real servers"
+
+
 DEAD = Server(is_examined=False, is_dead=True)
+
+
+def test_a_dead_server_of_an_unchanged_dns_pool_stops_no_change_and_is_not_stored_as_prepared():
+    play = Play(pooled=("r2",))
+    play.hosts["r2"] = DEAD
+    assert not play.failure
+    assert play.ask(Stage.TURN)["d2"].real_servers == {"r1": [TUN]}
 
 
 @pytest.mark.parametrize(
