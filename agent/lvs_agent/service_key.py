@@ -1,9 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The identity of a virtual service, which the agent shares with the collection's modules."""
+"""The identities of a virtual service and of a real server, which the agent shares with the collection's modules."""
 
 from __future__ import annotations
 
-from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey, ServiceKey
 
-__all__ = ["ServiceKey"]
+__all__ = ["ServerKey", "ServiceKey"]

@@ -1,17 +1,20 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The identity of a virtual service, for the agent, the modules and the controller; pure."""
+"""The identities of a virtual service and of a real server, for the agent, the modules and the controller; pure."""
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from socket import AF_INET, AF_INET6, IPPROTO_TCP, IPPROTO_UDP, inet_ntop, inet_pton
+from typing import NamedTuple
 
 from .network import format_endpoint, parse_server
 
 PROTOCOLS = {"TCP": IPPROTO_TCP, "UDP": IPPROTO_UDP, "SCTP": 132}
 _PROTOCOL_NAMES = {number: name for name, number in PROTOCOLS.items()}
+_SERVER_NAME = re.compile(r"\[(.*)\]:(\w+):(\d+)")
 
 
 @dataclass(frozen=True)
@@ -75,6 +78,33 @@ class ServiceKey:
         if not self.fwmark:
             return f"{self.kind} {format_endpoint(self.address, self.port)}"
         return f"FWM {self.fwmark} IPv6" if self.family == AF_INET6 else f"FWM {self.fwmark}"
+
+
+class ServerKey(NamedTuple):
+    """A real or sorry server within its service. Its text is its name in the log, the status and stored state."""
+
+    address: str
+    protocol: str
+    """tcp, udp, sctp, or none for a service without one."""
+    port: int
+    """0 if the server gets the port that the client has used."""
+
+    @classmethod
+    def parse(cls, name: str) -> ServerKey:
+        """Read a name that an agent has written. Raises ValueError. For an operator's input use `parse_server`."""
+        match = _SERVER_NAME.fullmatch(name)
+        if match is None:
+            raise ValueError(f"{name!r} is not a server such as '[192.0.2.1]:tcp:80'")
+        return cls(match[1], match[2], int(match[3]))
+
+    @property
+    def endpoint(self) -> str:
+        """192.0.2.1:80 or [2001:db8::1]:80."""
+        return format_endpoint(self.address, self.port)
+
+    def __str__(self) -> str:
+        """Format the name as keepalived logs it: `[192.0.2.1]:tcp:80`."""
+        return f"[{self.address}]:{self.protocol}:{self.port}"
 
 
 def format_destination(service: ServiceKey, server: str) -> str:

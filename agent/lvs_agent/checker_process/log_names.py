@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..control.events import Event
 from ..network import parse_server
+from ..service_key import ServerKey
 
 if TYPE_CHECKING:
     from ..plan.checks import Service
@@ -57,6 +58,6 @@ class NameFilter(logging.Filter):
         names = set()
         for service in self._list_services().values():
             for key, block in service.real_servers.items():
-                if key.startswith(f"[{address}]") and port in (None, service.destinations[key].port):
+                if ServerKey.parse(key).address == address and port in (None, service.destinations[key].port):
                     names.add(block.snmp_name or "")
         return names.pop() if len(names) == 1 else ""

@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..ipvs.stats import Counters
-from ..plan.checks import destination_in
+from ..plan.checks import SORRY_SERVER, destination_in
 from ..plan.dns_pools import find_server, plan_idle_destination
 from .status_parts import read_services
 
@@ -52,7 +52,7 @@ def of_service(table: TableCounters, service: Service) -> Counters:
 def of_server(table: TableCounters, service: Service, server: str) -> tuple[Counters, int, int, int]:
     """The counters of a real server, and its active, inactive and persistent connections."""
     if server not in service.destinations:
-        from_dns = find_server(service, server)
+        from_dns = None if server == SORRY_SERVER else find_server(service, server)
         if from_dns is None:
             return Counters(), 0, 0, 0
         service = replace(service, destinations={server: plan_idle_destination(service.block, from_dns)})

@@ -26,6 +26,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..ipvs import table as ipvs
 from ..pool import state as pool_state
 from ..pool import weights
+from ..service_key import ServerKey
 from . import services as plan_paths
 from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
 from .group_marks import plan_mark_services
@@ -37,6 +38,9 @@ if TYPE_CHECKING:
 
     from ..checks.runner_io import Check
     from ..checks.scheduler import Schedule
+
+SORRY_SERVER = "sorry_server"
+"""The sorry server's key in `Service.destinations`. Its name will not do, because a real server may have the same."""
 
 
 @dataclass(frozen=True)
@@ -261,7 +265,7 @@ def is_sorry_active(service: Service, current: ipvs.Table) -> bool:
     key = next((place.key for place in service.services if place.key in current), None)
     if key is None or service.pool.sorry is None:
         return False
-    expected = destination_in(service, key, f"sorry {service.pool.sorry}").key
+    expected = destination_in(service, key, SORRY_SERVER).key
     return any(destination.key == expected and destination.weight > 0 for destination in current[key].destinations)
 
 
@@ -274,7 +278,7 @@ def destination_in(service: Service, key: ipvs.ServiceKey, server: str) -> ipvs.
 
 
 def _destination(service: Service, key: ipvs.ServiceKey, entry: pool_state.PoolEntry) -> ipvs.Destination:
-    name = f"sorry {entry.server}" if entry.sorry else str(entry.server)
+    name = SORRY_SERVER if entry.sorry else str(entry.server)
     destination = destination_in(service, key, name)
     if entry.max_connections:
         upper = min(entry.max_connections, destination.upper or entry.max_connections)
@@ -371,7 +375,7 @@ def _sorry(block: model.VirtualServer, destinations: dict[str, ipvs.Destination]
     port = effective.sorry_server_port(block)
     key = server_name(block, block.sorry_server.address, port)
     method = forwarding(effective.sorry_forwarding(block))
-    destinations[f"sorry {key}"] = ipvs.Destination(
+    destinations[SORRY_SERVER] = ipvs.Destination(
         block.sorry_server.address, port, weight=1, hash_weight=int(hashes_idle_servers(block)), **method
     )
     return key
@@ -388,8 +392,8 @@ def service_name(block: model.VirtualServer, number: int = 0) -> str:
 
 def server_name(block: model.VirtualServer, address: str, port: int) -> str:
     """A server's name as keepalived logs it: [192.0.2.1]:tcp:80."""
-    canonical = ip_address(address) if ":" in address else address  # IPv4 is already in canonical form
-    return f"[{canonical}]:{(effective.protocol(block) or 'none').lower()}:{port}"
+    canonical = str(ip_address(address)) if ":" in address else address  # IPv4 is already in canonical form
+    return str(ServerKey(canonical, (effective.protocol(block) or "none").lower(), port))
 
 
 def failed_checks(service: Service, is_up: Mapping[str, bool]) -> dict[Hashable, frozenset[Hashable]]:

@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..dns_pool.members import MAX_WEIGHT, Member, Members, sort_members
 from ..dns_pool.records import Listing, Query, Source
 from ..ipvs.table import Destination
+from ..service_key import ServerKey
 from .checks import server_name, service_name, service_numbers
 from .real_servers import JoiningServer, SharedSettings
 from .services import kernel_services
@@ -165,5 +166,5 @@ def find_server(service: Service, name: str) -> model.RealServer | None:
     server = service.real_servers.get(name)
     if server is not None or service.block.dns_pool is None:
         return server
-    address, _protocol, port = name.rsplit(":", 2)
-    return make_server(service.block.dns_pool, Listing(address.strip("[]"), int(port)))
+    key = ServerKey.parse(name)
+    return make_server(service.block.dns_pool, Listing(key.address, key.port))

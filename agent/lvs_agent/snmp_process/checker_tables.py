@@ -14,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..ipvs.table import F_SCHED1, F_SCHED2, F_SCHED3
 from ..monitoring.keepalived_text import last_address, script_command, script_path, weight
 from ..monitoring.traffic import of_server, of_service
+from ..plan.checks import SORRY_SERVER
 from ..plan.dns_pools import find_server
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Reading, Rows, nested, numbered, scalar
@@ -78,7 +79,7 @@ class Real(NamedTuple):
     @property
     def counted(self) -> tuple[Counters, int, int, int]:
         """What the kernel counts."""
-        name = self.status["name"] if self.block is not None else f"sorry {self.status['name']}"
+        name = self.status["name"] if self.block is not None else SORRY_SERVER
         return of_server(self.virtual.snapshot.counted, self.virtual.service, name)
 
 

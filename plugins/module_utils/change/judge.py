@@ -13,12 +13,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from ..network import format_endpoint
 from ..problems.catalogue import look_up
 from ..problems.declaration import FOREVER, Source
 from ..problems.finding import Finding, drop_covered, make_finding
 from ..segment.frames import SHARED_MAC
-from ..service_key import ServiceKey
+from ..service_key import ServerKey, ServiceKey
 from . import acceptance
 
 NOBODY: frozenset[str] = frozenset()
@@ -359,13 +358,8 @@ def list_waiting(services: Iterable[Mapping[str, Any]]) -> dict[str, frozenset[s
     for service in services:
         if "backup_pool" in service:
             idle = (one for one in service["servers"] if one.get("backup", False) != service["backup_pool"]["in"])
-            waiting[service["name"]] = frozenset(_name_server(server["name"]) for server in idle if server["alive"])
+            waiting[service["name"]] = frozenset(ServerKey.parse(one["name"]).endpoint for one in idle if one["alive"])
     return waiting
-
-
-def _name_server(name: str) -> str:
-    address, _protocol, port = name.rsplit(":", 2)
-    return format_endpoint(address.strip("[]"), port)
 
 
 def _format_servers(servers: frozenset[str]) -> str:

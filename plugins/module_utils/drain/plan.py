@@ -10,7 +10,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, NamedTuple, Optional
 
 from ..network import format_endpoint
-from ..service_key import ServiceKey, format_destination
+from ..service_key import ServerKey, ServiceKey, format_destination
 
 if TYPE_CHECKING:
     from ..host.ipvs_table import Row
@@ -73,8 +73,7 @@ def unknown(places: Sequence[Place], target: Target) -> str:
 def places_of_agent(status: Mapping[str, Any]) -> list[Place]:
     """All real servers of a running agent, from its status, where they have names such as `[192.0.2.11]:tcp:80`."""
     services = (status.get("checker") or {}).get("services", ())
-    names = (server["name"].rsplit(":", 2) for service in services for server in service["servers"])
-    return [(None, format_server(address.strip("[]"), int(port))) for address, _protocol, port in names]
+    return [(None, ServerKey.parse(server["name"]).endpoint) for service in services for server in service["servers"]]
 
 
 def matching_rows(rows: Iterable[Row], target: Target) -> list[Row]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from ..service_key import ServerKey
 from .server_checks import is_within
 
 if TYPE_CHECKING:
@@ -35,14 +36,14 @@ def _convert_servers(pool: DnsPool, reported: ReportedService) -> list[Server]:
     servers = []
     for row in reported["servers"]:
         if row["name"] in names:
-            address, _protocol, port = row["name"].rsplit(":", 2)
+            key = ServerKey.parse(row["name"])
             server = pool["server"].copy()
-            server["address"], server["backup"] = address.strip("[]"), row.get("backup", False)
+            server["address"], server["backup"] = key.address, row.get("backup", False)
             server["label"] = row.get("label", "")
-            if server["method"] == "NAT" and int(port):
-                server["port"] = int(port)
+            if server["method"] == "NAT" and key.port:
+                server["port"] = key.port
                 if pool["checks_own_port"]:
-                    server["check_port"] = int(port)
+                    server["check_port"] = key.port
             servers.append(server)
     return servers
 

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any
 from ..problems.catalogue import look_up
 from ..problems.declaration import Source
 from ..problems.finding import drop_covered, lower_to_warning, make_finding, parse_status_row
-from ..service_key import ServiceKey
+from ..service_key import ServerKey, ServiceKey
 from ..text import printable
-from .records import WARNING, Finding, format_endpoint, name_service
+from .records import WARNING, Finding, name_service
 
 if TYPE_CHECKING:
     from ..engine import keepalived_io
@@ -160,14 +160,12 @@ def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
     checker, reasons = status.get("checker") or {}, {}
     drained = {row["server"] for row in checker.get("drains") or ()}
     for server in (server for service in checker.get("services", ()) for server in service["servers"]):
-        bracketed, _protocol, port = server["name"].rsplit(":", 2)
-        address = bracketed.strip("[]")
-        endpoint = format_endpoint(address, int(port))
+        key = ServerKey.parse(server["name"])
         failed = [f"{one['check']}: {one.get('text', 'not run yet')}" for one in server["checks"] if not one["up"]]
         if failed:
-            reasons[endpoint] = printable(failed[0])
-        elif drained & {address, endpoint}:
-            reasons.setdefault(endpoint, "drained")
+            reasons[key.endpoint] = printable(failed[0])
+        elif drained & {key.address, key.endpoint}:
+            reasons.setdefault(key.endpoint, "drained")
     return reasons
 
 

@@ -60,7 +60,7 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
         place.key: frozenset(
             format_endpoint(*bridge.checks.destination_in(service, place.key, name).key)
             for name, destination in service.destinations.items()
-            if destination.weight and not name.startswith("sorry ")
+            if destination.weight and name in service.real_servers
         )
         for service in services
         for place in service.services
@@ -69,7 +69,7 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
         place.key: frozenset(
             format_endpoint(*bridge.checks.destination_in(service, place.key, name).key)
             for name in service.destinations
-            if name.startswith("sorry ")
+            if name == bridge.checks.SORRY_SERVER
         )
         for service in services
         if service.block.dns_pool

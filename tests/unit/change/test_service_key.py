@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, judge
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
-from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey, ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 
 V4, V6 = "10.0.0.1", "fd00::1"
@@ -110,3 +110,18 @@ def test_the_guard_names_the_value_that_accepts_a_loss(servers, failing, accepte
         assert judge.suggest_remedies(before, after, expect(accepted))[0].endswith(acceptance.format_remedy(needed))
     assert judge.complaints(before, after, after, expect(needed or accepted)) == ()
     assert judge.complaints(judge.View(), after, after, expect(())) == (), "a service that was down cannot get worse"
+
+
+@pytest.mark.parametrize(
+    ("name", "endpoint"), [("[10.0.0.1]:tcp:80", "10.0.0.1:80"), ("[fd00::1]:none:0", "[fd00::1]:0")]
+)
+def test_the_name_of_a_server_survives_json(name, endpoint):
+    key = ServerKey.parse(name)
+    assert str(key) == name
+    assert key.endpoint == endpoint
+
+
+@pytest.mark.parametrize("name", ["", "10.0.0.1:80", "[fd00::1]:80", "sorry [10.0.0.1]:tcp:80"])
+def test_other_text_is_no_server(name):
+    with pytest.raises(ValueError, match="is not a server"):
+        ServerKey.parse(name)
