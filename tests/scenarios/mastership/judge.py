@@ -1,0 +1,107 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares a run with the peer link to the same run with plain VRRP. docs/guarantees.md has the promises.
+
+Each rule yields its violations, whose first word names the rule.
+"""
+
+from . import faults
+from .runs import WARM_UP, Run
+
+FAILOVER_WAIT = 5.0
+"""Seconds by which the link may delay a failover."""
+SETTLING_TIME = 20.0
+"""Seconds after a fault in which checks, lookups and the comparison with the kernel notice it, and the VIP moves."""
+FUTILE_MOVES = 6
+"""The most moves that a fault which follows the VIP may add."""
+
+
+def find_violation(schedule):
+    """Return the first violation, or ''."""
+    linked = Run(schedule).record()
+    return compare(linked, Run(schedule, linked).record())
+
+
+def compare(linked, plain):
+    for rule in (_check_moves, _check_services, _check_failovers, _check_holders, _check_status, _check_repair):
+        for violation in rule(linked, plain):
+            return violation
+    return ""
+
+
+def _check_services(linked, plain):
+    """A service that only some files have is not compared, nor one whose drain the link spreads."""
+    for service in linked.site.list_services():
+        since = WARM_UP
+        for ours, theirs in zip(linked.samples, plain.samples):
+            if service.name not in theirs.served - ours.served - ours.drained:
+                since = ours.time
+            elif ours.time - max(since, *(at for at in linked.events if at <= ours.time)) > SETTLING_TIME:
+                yield f"unserved: from {since:.1f} to {ours.time:.1f}, only plain VRRP serves {service.name}"
+
+
+def _check_failovers(linked, plain):
+    for address in linked.site.list_addresses():
+        for move in plain.list_moves(address):
+            if not _is_failover(plain, address, move):
+                continue
+            ours, theirs = (_list_receivers(run, address, move.time) for run in (linked, plain))
+            if theirs == {move.destination} and ours <= {move.source, None}:
+                yield f"late: only plain VRRP moves {address} from {move.source} at {move.time:.1f}"
+
+
+def _list_receivers(run, address, since):
+    return {sample.receivers[address] for sample in run.samples if since <= sample.time <= since + FAILOVER_WAIT}
+
+
+def _is_failover(run, address, move):
+    """Whether the master fell silent or lowered its priority. Otherwise it is a failback, which the link may delay."""
+    vrid = int(address.rpartition(".")[2])
+    adverts = [each for each in run.cluster.adverts if (each.director.name, each.vrid) == (move.source, vrid)]
+    recent = [each.priority for each in adverts if move.time - 1.4 < each.time <= move.time]
+    return not recent or recent[-1] < run.site.find_priority(int(move.source[1:]), address)
+
+
+def _check_moves(linked, plain):
+    drawn = linked.schedule.faults
+    allowed = 2 * (len(linked.events) - 1) + FUTILE_MOVES * any(fault.kind == "follow_vip" for fault in drawn)
+    equal_until = WARM_UP + min((fault.at for fault in drawn if fault.kind not in faults.HARMLESS), default=1e9)
+    for address in linked.site.list_addresses():
+        ours, theirs = linked.list_moves(address), plain.list_moves(address)
+        if len(ours) > len(theirs) + allowed:
+            yield f"restless: {address} moves {len(ours)} times, with plain VRRP {len(theirs)} times"
+        if ours and ours[0].time < equal_until and "quorum_of" not in linked.site.features and not theirs:
+            yield f"needless: {address} moves at {ours[0].time:.1f}, although no director is better than another"
+
+
+def _check_holders(linked, plain):
+    for address, holders in linked.holders.items():
+        if len(holders) > max(1, len(plain.holders[address])):
+            yield f"split: {holders} hold {address}"
+
+
+def _check_status(linked, _plain):
+    for one, other in linked.unlinked:
+        if "director-silent" not in linked.problems[one]:
+            yield f"green: {one} does not report that it has no link to {other}"
+    if linked.loses_connections:
+        yield "green: no director has a problem, and a failback loses connections"
+    if linked.problems and not any(linked.problems.values()):
+        for name in _list_unserved(linked):
+            yield f"green: no director has a problem, and {name} is not served"
+
+
+def _check_repair(linked, _plain):
+    """A link that did nothing would pass the other rules."""
+    drawn = linked.schedule.faults
+    lasting = {
+        (each.kind, each.director) for each in drawn if each.duration is None and each.kind not in faults.MOMENTARY
+    }
+    if len(lasting) == 1 and min(lasting)[0] == "lose_path" and linked.site.layout not in ("nat", "nat_one_gateway"):
+        for name in _list_unserved(linked):
+            yield f"unrepaired: only one director has lost its path, and {name} is not served"
+
+
+def _list_unserved(run):
+    last = run.samples[-1]
+    return [service.name for service in run.site.list_services() if service.name not in last.served | last.drained]

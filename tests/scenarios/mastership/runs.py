@@ -1,0 +1,151 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs a schedule with the peer link or without, and records what clients and the operator see."""
+
+import itertools
+from typing import NamedTuple
+
+from ..directors.cluster import Cluster
+from ..directors.files import VIP
+from . import faults
+from .sites import LAYOUTS, POOL_NAME
+
+WARM_UP = 20.0
+STEP = 0.25
+"""Seconds between two samples."""
+QUIET_TIME = 30.0
+"""A run ends so many seconds after the last fault and the last move."""
+MAX_SETTLING_TIME = 240.0
+
+
+class Sample(NamedTuple):
+    time: float
+    receivers: dict
+    """By virtual address: the name of the director that gets its packets, or None."""
+    served: frozenset
+    drained: frozenset
+
+
+class Move(NamedTuple):
+    time: float
+    source: str
+    destination: str
+
+
+class Run:
+    """The run without the link gets the other as `linked`: it lasts as long, and has only the requests that succeeded."""
+
+    def __init__(self, schedule, linked=None):
+        self.schedule, self.site, self._linked = schedule, schedule.site, linked
+        texts = [self.site.write(n + 1, linked=linked is None) for n in range(self.site.directors)]
+        self.cluster = Cluster(*texts, seed=schedule.seed, started=False, quiet=True)
+        self.samples, self.drained = [], set()
+        self.events = [WARM_UP]
+        """When faults begin and end."""
+        self.responses = []
+        """To each standby and takeover."""
+        self.problems, self.holders, self.unlinked = {}, {}, []
+        """At the end: the codes by director, the reachable holders by address, and running pairs without any link."""
+        self.loses_connections = False
+        """Whether a failback after the end did, although a link in one direction was not reported."""
+        self._edits = {director: set() for director in self.cluster.directors}
+
+    def record(self):
+        with self.cluster as cluster:
+            self._prepare()
+            cluster.run(WARM_UP)
+            while not self._has_ended():
+                self._take_sample()
+                cluster.run(STEP)
+            self._examine_end()
+        return self
+
+    def list_moves(self, address):
+        moves, last = [], None
+        for sample in self.samples:
+            receiver = sample.receivers[address] or last
+            if last not in (None, receiver):
+                moves.append(Move(sample.time, last, receiver))
+            last = receiver
+        return moves
+
+    # for the faults
+
+    def find_service(self, target):
+        return self.site.list_services()[target % self.site.services]
+
+    def edit(self, director, edit):
+        self._edits[director].add(edit)
+        number = self.cluster.directors.index(director) + 1
+        director.text = self.site.write(number, linked=self._linked is None, edits=self._edits[director])
+
+    def start(self, director, tries=20):
+        """Start the agent as soon as it has stopped."""
+        if director.find_process("parent") is None and not director.is_paused:
+            director.start()
+        elif tries:
+            self.cluster.clock.call_later(0.5, self.start, director, tries - 1)
+
+    def request_move(self, director, command):
+        is_wanted = self._linked is None or any(each["ok"] for each in self._linked.responses[len(self.responses)])
+        self.responses.append(director.send_request(command, seconds=3600) if is_wanted else [])
+
+    def _prepare(self):
+        cluster = self.cluster
+        for index, director in enumerate(cluster.directors):  # so that their checks and lookups are out of step
+            cluster.clock.call_later(index * director.random.uniform(0, 3), director.start)
+        cluster.dns[POOL_NAME] = [self.find_service(-1).server]
+        for service in self.site.list_services(extra=1):
+            if gateway := LAYOUTS[self.site.layout].gateways[service.vip]:
+                cluster.gateways.update({service.server: gateway, service.spare: gateway})
+        for fault in self.schedule.faults:
+            steps = faults.KINDS[fault.kind](self, cluster.directors[fault.director - 1], fault.target)
+            self._plan_step(fault.at, steps, f"BEGINS {fault}")
+            if fault.duration is not None:
+                self._plan_step(fault.at + fault.duration, steps, f"ENDS {fault}")
+
+    def _plan_step(self, at, steps, text):
+        self.events.append(WARM_UP + at)
+        self.cluster.clock.call_later(WARM_UP + at, self.cluster.note, text)
+        self.cluster.clock.call_later(WARM_UP + at, next, steps, None)
+
+    def _has_ended(self):
+        if self._linked is not None:
+            return len(self.samples) == len(self._linked.samples)
+        last_fault, arrivals = max(self.events), self.cluster.arrivals
+        last_move = arrivals[-1].time if arrivals else 0.0
+        return self.cluster.now > min(max(last_fault, last_move) + QUIET_TIME, last_fault + MAX_SETTLING_TIME)
+
+    def _take_sample(self):
+        cluster = self.cluster
+        receivers = {each: getattr(cluster.find_receiver(each), "name", None) for each in self.site.list_addresses()}
+        sample = Sample(cluster.now, receivers, frozenset(cluster.list_served()), frozenset(self.drained))
+        if not self.samples or sample[1:] != self.samples[-1][1:]:
+            cluster.note(f"CLIENTS reach {receivers} and get {sorted(sample.served)}")
+        self.samples.append(sample)
+
+    def _examine_end(self):
+        cluster, interface = self.cluster, self.site.link_interface
+        running = [each for each in cluster.directors if each.is_running and not each.is_paused]
+        for address in self.site.list_addresses():
+            self.holders[address] = [each.name for each in running if each.holds(address) and not each.isolated]
+        for one, other in itertools.permutations(running, 2):
+            if not cluster.can_connect(one, other, interface) and not cluster.can_connect(other, one, interface):
+                self.unlinked.append((one.name, other.name))
+        self.problems = {director.name: director.list_problems() for director in running}
+        cluster.note(f"PROBLEMS {self.problems}")
+        is_promised = self._linked is None and "no_sync" not in self.site.features and not any(self.problems.values())
+        if is_promised and cluster.blocked_calls and cluster.find_receiver():
+            self._try_failback(cluster.find_receiver())
+
+    def _try_failback(self, master):
+        cluster = self.cluster
+        cluster.note(f"TRIAL of a failback to {master}")
+        master.cut_power()
+        cluster.run(6)
+        connections = cluster.open_connections(3) if cluster.find_receiver() else set()
+        cluster.run(2)
+        master.start()
+        deadline = cluster.now + 80
+        cluster.run_until(lambda: master.holds(VIP) or cluster.now > deadline, step=STEP)
+        self.loses_connections = master.holds(VIP) and not connections <= master.kernel.connections
