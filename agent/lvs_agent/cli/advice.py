@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Notes that only `lvs-agent check` gives. They change no exit status, and neither plays nor the log show them."""
+"""Notes that `lvs-agent check` adds to the findings. They change no exit status, and the log does not show them."""
 
 from __future__ import annotations
 
@@ -10,13 +10,28 @@ from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import NOTE, Finding, files_io, model, placing
 
+from ..config.comparison import note_obstacles
+
 if TYPE_CHECKING:
     from ..config.load import Config
 
 DEFAULT_INTERVAL = "default-interval"
 
 
-def note_default_interval(config: Config, read_text: Callable[[str], str]) -> list[Finding]:
+def list_advice(config: Config, read_text: Callable[[str], str]) -> list[Finding]:
+    """Return the notes for a valid file."""
+
+    def place(notes: list[Finding]) -> list[Finding]:
+        if not notes or not config.sha256:  # YAML has none, and no lines of keepalived.conf
+            return notes
+        opener = files_io.Opener(os.path.abspath(config.file))
+        host = files_io.host_id(config.config_id)
+        return placing.place(notes, read_text(config.file), config.file, opener, host, quote=False)
+
+    return _note_default_interval(config, place) + note_obstacles(config.document, config.file, place)
+
+
+def _note_default_interval(config: Config, place: Callable[[list[Finding]], list[Finding]]) -> list[Finding]:
     """One note for all virtual servers with health checks that run at the default delay_loop."""
     slow = [service for service in config.document.virtual_servers if _has_default_interval(service)]
     if not slow:
@@ -29,10 +44,7 @@ def note_default_interval(config: Config, read_text: Callable[[str], str]) -> li
     message = f"{subject}: health checks run every 60 s by default, so a dead server can get clients for a minute"
     help_text = "set delay_loop in the virtual server, for example to 5"
     note = Finding(NOTE, DEFAULT_INTERVAL, f"virtual_server {name}", help_text, config.file, 1, 0, "")
-    if config.sha256:  # YAML has none, and no lines of keepalived.conf
-        opener = files_io.Opener(os.path.abspath(config.file))
-        host = files_io.host_id(config.config_id)
-        (note,) = placing.place([note], read_text(config.file), config.file, opener, host, quote=False)
+    (note,) = place([note])
     return [replace(note, message=message)]
 
 

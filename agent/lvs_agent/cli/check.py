@@ -13,7 +13,7 @@ from dataclasses import replace
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, files_io, fold
 
 from ..config.load import Config, Unreadable, cluster, load
-from .advice import note_default_interval
+from .advice import list_advice
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
 OK, WARNED, ERRORS, UNREADABLE = 0, 1, 2, 3
@@ -127,7 +127,7 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
             config = replace(config, findings=tuple(one for one in config.findings if one.code != "weight-too-small"))
         configs.append(config)
         print_findings(config, options.format)
-        advice = [] if config.errors or options.as_start else note_default_interval(config, _read_regular_file)
+        advice = [] if config.errors or options.as_start else list_advice(config, _read_regular_file)
         if options.format == "text":
             _print_folded(advice)
         findings += [(path, finding) for finding in (*config.findings, *advice)]

@@ -80,6 +80,14 @@ class Unit:
 
     routers: tuple[str, ...]
     services: frozenset[str]
+    shape: str = ""
+    """A digest of the routers, their VIPs and their sync groups. It is equal on directors whose files agree in that."""
+    preempts: bool = True
+    """Whether none of the routers has nopreempt."""
+    is_shared: bool = False
+    """Whether the routers have active_active."""
+    unproven: frozenset[str] = frozenset()
+    """The services for which no check of a backup shows that it reaches their servers."""
 
 
 def is_serving(unit: Unit, director: Ability) -> bool:

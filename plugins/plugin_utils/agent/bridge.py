@@ -37,6 +37,7 @@ _register_package()
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols import dns, sip, udp
 from lvs_agent.checks.protocols.misc import MiscCheck
+from lvs_agent.config.comparison import note_obstacles
 from lvs_agent.config.load import unsupported
 from lvs_agent.convert import conversion, names
 from lvs_agent.dns_pool.records import LOOKUP_TIMEOUT
@@ -56,6 +57,7 @@ __all__ = [
     "dns",
     "dns_pools",
     "names",
+    "note_obstacles",
     "restore",
     "sip",
     "table_diff",

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
@@ -76,6 +77,9 @@ def check(
     findings = list(conf.strictly(reading.findings))
     if engine == "agent" and not any(finding.level == conf.ERROR for finding in findings):
         findings += place(bridge.unsupported(reading.served, file), text, file, config_id=config_id)
+    if engine == "agent" and not any(finding.level == conf.ERROR for finding in findings):
+        notes = bridge.note_obstacles(reading.served, file, lambda notes: place(notes, text, file, config_id=config_id))
+        findings += [replace(note, level=conf.WARNING) for note in notes]  # a play shows no notes
     by_level: dict[str, list[str]] = {"error": [], "warning": [], "note": []}
     for finding in conf.fold(findings):
         rendered = show(finding) if show else finding.render()
