@@ -70,6 +70,8 @@ class Checker:
         self.states, self.drains = plan_checks.starting_states(self.plan), SimpleNamespace(find_drained=lambda _one: ())
         self.runner = runner_io.Runner(self.loop, lambda *_result: None, lambda: 0.0)
         self.runner.load(self.plan.checks, lambda _key: None)
+        self.table = SimpleNamespace(failures={}, access_error="")
+        self.host = SimpleNamespace(find_lost_rules=lambda *_plan: frozenset())
         self.examiner = Examiner(self, self.sent.append, lambda servers: servers & self.blocked)
         self.examiner.configure()
         self.wait(2.0)

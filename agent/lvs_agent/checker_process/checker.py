@@ -754,7 +754,7 @@ class Checker:
         if current is not None:
             desired = {e.service.key: e for name in self.states for e in self._entries(self.plan.services[name])}
             owned = {key: entry for key, entry in current.items() if key in desired or key in self.table.to_remove}
-            change_count = self.table.update(owned, desired)
+            change_count = self.table.update(owned, desired, is_whole=True)
         now = self.loop.now()
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
         return change_count

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from ipaddress import ip_address
@@ -38,6 +39,8 @@ class FollowedPool:
         self.refusal = ""
         """Which of its records were not accepted."""
         self.has_response = False
+        self.responded_at = -math.inf
+        """When its last lookup ended, by the loop's clock."""
         self.confirmed: float | None = None
         """When this process last had a complete response, in seconds since the epoch."""
         self.connections: dict[Listing, int] = {}

@@ -111,6 +111,10 @@ class DnsPools:
         """Return the wanted services of a virtual server with its draining members."""
         return map(self.pools[name].complete_entry, entries) if name in self.pools else entries
 
+    def repeat_lookup(self, name: str) -> None:
+        """Look a pool up now, unless its lookup is running."""
+        self._schedule_lookup(name, 0.0)
+
     def is_settled(self) -> bool:
         """Whether the first lookup of each pool without members has ended."""
         return all(pool.has_response or pool.members for pool in self.pools.values())
@@ -149,6 +153,7 @@ class DnsPools:
             elif not faults and (pool.error or pool.refusal):
                 log.info(events.DNS_LOOKUP, query.name, name, "all records are accepted")
             pool.error, pool.refusal, pool.has_response = error, selection.refusal, True
+            pool.responded_at = self._loop.now()
             if not error:
                 pool.confirmed = self._clock()
             if self._set_members(name, members):

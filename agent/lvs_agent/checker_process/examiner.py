@@ -8,7 +8,7 @@ health.py judges. An early run is an ordinary one: it counts for the verdict, an
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Callable
 
@@ -21,7 +21,9 @@ from ..ipc import messages
 from ..ipvs.table import Forward
 from ..peers.ability import WORKING, Health
 from ..plan import units
-from . import health
+from ..plan.checks import destination_in
+from . import dns_doubt, health
+from .dns_doubt import Doubt
 from .health import Recoveries, Sign
 
 if TYPE_CHECKING:
@@ -34,6 +36,8 @@ UPDATE_INTERVAL = 1.0
 """Seconds between two assessments of all services. A changed verdict is reported at once."""
 IDLE_FACTOR = 50
 """An assessment that took t seconds is followed by a pause of at least this factor times t."""
+RULES_INTERVAL = 5.0
+"""Seconds between two searches for lost rules. Each examination also searches."""
 POLL_INTERVAL = 0.02
 EXAMINATION_TIMEOUT = 30.0
 
@@ -62,6 +66,10 @@ class Examiner:
         self._recoveries: dict[str, Recoveries] = {}
         self._nat_servers: frozenset[str] = frozenset()
         self._blocked: frozenset[str] = frozenset()
+        self._without_rules: frozenset[str] = frozenset()
+        self._rules_read_at = -math.inf
+        self._doubts: dict[str, Doubt] = {}
+        """By service with a dns_pool."""
         self._examinations: list[_Examination] = []
 
     def configure(self) -> None:
@@ -69,6 +77,8 @@ class Examiner:
         document, services = self._checker.document, self._checker.plan.services
         self._is_on = units.is_compared(document, services)
         self._recoveries = {name: value for name, value in self._recoveries.items() if name in services}
+        self._doubts = {name: self._doubts.get(name, Doubt()) for name in services if services[name].block.dns_pool}
+        self._rules_read_at = -math.inf
         self._nat_servers = frozenset()
         if self._is_on and not document.net_namespace_ipvs:
             servers = (server for service in services.values() for server in service.destinations.values())
@@ -82,6 +92,8 @@ class Examiner:
             return
         started = self._loop.now()
         self._blocked = self._find_blocked(self._nat_servers)
+        if started - self._rules_read_at >= RULES_INTERVAL:
+            self._read_rules()
         self._publish({name: self._assess(name) for name in self._checker.plan.services})
         now = self._loop.now()
         self._loop.wake("health", now + max(UPDATE_INTERVAL, IDLE_FACTOR * (now - started)), self.update_all)
@@ -104,8 +116,12 @@ class Examiner:
 
     def examine(self, request: messages.Examine) -> None:
         """Run the checks of some services now. The answer comes when one of them has passed, or none can."""
-        if self._find_blocked(self._nat_servers) != self._blocked:
+        if self._read_rules() or self._find_blocked(self._nat_servers) != self._blocked:
             self.update_all()
+        for name in request.services:
+            if name in self._doubts and self._health.get(name) is Health.DOWN:
+                self._doubts[name] = dns_doubt.begin_lookup(self._doubts[name], self._loop.now())
+                self._checker.dns.repeat_lookup(name)
         if request.restart:
             for _key, task in self._list_checks(request.services):
                 if not (task.state.up or task.started is None or isinstance(task, ScriptTask)):
@@ -114,6 +130,14 @@ class Examiner:
                     task.wake_siblings()
         self._examinations.append(_Examination(request, self._loop.now()))
         self._loop.wake("examinations", self._loop.now(), self._poll)
+
+    def _read_rules(self) -> bool:
+        """Search for lost rules, and return whether the result is new. Without ip_vs no packet needs them."""
+        checker, before = self._checker, self._without_rules
+        services = () if checker.table.access_error else checker.plan.services.values()
+        self._without_rules = checker.host.find_lost_rules(checker.document, services)
+        self._rules_read_at = self._loop.now()
+        return self._without_rules != before
 
     def _is_assessed(self, name: str) -> bool:
         return name in self._health and name in self._checker.plan.services
@@ -124,22 +148,58 @@ class Examiner:
             self._send(messages.ServiceHealth(assessed))
 
     def _assess(self, name: str) -> Health:
-        result = self._assess_checks(self._checker.plan.services[name], self._read_check)
+        service = self._checker.plan.services[name]
+        result = self._assess_service(service, self._read_check)
+        if name in self._doubts and name in self._checker.dns.pools:
+            result, self._doubts[name] = dns_doubt.judge(
+                self._doubts[name],
+                result,
+                self._loop.now(),
+                responded_at=self._checker.dns.pools[name].responded_at,
+                has_newcomer=any(server.joining for server in service.pool.servers),
+            )
         recoveries = self._recoveries.get(name, Recoveries())
         result, self._recoveries[name] = health.mark_flapping(result, recoveries, self._loop.now())
         return result
 
-    def _assess_checks(self, service: Service, read_check: Callable[[object], Sign]) -> Health:
+    def _assess_service(self, service: Service, read_check: Callable[[object], Sign]) -> Health:
+        """Return the health by the kernel and the checks. REFUSED comes first: not even a sorry server serves then."""
+        if service.name in self._without_rules:
+            return Health.REFUSED
+        table = self._checker.table
+        refused: set[str] = set()
+        if table.failures and not table.access_error:
+            for key in (place.key for place in service.services):
+                if table.lacks_service(key):
+                    return Health.REFUSED
+                if unusable := table.find_unusable(key):
+                    refused.update(
+                        one for one in service.real_servers if destination_in(service, key, one).key in unusable
+                    )
+        result = self._assess_checks(service, read_check, refused)
+        return Health.REFUSED if refused and result is Health.DOWN else result
+
+    def _assess_checks(
+        self, service: Service, read_check: Callable[[object], Sign], refused: Container[object] = ()
+    ) -> Health:
         def read_server(server: Server) -> Sign:
             destination = service.destinations[str(server.key)]
             if destination.forward is Forward.MASQ and destination.address in self._blocked:
                 return Sign.BLOCKED
+            if server.key in refused or (server.joining and self._is_presumed_down(service, server)):
+                return Sign.DOWN
             return Sign.UNCHECKED if is_suspendable else min(map(read_check, server.checks), default=Sign.UNCHECKED)
 
         is_suspendable = bool(service.suspend_addresses)  # a backup has no results to compare with
         drained = self._checker.drains.find_drained(service)
         state = self._checker.states[service.name]
         return health.assess(service.pool, state, read_server, lambda server: server.key in drained)
+
+    def _is_presumed_down(self, service: Service, newcomer: Server) -> bool:
+        if service.suspend_addresses or not self._doubts.get(service.name, Doubt()).has_lost_newcomer:
+            return False
+        attempts = (self._checker.runner.context.tasks[key].last for key in newcomer.checks)
+        return any(last is None or not last.outcome.ok for last in attempts)
 
     def _read_check(self, key: object) -> Sign:
         context = self._checker.runner.context
@@ -174,9 +234,10 @@ class Examiner:
             return Sign.DOWN if key in examination.failed else self._read_check(key)
 
         services = self._checker.plan.services
-        passed = tuple(name for name in names if self._assess_checks(services[name], read_fresh) in WORKING)
+        passed = tuple(name for name in names if self._assess_service(services[name], read_fresh) in WORKING)
         self.update(names)
-        if passed or not waiting or now - examination.since > EXAMINATION_TIMEOUT:
+        awaits_lookup = any(dns_doubt.is_waiting(self._doubts[name], now) for name in names if name in self._doubts)
+        if passed or not (waiting or awaits_lookup) or now - examination.since > EXAMINATION_TIMEOUT:
             self._send(messages.Examined(examination.request.number, passed))
             return True
         for position, task in enumerate(dict.fromkeys(waiting.values())):

@@ -6,16 +6,21 @@ from __future__ import annotations
 
 import random
 import time
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Callable
 
 from ..dns_pool.helper_io import Lookups
 from ..ipc import memory_io
 from ..ipvs.netlink_io import Ipvs, load_module
+from .lost_rules_io import find_lost_rules
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..memory import Memory
     from ..notify.scripts import Scripts
+    from ..plan.checks import Service
 
 
 @dataclass(frozen=True)
@@ -34,10 +39,12 @@ class Host:
     """Returns seconds since the epoch."""
     random: Callable[[], float]
     """Returns a number from 0 to 1."""
+    find_lost_rules: Callable[[model.Document, Iterable[Service]], frozenset[str]] = lambda *_plan: frozenset()
+    """Returns the services whose clients need rules that the kernel has lost."""
 
     @classmethod
     def open(cls, scripts: Scripts, handover_path: str) -> Host:
         """Those of this host."""
         memory = memory_io.open_memory(handover_path, "checker")
         history = memory_io.open_memory(handover_path, f"checker{memory_io.HISTORY_SUFFIX}")
-        return cls(load_module, Ipvs, Lookups, scripts, memory, history, time.time, random.random)
+        return cls(load_module, Ipvs, Lookups, scripts, memory, history, time.time, random.random, find_lost_rules)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import errno
 import logging
 from collections.abc import Container, Iterable
 from socket import IPPROTO_UDP
@@ -12,10 +13,12 @@ from typing import TYPE_CHECKING, Callable
 from ..control import events
 from ..ipvs.diff import Verb, diff, diff_hash_weights, with_hash_weights
 from ..ipvs.order import diff_order
+from ..ipvs.table import Destination
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
     from ..ipvs.diff import Change
+    from ..ipvs.failure import Failure
     from ..ipvs.netlink_io import Ipvs
     from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Entry, ServiceKey, Table
@@ -35,8 +38,8 @@ class KernelTable:
         self._namespace, self._open_ipvs = namespace, open_ipvs
         self.ipvs: Ipvs | None = None
         self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0}
-        self.refused: tuple[str, ...] = ()
-        """What the kernel refused at the last update, one text per change."""
+        self.failures: dict[ServiceKey, list[Failure]] = {}
+        """What the kernel refused at the last update of each service."""
         self.access_error = ""
         """Why the table cannot be accessed; '' when it can."""
         self.on_access_change: Callable[[str], None] = lambda _error: None
@@ -47,8 +50,32 @@ class KernelTable:
         self._hashed: dict[ServiceKey, Entry] = {}
         """The services with mh as they were last desired, because a dump lacks their hash weights."""
 
-    def update(self, current: Table, desired: Table) -> int:
-        """Change the services in `current` into those in `desired`; return how many changes the kernel accepted."""
+    @property
+    def refused(self) -> list[str]:
+        """One text for each change in `failures`."""
+        return [failure.text for failures in self.failures.values() for failure in failures]
+
+    def find_unusable(self, key: ServiceKey) -> set[tuple[str, int]]:
+        """Return the destinations that get no clients because the kernel has refused them."""
+        unusable = set()
+        for failure in self.failures.get(key, ()):
+            change = failure.change
+            is_missing = change.verb is Verb.NEW_DEST and failure.errno != errno.EEXIST
+            stays_idle = isinstance(change.before, Destination) and not change.before.weight
+            if change.destination is not None and (is_missing or stays_idle):
+                unusable.add(change.destination.key)
+        return unusable
+
+    def lacks_service(self, key: ServiceKey) -> bool:
+        """Return whether the kernel has refused to add a service. One that it refuses to change goes on serving."""
+        failures = self.failures.get(key, ())
+        return any(each.change.verb is Verb.NEW_SERVICE and each.errno != errno.EEXIST for each in failures)
+
+    def update(self, current: Table, desired: Table, *, is_whole: bool = False) -> int:
+        """Change the services in `current` into those in `desired`; return how many changes the kernel accepted.
+
+        is_whole: no other services are desired.
+        """
         changes = list(diff(current, desired))
         for key, entry in current.items():
             before = self._hashed.pop(key, None)
@@ -57,7 +84,7 @@ class KernelTable:
             if key in desired and before is not None:
                 changes += diff_hash_weights(before, desired[key])
         self._hashed.update({key: entry for key, entry in desired.items() if entry.service.scheduler == "mh"})
-        return self.apply(tuple(with_hash_weights(changes)))
+        return self.apply(tuple(with_hash_weights(changes)), self.failures if is_whole else desired)
 
     def restore_order(self, entries: Iterable[Entry]) -> None:
         """Give the destinations of these services the wanted order, as far as that cannot end a connection."""
@@ -82,21 +109,24 @@ class KernelTable:
             self.close_after_error(error)
             return None
 
-    def apply(self, changes: tuple[Change, ...]) -> int:
-        """Send these changes; return how many the kernel accepted. A refusal is logged once."""
-        if self.ipvs is None or not changes:
-            self.refused = ()
+    def apply(self, changes: tuple[Change, ...], retried: Container[ServiceKey] = ()) -> int:
+        """Send these changes; return how many the kernel accepted. A refusal is logged once.
+
+        retried: the services that need no other changes, so that their earlier refusals are over.
+        """
+        if self.ipvs is None:
             return 0
         try:
-            failures = self.ipvs.apply(changes)
+            failures = self.ipvs.apply(changes) if changes else ()
         except OSError as error:
             self.close_after_error(error)
             return 0
-        texts = tuple(failure.text for failure in failures)
-        for text in texts:
-            if text not in self.refused:
-                log.error(events.TABLE_REFUSED, text)
-        self.refused = texts
+        logged = set(self.refused)
+        self.failures = {key: earlier for key, earlier in self.failures.items() if key not in retried}
+        for failure in failures:
+            self.failures.setdefault(failure.change.service.key, []).append(failure)
+            if failure.text not in logged:
+                log.error(events.TABLE_REFUSED, failure.text)
         self.to_remove -= {change.service.key for change in changes if change.verb is Verb.DEL_SERVICE} - {
             failure.change.service.key for failure in failures
         }

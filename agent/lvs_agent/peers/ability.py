@@ -36,10 +36,12 @@ class Health(enum.Enum):
     """Too many servers are down."""
     BLOCKED = "b"
     """IP forwarding is off for too many of its NAT servers."""
+    REFUSED = "r"
+    """The kernel has refused the service or too many of its servers, or has lost rules that its clients need."""
 
 
 WORKING = frozenset((Health.SERVES, Health.FLAPPING, Health.UNCHECKED))
-FAILED = frozenset((Health.DOWN, Health.BLOCKED))
+FAILED = frozenset((Health.DOWN, Health.BLOCKED, Health.REFUSED))
 
 
 class Role(enum.IntFlag):

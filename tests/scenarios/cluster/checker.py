@@ -97,6 +97,8 @@ class Checker:
         self.units = replace(units, routers=dict.fromkeys(units.routers, machine.name))
         self.states, self.drains = plan_checks.starting_states(self.plan), SimpleNamespace(find_drained=lambda _one: ())
         self.runner = Runner(loop, lambda key, *_rest: self.examiner.update([key.service]), machine.world.random.random)
+        self.table = SimpleNamespace(failures={}, access_error="")
+        self.host = SimpleNamespace(find_lost_rules=lambda *_plan: frozenset())
         self.examiner = Examiner(self, machine.send, self._find_blocked)
         self.runner.load(self.plan.checks, lambda _key: None)
         self.examiner.configure()

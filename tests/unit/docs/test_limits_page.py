@@ -14,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.incident import captur
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import program_io as load
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captures_io, packets, report, rows
 
+from lvs_agent.checker_process import dns_doubt
 from lvs_agent.checks.protocols import dialogue, grpc, http, ldap, match, pgsql, simpletcp, sip, smtp
 from lvs_agent.config import prepared_table
 from lvs_agent.control import client, logs, recent, unix
@@ -48,6 +49,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("ended drains and weights that are remembered", [ledger.MAX_TOMBSTONES]),
         ("drains and weights of another director", [ledgers.MAX_RECORDS]),
         ("virtual servers and instances that are compared", [ability.MAX_IDS]),
+        ("a comparison's wait for the lookup of a failed `dns_pool`", [dns_doubt.LOOKUP_WAIT]),
         ("connections", [http_io.CLIENTS]),
         ("clients that wait for a response or read it, without probes", [http_io.MAX_READERS]),
         ("time for the VRRP process to answer a probe", [routes_io.PROBE_TIMEOUT]),
