@@ -92,11 +92,11 @@ class Stream:
         if self.proved:
             return
         if self._session.open:
-            self._end("it did not prove in time that it has the key")
+            self.end("it did not prove in time that it has the key")
         elif self._source and not self._outbox:  # our opening was sent, so the connection is established
-            self._end(STALLED)
+            self.end(STALLED)
         else:
-            self._end("it sent nothing in time")
+            self.end("it sent nothing in time")
 
     def _explain(self, error: OSError | None) -> str:
         """Why the connection has ended. A peer closes before its opening if it does not list this address, and often
@@ -109,7 +109,8 @@ class Stream:
             return f"{why}: its file may lack `peer {self._source}`"
         return why
 
-    def _end(self, why: str) -> None:
+    def end(self, why: str) -> None:
+        """Close the connection, and call `on_gone`."""
         if self._sock.fileno() >= 0:
             self.close()
             self.on_gone(self, why)
@@ -126,17 +127,17 @@ class Stream:
         except BlockingIOError:
             return
         except OSError as error:
-            self._end(self._explain(error))
+            self.end(self._explain(error))
             return
         if not data:
-            self._end(self._explain(None))
+            self.end(self._explain(None))
             return
         try:
             messages = self._session.receive(data)
         except RefusedError as error:
             with contextlib.suppress(OSError):  # by our opening, a caller finds that it has called itself
                 self._sock.send(self._outbox)
-            self._end(str(error))
+            self.end(str(error))
             return
         if self._session.open and self._early:
             early, self._early = self._early, []
@@ -154,7 +155,7 @@ class Stream:
             pass
         except OSError as error:
             if error.errno != errno.ENOTCONN:
-                self._end(self._explain(error))
+                self.end(self._explain(error))
                 return
         self._watch()
 
@@ -234,6 +235,8 @@ class Listener:
             oldest = next((one for one in streams if not one.proved), streams[0])
             oldest.close()
             streams.remove(oldest)
+            if oldest.proved:
+                oldest.on_gone(oldest, "it has too many connections")
         stream = Stream(self._loop, sock, self._key, self._name, caller=False)
         streams.append(stream)
         stream.on_gone = lambda gone, why: self._on_closed(caller, gone, why)

@@ -118,7 +118,9 @@ class Handover:
         # with active_active, waiting would also keep this director from serving its share
         awaits_silent = cluster.plan.syncs and not cluster.plan.shared
         for name, peer in cluster.peers.items():
-            if returning.needs_connections(cluster.here, peer, now):
+            if self._streams.is_deaf(name):
+                cluster.peers[name] = replace(peer, refused="this director cannot connect to it")
+            elif returning.needs_connections(cluster.here, peer, now):
                 self._ask(name)
             elif awaits_silent and not returning.is_alive(peer, now) and self._streams.is_stalled(name):
                 cluster.peers[name] = replace(peer, has_stalled=True)

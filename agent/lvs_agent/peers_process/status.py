@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ..peers import returning, two_masters
+from ..peers.one_way import Direction
 from ..problem import Finding, lower_to_warning, make_finding
 
 if TYPE_CHECKING:
@@ -38,6 +39,7 @@ def report(directors: Directors) -> Peers:
 def list_problems(directors: Directors) -> Iterator[Finding]:
     """Those that do not follow from the status."""
     yield from directors.comparison.list_problems()
+    yield from _list_one_way_links(directors)
     if directors.missing.is_failing:
         text = (
             f"a failover would break {directors.missing.share:.0%} of the connections: the sync daemon has not brought"
@@ -52,6 +54,19 @@ def list_problems(directors: Directors) -> Iterator[Finding]:
         if rivals:
             text = f"{shared.plan.instance} is MASTER on {', '.join(rivals)} too: adverts are lost or discarded"
             yield lower_to_warning(make_finding("two-masters", shared.plan.instance, text))
+
+
+def _list_one_way_links(directors: Directors) -> Iterator[Finding]:
+    streams, plan = directors.host.streams, directors.cluster.plan
+    for name, port in plan.peers:
+        direction = streams.find_only_direction(name)
+        if direction is Direction.INCOMING:
+            effect = ", so a failback breaks connections" if streams.is_deaf(name) and plan.syncs else ""
+            text = f"this director hears {name} but cannot connect to it ({streams.explain_silence(name)}){effect}"
+            yield make_finding("link-one-way", name, f"{text}; open TCP port {port} in the firewall there")
+        elif direction is Direction.OUTGOING and not streams.port_error:
+            text = f"{name} responds but cannot connect to this director"
+            yield make_finding("link-one-way", name, f"{text}; open TCP port {plan.port} in the firewall here")
 
 
 def _describe_director(directors: Directors, name: str) -> Director:

@@ -1,16 +1,23 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The connections to and from all other directors, which carry the messages of wire.py."""
+"""The connections to and from all other directors, which carry the messages of wire.py.
+
+A director sends its requests on a connection of its own. If a firewall keeps it from opening one, it asks the other
+director to call back, and uses that connection as its own. Otherwise a failback would break every client's connection.
+"""
 
 from __future__ import annotations
 
 import functools
 import logging
+import math
 import os
 from typing import TYPE_CHECKING, Callable
 
+from ..peers import one_way
+from ..peers.one_way import Direction, Series
 from ..peers.session import NAME
-from ..peers.stream_io import STALLED, Caller, Listener, Stream
+from ..peers.stream_io import ANSWER, STALLED, Caller, Listener, Stream
 from . import wire
 
 if TYPE_CHECKING:
@@ -20,6 +27,10 @@ if TYPE_CHECKING:
 log = logging.getLogger("peers")
 
 LISTEN_RETRY_INTERVAL = 0.5
+CALL_BACK = b'{"call":"back"}'
+"""Asks for a connection. Agents up to 1.1 ignore it."""
+CALLING_BACK = b'{"call":"yours"}'
+"""The greeting on that connection."""
 
 
 class Streams:
@@ -37,6 +48,13 @@ class Streams:
         self._plan: Plan | None = None
         self._callers: dict[tuple[str, int], Caller] = {}
         self._listener: Listener | None = None
+        self._series: dict[str, Series] = {}
+        self._asked_at: dict[str, float] = {}
+        """By director: when it was last asked to call back."""
+        self._borrowed: dict[str, Stream] = {}
+        """By director: the connection that it has opened for this one."""
+        self._lent: dict[str, Caller] = {}
+        """By director: the connection that this one has opened for it."""
 
     @property
     def refused(self) -> int:
@@ -56,6 +74,7 @@ class Streams:
             return
         for place in self._callers.keys() - set(plan.peers):
             self._callers.pop(place).close()
+            self._forget(place[0])
         self._listen()
         for place in plan.peers:
             if place not in self._callers:
@@ -64,20 +83,24 @@ class Streams:
 
     def close(self) -> None:
         """Close all connections."""
-        for caller in self._callers.values():
+        for place, caller in self._callers.items():
             caller.close()
+            self._forget(place[0])
         if self._listener is not None:
             for stream in self._listener.close():
                 self.on_closed(stream)
         self._callers, self._listener, self._plan, self.port_error, self.malformed = {}, None, None, "", {}
 
     def find_stream(self, peer: str) -> Stream | None:
-        """The connection that this director opened."""
+        """The connection for this director's requests."""
+        if peer in self._borrowed:
+            return self._borrowed[peer]
         caller = self._find_caller(peer)
         return caller.stream if caller is not None else None
 
     def reconnect(self, peer: str) -> None:
         """Replace that connection at once."""
+        self._close_borrowed(peer)
         caller = self._find_caller(peer)
         if caller is not None:
             caller.reconnect()
@@ -93,6 +116,18 @@ class Streams:
         """Return whether a director's host accepted the last connection, and its agent did not answer."""
         caller = self._find_caller(peer)
         return caller is not None and caller.trouble == STALLED
+
+    def find_only_direction(self, peer: str) -> Direction | None:
+        """Return the only direction in which connections with a director can be opened; None: both, or neither."""
+        return one_way.find_only_direction(self._series.get(peer, Series()), one_way.REPORT_DELAY, self._loop.now())
+
+    def is_deaf(self, peer: str) -> bool:
+        """Return whether a director reports to this one, and no request can reach it."""
+        return self.find_only_direction(peer) is Direction.INCOMING and not self._has_connection(peer)
+
+    def _has_connection(self, peer: str) -> bool:
+        stream = self.find_stream(peer)
+        return stream is not None and stream.proved
 
     def _find_caller(self, peer: str) -> Caller | None:
         for place, caller in self._callers.items():
@@ -118,25 +153,93 @@ class Streams:
             self.on_closed(stream)
 
     def _on_connected(self, peer: str, stream: Stream) -> None:
-        stream.on_message = functools.partial(self._on_body, peer)
+        def on_greeting(_stream: Stream, body: bytes) -> None:
+            stream.on_message = functools.partial(self._on_body, peer, Direction.OUTGOING)
+            if peer in self._borrowed:
+                self._close_borrowed(peer)
+                self.on_connected(peer, stream)
+            stream.on_message(stream, body)
+
+        stream.on_message = on_greeting
         stream.send(wire.GREETING)
-        self.on_connected(peer, stream)
+        if peer not in self._borrowed:
+            self.on_connected(peer, stream)
 
     def _on_accepted(self, stream: Stream, peer: str) -> None:
         on_gone = stream.on_gone
 
         def greet(_stream: Stream, body: bytes) -> None:
-            stream.on_message = functools.partial(self._on_body, peer)
-            stream.send(wire.GREETING)
-            stream.on_message(stream, body)
+            stream.on_message = functools.partial(self._on_body, peer, Direction.INCOMING)
+            if body == CALLING_BACK:
+                self._borrow(peer, stream)
+            else:
+                stream.send(wire.GREETING)
+                stream.on_message(stream, body)
 
         def forget(_stream: Stream, reason: str) -> None:
             self.on_closed(stream)
             on_gone(stream, reason)
+            if self._borrowed.get(peer) is stream:
+                self.reconnect(peer)
 
         stream.on_message, stream.on_gone = greet, forget
 
-    def _on_body(self, peer: str, stream: Stream, body: bytes) -> None:
+    # calling back
+
+    def _ask_for_call(self, peer: str, stream: Stream, now: float) -> None:
+        if one_way.find_only_direction(self._series[peer], one_way.CALL_BACK_DELAY, now) is not Direction.INCOMING:
+            return
+        if not self._has_connection(peer) and now - self._asked_at.get(peer, -math.inf) > ANSWER:
+            self._asked_at[peer] = now
+            stream.send(CALL_BACK)
+
+    def _call_back(self, peer: str) -> None:
+        def greet(stream: Stream) -> None:
+            stream.on_message = functools.partial(self._on_body, peer, Direction.OUTGOING)
+            stream.on_gone = lambda _stream, _reason: self.on_closed(stream)  # the other one asks again if it has to
+            stream.send(CALLING_BACK)
+
+        self._close_lent(peer)
+        if self._plan is not None:
+            place = (peer, dict(self._plan.peers)[peer])
+            self._lent[peer] = Caller(self._loop, place, self._plan.key, self._name, greet)
+
+    def _borrow(self, peer: str, stream: Stream) -> None:
+        caller = self._find_caller(peer)
+        if caller is None or self._has_connection(peer):
+            stream.end("it is not needed")
+            return
+        self._borrowed[peer] = stream
+        caller.reconnect()  # requests that wait in its attempt would be answered twice
+        stream.send(wire.GREETING)
+        self.on_connected(peer, stream)
+
+    def _close_borrowed(self, peer: str) -> None:
+        if peer in self._borrowed:
+            self._borrowed.pop(peer).end("it is replaced")
+
+    def _close_lent(self, peer: str) -> None:
+        caller = self._lent.pop(peer, None)
+        if caller is not None:
+            caller.close()
+            if caller.stream is not None:
+                self.on_closed(caller.stream)
+
+    def _forget(self, peer: str) -> None:
+        self._close_borrowed(peer)
+        self._close_lent(peer)
+        self._series.pop(peer, None)
+        self._asked_at.pop(peer, None)
+
+    # messages
+
+    def _on_body(self, peer: str, direction: Direction, stream: Stream, body: bytes) -> None:
+        now = self._loop.now()
+        self._series[peer] = one_way.add_message(self._series.get(peer, Series()), direction, now)
+        self._ask_for_call(peer, stream, now)
+        if body == CALL_BACK:
+            self._call_back(peer)
+            return
         try:
             message = wire.decode(body)
         except ValueError as error:

@@ -44,6 +44,13 @@ CODES = (
         "wait; the message says for what and for how long at most",
     ),
     Code(
+        "link-one-way",
+        WARNING,
+        Source.AGENT,
+        "Only one of two directors can connect to the other. With an agent up to 1.1, a failback breaks connections.",
+        "open the port of the peer link on both directors",
+    ),
+    Code(
         "connections-missing",
         WARNING,
         Source.AGENT,

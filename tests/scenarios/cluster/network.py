@@ -82,7 +82,7 @@ class Line:
 class Stream:
     """One end of a connection: it delivers in order, retransmits, and gives up as TCP_USER_TIMEOUT does."""
 
-    full = False
+    full, proved = False, True
 
     def __init__(self, loop):
         self.loop, self.other, self.open = loop, None, True
@@ -100,6 +100,11 @@ class Stream:
     def close(self):
         self.send(None)
         self.open = False
+
+    def end(self, reason):
+        if self.open:
+            self.close()
+            self.on_gone(self, reason)
 
     def _transmit(self, backoff):
         world = self.loop.world
