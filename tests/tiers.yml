@@ -173,8 +173,11 @@ tiers:
   tests/scenarios/test_directors.py: {"*": ci, test_a_failback_*: quick}
   tests/scenarios/test_dns_pools.py: {test_no_property_is_broken: ci}
   tests/scenarios/test_linked_directors.py: {test_random_faults: ci}
+  tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
   tests/scenarios/test_pools.py: {test_no_property_is_broken: ci}
   tests/scenarios/test_random_faults.py: ci
+  tests/scenarios/test_reported_health.py: {"*": all, test_a_refused_service_*: ci, test_a_new_server_*: ci}
+  tests/scenarios/test_requests_in_restart.py: {"*": all, test_a_restart_waits_*: ci, test_a_read_only_*: ci}
 
   tests/packaging: ci
   tests/packaging/test_archive.py: quick

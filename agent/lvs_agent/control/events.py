@@ -218,3 +218,6 @@ SEGMENT_OVER = _event(
 
 EVENTS: Mapping[str, Event] = {each.name: each for each in list(globals().values()) if isinstance(each, Event)}
 """By name."""
+
+UNLIMITED_REQUEST = replace(REQUEST, line="(%s) %s without a time limit%.0s, as asked")
+"""The same event with the same fields. Its text leaves out the seconds, which are infinite."""

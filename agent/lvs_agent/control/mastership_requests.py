@@ -3,7 +3,8 @@
 """Keeps the operator's mastership requests in files, so that a new agent continues them.
 
 The file next to the control socket has the requests with a time limit, in monotonic seconds, and a reboot ends it.
-A standby is also kept on disk, by the wall clock. Earlier agents read only the first file.
+A standby is also kept on disk, by the wall clock. Earlier agents read only the first file. While the disk cannot be
+written, a third file next to the socket replaces the one on disk, so that a restart does not undo the last request.
 """
 
 from __future__ import annotations
@@ -35,19 +36,23 @@ def find_standby_path(state_directory: str, socket_path: str) -> str:
 
 
 class RequestsFile:
-    """The present requests. Both files are replaced atomically. Without `standby_path`, nothing survives a reboot."""
+    """The present requests. The files are replaced atomically. Without `standby_path`, nothing survives a reboot."""
 
     def __init__(self, path: str, standby_path: str = "") -> None:
         self.path, self.standby_path = path, standby_path
         self.error = ""
         """Why the standbys on disk are not the present ones."""
-        stored = self._read(standby_path, _load_standbys) if standby_path else {}
+        self._unsaved_path = f"{path}.unsaved"
+        self._is_unsaved = os.path.exists(self._unsaved_path)
+        source = self._unsaved_path if self._is_unsaved else standby_path
+        stored = self._read(source, _load_standbys) if source else {}
         requests = {**stored, **self._read(path, _load_requests)}  # the monotonic clock is the more reliable one
         now = time.monotonic()
         self.requests: MastershipRequests = {name: request for name, request in requests.items() if request[1] > now}
         self._is_stored = stored.keys() == _select_standbys(self.requests).keys() and not self.error
         if not self._is_stored and not self.error:  # one has ended meanwhile, or an earlier agent has accepted it
             self._store_standbys()
+        self.retry()
 
     def keep(self, requests: MastershipRequests) -> None:
         """Replace the requests and write them to the files."""
@@ -55,6 +60,11 @@ class RequestsFile:
         if requests != before:
             self._store_requests()
         if _select_standbys(requests) != _select_standbys(before) or not self._is_stored:
+            self._store_standbys()
+
+    def retry(self) -> None:
+        """Write the standbys to the disk if that has failed."""
+        if self._is_unsaved:
             self._store_standbys()
 
     def _read(self, path: str, load: Callable[[Any], MastershipRequests]) -> MastershipRequests:
@@ -90,16 +100,23 @@ class RequestsFile:
                 os.makedirs(folder, mode=0o700, exist_ok=True)
                 replace_file(self.standby_path, json.dumps(_dump_standbys(standbys), indent=1).encode())
                 sync_folder(folder)
-            else:
-                with contextlib.suppress(FileNotFoundError, NotADirectoryError):
-                    os.unlink(self.standby_path)
-                    sync_folder(folder)
+            elif os.path.lexists(self.standby_path):  # a read-only disk also refuses to remove what it does not have
+                os.unlink(self.standby_path)
+                sync_folder(folder)
         except OSError as error:
-            self.error = f"{self.standby_path} cannot be written, so a reboot undoes the last request: {error.strerror}"
-            log.warning("%s", self.error)
+            text = f"{self.standby_path} cannot be written, so a reboot undoes the last request: {error.strerror}"
+            try:
+                replace_file(self._unsaved_path, json.dumps(_dump_standbys(standbys)).encode(), sync=False)
+            except OSError as second:
+                text += f"; so does a restart: {self._unsaved_path}: {second.strerror}"
+            if text != self.error:
+                log.warning("%s", text)
+            self.error = text
         else:
             self.error = ""
-        self._is_stored = not self.error
+            with contextlib.suppress(OSError):
+                os.unlink(self._unsaved_path)
+        self._is_stored, self._is_unsaved = not self.error, bool(self.error)
 
 
 def _select_standbys(requests: MastershipRequests) -> dict[str, float]:

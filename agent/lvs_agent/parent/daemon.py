@@ -12,6 +12,7 @@ Long because signals, requests and the children's messages meet only here.
 
 from __future__ import annotations
 
+import functools
 import gc
 import logging
 import os
@@ -184,6 +185,7 @@ class Parent:
             if str(error) != self._socket_error:
                 self._socket_error = str(error)
                 log.error("no control socket at %s: %s", self.options.socket_path, error.strerror)
+        self.mastership_requests.retry()
         self.loop.wake("control socket", self.loop.now() + SOCKET_CHECK_INTERVAL, self._maintain_socket)
 
     def _turn(self) -> None:
@@ -233,6 +235,7 @@ class Parent:
 
     def _on_message(self, child: Child, message: messages.Message) -> None:
         if isinstance(message, messages.Ready):
+            self.relay.release(child.name, child.send)
             self._report_ready()
         elif isinstance(message, messages.TableState):
             self._table_error = message.error and f"it has no IPVS table ({message.error})"
@@ -377,7 +380,9 @@ class Parent:
         if self.reloads["refused"] != refused:
             answer({"ok": False, "findings": findings})
             return
-        restart.when_loaded(self.loop, self.children.values(), self.handover, findings, answer, self._request_exec)
+        restart.when_loaded(
+            self.loop, self.children.values(), self.handover, self.relay, findings, answer, self._request_exec
+        )
 
     def _request_exec(self) -> None:
         if not self.stopping:
@@ -416,8 +421,16 @@ class Parent:
         except ValueError as error:
             answer({"ok": False, "error": str(error)})
             return
-        channel = self.children[name].channel if name in self.children else None
-        self.relay.forward(name, channel.send if channel is not None else None, kind, words, answer)
+        if self._restarting:
+            answer({"ok": False, "error": "the agent is restarting; try again"})
+            return
+        child = self.children.get(name)
+        send: messages.Send | None = None
+        if child is not None and child.channel is not None:
+            # Virtual routers get the stored requests when they begin, which would undo one that came before.
+            is_early = child.kind.advertises and not child.ready
+            send = functools.partial(self.relay.hold, name) if is_early else child.channel.send
+        self.relay.forward(name, send, kind, words, answer)
 
     def _own_status(self) -> status_types.Own:
         config: status_types.Config = {

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Callable
 
-from ..ipc.messages import Request, Send
+from ..ipc.messages import Message, Request, Send
 
 Answer = Callable[[dict[str, object]], None]
 
@@ -16,7 +16,17 @@ class Relay:
 
     def __init__(self) -> None:
         self._waiting: dict[int, tuple[str, Answer]] = {}
+        self._held: dict[str, list[Message]] = {}
         self._last = 0
+
+    def hold(self, child: str, request: Message) -> None:
+        """Keep a request until `release`."""
+        self._held.setdefault(child, []).append(request)
+
+    def release(self, child: str, send: Send) -> None:
+        """Send the requests that were kept for a child."""
+        for request in self._held.pop(child, ()):
+            send(request)
 
     def forward(self, child: str, send: Send | None, kind: str, words: tuple[object, ...], answer: Answer) -> None:
         """Send a request to a child, and its answer to `answer`. send: None if the child does not run."""
@@ -27,6 +37,10 @@ class Relay:
         self._waiting[self._last] = (child, answer)
         send(Request(self._last, kind, words))
 
+    def is_waiting(self, child: str) -> bool:
+        """Return whether a child has a request that it has not answered."""
+        return any(name == child for name, _answer in self._waiting.values())
+
     def on_answer(self, number: int, document: dict[str, object]) -> None:
         """Pass a child's answer to the client that waits for it."""
         waiting = self._waiting.pop(number, None)
@@ -35,6 +49,7 @@ class Relay:
 
     def on_child_end(self, child: str) -> None:
         """Answer all waiting requests to a dead child with an error."""
+        self._held.pop(child, None)
         for number, (name, _answer) in list(self._waiting.items()):
             if name == child:
                 self.on_answer(number, {"ok": False, "error": f"the {child} child died before it answered"})

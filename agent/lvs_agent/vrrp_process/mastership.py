@@ -139,7 +139,7 @@ class Mastership:
                 log.info(events.REQUEST_ENDED, name)
                 self._end(name)
             else:
-                log.info(events.REQUEST, name, kind, seconds)
+                log.info(events.REQUEST if math.isfinite(seconds) else events.UNLIMITED_REQUEST, name, kind, seconds)
                 self.ports.give(name, EVENTS[kind])
         if kind != "standby" or not names:
             self._standby_until = now + seconds if kind == "standby" else -math.inf
