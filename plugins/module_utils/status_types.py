@@ -71,6 +71,8 @@ class Instance(TypedDict):
     since: float
     since_seconds: float
     reason: str
+    why: str
+    priority_reasons: list[str]
     interface: str
     virtual_router_id: int
     version: int

@@ -2,298 +2,245 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The director that can serve is master: who has the VIP after faults of the back end, and how soon."""
 
-from __future__ import annotations
-
-from dataclasses import replace
-
 import pytest
 
-from lvs_agent.ipc import messages
 from lvs_agent.peers.yielding import HOLD_DOWN
-from lvs_agent.plan.units import Units
-from lvs_agent.vrrp.router import State
 
-from .cluster import faults
-from .cluster.checker import DELAY_LOOP, DETECTION_TIME, SERVERS
-from .cluster.world import CLIENTS, Cluster, simulated_sockets
+from . import linked_site as faults
+from .directors import files
+from .directors.files import R1, R2, R3
+from .linked_site import BOUND, DELAY_LOOP, MAIL, PAIR, THREE, WEB, explain_yield, lose, read_instance, start
 
-BOUND = DETECTION_TIME + 2.0
-HTTP, HTTPS = "d3", "d2"
-"""The argument by which `unreachable_pool` chooses its service."""
+PREEMPTION = pytest.mark.parametrize("line", ["", "nopreempt"])
 
 
-class Site(Cluster):
-    """Running directors, of which d1 is master."""
-
-    def __init__(self, count=2, seed=1, **options):
-        super().__init__(seed, count, services=True, **options)
-        for name in self.nodes:
-            self.boot(name)
-            self.wait(5.0)
-        self.wait(10.0)
-        self.began_at = self.now
-
-    def wait(self, seconds):
-        self.run(self.now + seconds)
-
-    def list_masters(self):
-        """Return the directors that have become master since the start, in order."""
-        changes = [(at, name) for name, node in self.nodes.items() for at, to in node.states if to is State.MASTER]
-        return [name for at, name in sorted(changes) if at > self.began_at]
-
-    def list_answering(self):
-        return sorted({name for cell in CLIENTS for name in self.find_answering(cell, self.neighbour)})
-
-    def list_reasons(self, name):
-        return [problem.text for problem in self.machines[name].peers.comparison.list_problems()]
-
-    def ask(self, name, kind):
-        """Return the answer to an operator's request."""
-        mastership, sent = self.machines[name].mastership, []
-        ports = mastership.ports
-        mastership.ports = replace(ports, send=lambda message: (sent.append(message), ports.send(message)))
-        mastership.ask(1, kind, [name], 600)
-        self.wait(8.0)
-        mastership.ports = ports
-        return next(message.document for message in sent if isinstance(message, messages.Answer))
-
-
-@pytest.fixture(autouse=True)
-def _sockets():
-    with simulated_sockets():
-        yield
-
-
-@pytest.mark.parametrize("options", [{}, {"preempt": False}, {"shared": True}, {"count": 3}], ids=str)
+@pytest.mark.parametrize(
+    ("line", "priorities"), [("", PAIR), ("nopreempt", PAIR), ("", THREE), ("", (254, 254)), ("", (2, 1))], ids=str
+)
 @pytest.mark.parametrize(
     ("fault", "bound", "reason"),
-    [(faults.dead_back_end, BOUND, "fail their checks from here"), (faults.no_forwarding, 3.0, "forwarding is off")],
+    [(faults.cut_back_end, BOUND, "fail their checks from here"), (faults.stop_forwarding, 3.0, "forwarding is off")],
 )
-def test_a_master_that_cannot_serve_hands_over(options, fault, bound, reason):
-    site = Site(**options)
-    fault(site, "d1", "")
-    site.wait(bound)
-    assert site.list_answering() == ["d2"]
-    assert site.neighbour != "d1"
-    site.wait(40.0)
-    assert site.list_masters() == ["d2"]
-    assert [reason in text and "[192.0.2.80]:tcp:80" in text for text in site.list_reasons("d1")] == [True]
-    assert not site.list_reasons("d2")
+def test_a_master_that_cannot_serve_hands_over(line, priorities, fault, bound, reason):
+    with start(line, priorities=priorities) as site:
+        d1, d2, *_d3 = site.directors
+        fault(d1)
+        site.run(bound)
+        assert site.list_holders() == [d2]
+        assert site.list_served() == [MAIL, WEB]
+        site.run(20)
+        assert site.list_masters() == ["d2"]
+        assert reason in explain_yield(d1)
+        assert "[192.0.2.80]:tcp:80" in explain_yield(d1)
+        assert not explain_yield(d2)
 
 
-@pytest.mark.parametrize(("preempt", "masters"), [(True, ["d2", "d1"]), (False, ["d2"])])
-def test_it_fails_back_after_the_hold_down(preempt, masters):
-    site = Site(preempt=preempt)
-    repair = faults.dead_back_end(site, "d1", "")
-    site.wait(BOUND)
-    repair()
-    site.wait(HOLD_DOWN)
-    assert site.list_masters() == ["d2"]
-    assert "gets its priority back in" in site.list_reasons("d1")[0]
-    site.wait(DELAY_LOOP + 3.0)
-    assert (site.list_masters(), site.list_reasons("d1")) == (masters, [])
+@pytest.mark.parametrize(("line", "masters"), [("", ["d2", "d1"]), ("nopreempt", ["d2"])])
+def test_it_fails_back_after_the_hold_down(line, masters):
+    with start(line) as site:
+        d1, d2 = site.directors
+        repair = faults.cut_back_end(d1)
+        site.run(BOUND)
+        repair()
+        site.run(HOLD_DOWN)
+        assert site.list_masters() == ["d2"]
+        assert "gets its priority back in" in explain_yield(d1)
+        site.run(DELAY_LOOP + 3)
+        assert site.list_masters() == masters
+        assert site.arrivals[-1].has_filter
+        assert not explain_yield(d1)
+        assert read_instance(d2)["effective_priority"] == 100
 
 
 def test_preempt_delay_comes_on_top_of_the_failback_only():
-    site = Site()
-    for name, node in site.nodes.items():
-        node.settings = replace(node.settings, preempt_delay=30.0)
-        site.machines[name].reload_vrrp()
-    repair = faults.dead_back_end(site, "d1", "")
-    site.wait(BOUND)
-    repair()
-    site.wait(HOLD_DOWN + 29.0)
-    assert site.list_masters() == ["d2"]
-    site.wait(DELAY_LOOP + 4.0)
-    assert site.list_masters() == ["d2", "d1"]
+    with start("preempt_delay 30") as site:
+        repair = faults.cut_back_end(site.directors[0])
+        site.run(BOUND)
+        repair()
+        site.run(HOLD_DOWN + 29)
+        assert site.list_masters() == ["d2"]
+        site.run(DELAY_LOOP + 4)
+        assert site.list_masters() == ["d2", "d1"]
 
 
-@pytest.mark.parametrize("fault", [faults.dead_back_end, faults.no_forwarding])
-@pytest.mark.parametrize("restart", [faults.power_cut, faults.stop, faults.cable, faults.restart, faults.killed_peers])
+@pytest.mark.parametrize("fault", [faults.cut_back_end, faults.stop_forwarding])
+@pytest.mark.parametrize("restart", [faults.cut_power, faults.stop, faults.unplug, faults.restart, faults.kill_peers])
 def test_the_worse_director_does_not_preempt(fault, restart):
-    site = Site()
-    fault(site, "d1", "")
-    site.wait(BOUND)
-    end = restart(site, "d1", "")
-    site.wait(5.0)
-    (end or tuple)()
-    site.wait(70.0)
-    assert site.list_masters() == ["d2"]
+    with start() as site:
+        d1, _d2 = site.directors
+        fault(d1)
+        site.run(BOUND)
+        end = restart(d1)
+        site.run(5)
+        end()
+        site.run(70)
+        assert site.list_masters() == ["d2"]
 
 
 @pytest.mark.parametrize("seed", range(5))
-@pytest.mark.parametrize("fault", [faults.dead_servers, faults.flapping_server])
-def test_a_failure_of_the_servers_moves_nothing(fault, seed):
-    site = Site(seed=seed)
-    for seconds in (20.0, 7.0):
-        end = fault(site, "d1", "")
-        site.wait(seconds)
-        end()
-        site.wait(5.0)
-    assert site.list_masters() == []
-    assert site.back_end.yielded_at == {"d1": [], "d2": []}
+@pytest.mark.parametrize("outages", [[(20, 5), (7, 5)], [(3.7, 1.3)] * 8], ids=["dead", "flapping"])
+def test_a_failure_of_the_servers_moves_nothing(outages, seed):
+    with start(seed=seed) as site:
+        for down, up in outages:
+            site.dead_servers = {R1, R2, R3}
+            site.run(down)
+            site.dead_servers = set()
+            site.run(up)
+        assert site.list_masters() == []
+        assert not [line for line in site.log if "yields" in line]
 
 
-@pytest.mark.parametrize("fault", [faults.dead_back_end, faults.no_forwarding])
+@pytest.mark.parametrize("fault", [faults.cut_back_end, faults.stop_forwarding])
 def test_the_same_fault_on_both_moves_nothing(fault):
-    site = Site()
-    for name in site.nodes:
-        fault(site, name, "")
-    site.wait(30.0)
-    assert site.list_masters() == []
-
-
-@pytest.mark.parametrize("fault", [faults.dead_servers, faults.link_cut, faults.killed_peers])
-def test_only_its_own_recovery_brings_the_vip_back(fault):
-    site = Site()
-    faults.dead_back_end(site, "d1", "")
-    site.wait(BOUND)
-    fault(site, "d1", "")
-    site.wait(40.0)
-    assert site.list_masters() == ["d2"]
+    with start() as site:
+        for director in site.directors:
+            fault(director)
+        site.run(30)
+        assert site.list_masters() == []
 
 
 def test_the_last_director_serves_what_it_can():
-    site = Site()
-    faults.unreachable_pool(site, "d1", HTTPS)
-    site.wait(BOUND)
-    site.kill("d2")
-    site.wait(20.0)
-    assert (site.list_answering(), site.routers["d1"].priority) == (["d1"], 180)
+    with start() as site:
+        d1, d2 = site.directors
+        lose(d1, R2)
+        site.run(BOUND)
+        d2.cut_power()
+        site.run(4.1)
+        assert site.list_served() == [WEB]
+        assert read_instance(d1)["effective_priority"] == 200
 
 
-@pytest.mark.parametrize(("count", "masters"), [(2, []), (3, ["d3"])])
-def test_a_director_that_is_worse_for_another_service_is_passed_over(count, masters):
-    site = Site(count)
-    faults.unreachable_pool(site, "d2", HTTP)
-    site.wait(BOUND)
-    faults.unreachable_pool(site, "d1", HTTPS)
-    site.wait(30.0)
-    assert site.list_masters() == masters
+@pytest.mark.parametrize(("priorities", "masters"), [(PAIR, []), (THREE, ["d3"])])
+def test_a_director_that_is_worse_for_another_service_is_passed_over(priorities, masters):
+    with start(priorities=priorities) as site:
+        d1, d2, *_d3 = site.directors
+        lose(d2, R1, R3)
+        site.run(BOUND)
+        lose(d1, R2)
+        site.run(30)
+        assert site.list_masters() == masters
 
 
-def test_a_yielding_director_takes_over_when_it_is_the_better_one():
-    site = Site()
-    faults.unreachable_pool(site, "d1", HTTPS)
-    site.wait(BOUND)
-    faults.dead_back_end(site, "d2", "")
-    site.wait(BOUND + 1.0)
-    assert site.list_masters() == ["d2", "d1"]
+@PREEMPTION
+def test_a_yielding_director_takes_over_when_it_is_the_better_one(line):
+    with start(line) as site:
+        d1, d2 = site.directors
+        lose(d1, R2)
+        site.run(BOUND)
+        faults.cut_back_end(d2)
+        site.run(BOUND + 1)
+        assert site.list_masters() == ["d2", "d1"]
 
 
 def test_one_of_two_servers_out_of_reach_moves_nothing():
-    site = Site()
-    site.back_end.cut.add(("one", "d1", SERVERS[0]))
-    site.wait(20.0)
-    assert site.list_masters() == []
+    with start() as site:
+        lose(site.directors[0], R1)
+        site.run(20)
+        assert site.list_masters() == []
 
 
 def test_a_path_that_keeps_failing_is_trusted_later_each_time():
-    site = Site()
-    for _round in range(8):
-        repair = faults.dead_back_end(site, "d1", "")
-        site.wait(BOUND)
-        repair()
-        site.wait(HOLD_DOWN + DELAY_LOOP + 3.0)
-    assert site.list_masters() == ["d2", "d1", "d2"]
+    with start() as site:
+        for _round in range(8):
+            repair = faults.cut_back_end(site.directors[0])
+            site.run(BOUND)
+            repair()
+            site.run(HOLD_DOWN + DELAY_LOOP + 3)
+        assert site.list_masters() == ["d2", "d1", "d2"]
 
 
 @pytest.mark.parametrize("lacking", ["link", "comparison"])
 def test_without_a_comparison_the_master_stays(lacking):
-    site = Site()
-    if lacking == "link":
-        faults.link_cut(site, "d1", "")
-    else:
-        site.machines["d2"].checker.units = Units()
-        site.machines["d2"].reload()
-    faults.dead_back_end(site, "d1", "")
-    site.wait(30.0)
-    assert (site.list_masters(), site.routers["d1"].priority) == ([], 180)
+    with start() as site:
+        d1, d2 = site.directors
+        if lacking == "link":
+            site.cut_link(d1, d2)
+        else:
+            d2.reload(d2.text.replace("{\n", "{\n" + files.own("peer_compare off"), 1))
+        faults.cut_back_end(d1)
+        site.run(30)
+        assert site.list_masters() == []
+        assert read_instance(d1)["effective_priority"] == 200
 
 
 def test_the_operator_overrides_the_comparison():
-    site = Site()
-    assert site.ask("d2", "standby")["ok"]
-    faults.dead_back_end(site, "d1", "")
-    site.wait(20.0)
-    assert site.list_masters() == []
-    site.ask("d2", "end")
-    assert site.ask("d1", "takeover")["ok"]
-    site.wait(30.0)
-    assert site.list_masters() == ["d2", "d1"]
+    with start() as site:
+        d1, d2 = site.directors
+        assert d2.request("standby")["ok"]
+        lose(d1, R2)
+        site.run(20)
+        assert site.list_masters() == []
+        assert "could serve [192.0.2.80]:tcp:25, but it is in standby" in read_instance(d1)["why"]
+        d2.request("end")
+        site.run(3)
+        assert d1.request("takeover")["ok"]
+        site.run(30)
+        assert site.list_masters() == ["d2", "d1"]
 
 
 @pytest.mark.parametrize(
     ("fault", "reason"),
-    [(faults.no_ipvs, "d2 is impaired"), (faults.dead_back_end, "d2 cannot serve [192.0.2.80]:tcp:443")],
+    [
+        (faults.remove_ipvs, "192.0.2.2 is impaired"),
+        (faults.cut_back_end, "192.0.2.2 cannot serve [192.0.2.80]:tcp:25"),
+        (lambda director: director.request("standby"), "192.0.2.2 is in standby"),
+        (lambda director: lose(director, "192.0.2.254"), "192.0.2.2 reaches fewer ping nodes"),
+    ],
 )
 def test_standby_is_refused_if_the_other_director_serves_less(fault, reason):
-    site = Site()
-    fault(site, "d2", "")
-    site.wait(BOUND)
-    answer = site.ask("d1", "standby")
-    assert not answer["ok"]
-    assert reason in answer["error"]
-    assert site.list_masters() == []
-    assert site.ask("d2", "takeover")["ok"]
-    assert site.ask("d1", "standby")["ok"]
+    with start(defs=files.own("ping_node 192.0.2.254")) as site:
+        d1, d2 = site.directors
+        fault(d2)
+        site.run(10)
+        assert reason in d1.request("standby")["error"]
+        assert site.list_masters() == []
+        assert d2.request("takeover")["ok"]
+        assert d1.request("standby")["ok"]
 
 
-def test_standby_goes_to_the_able_one_of_three():
-    site = Site(3)
-    faults.dead_back_end(site, "d2", "")
-    site.wait(BOUND)
-    assert site.ask("d1", "standby")["ok"]
-    assert site.list_masters() == ["d3"]
+@pytest.mark.parametrize(("broken", "leaving", "masters"), [(1, 0, ["d3"]), (0, 1, ["d2", "d3"])])
+def test_standby_goes_to_the_able_one_of_three(broken, leaving, masters):
+    with start(priorities=THREE) as site:
+        faults.cut_back_end(site.directors[broken])
+        site.run(BOUND + 3)
+        assert site.directors[leaving].request("standby")["ok"]
+        site.run(20)
+        assert site.list_masters() == masters
 
 
-@pytest.mark.parametrize("preempt", [True, False])
-def test_standby_without_the_link_fails_when_an_impaired_director_gives_the_vip_back(preempt):
-    site = Site(linked=False, preempt=preempt)
-    faults.no_ipvs(site, "d2", "")
-    site.wait(1.0)
-    answer = site.ask("d1", "standby")
-    assert not answer["ok"]
-    assert "is impaired" in answer["error"]
-    assert (site.list_answering(), site.routers["d1"].priority) == (["d1"], 180)
-    assert not site.machines["d1"].is_requested("d1")
+@PREEMPTION
+@pytest.mark.parametrize("fault", [faults.remove_ipvs, lambda director: director.request("standby")])
+def test_standby_without_the_link_fails_when_the_last_resort_gives_the_vip_back(line, fault):
+    with start(line, link=None) as site:
+        d1, d2 = site.directors
+        fault(d2)
+        assert "is impaired or in standby" in d1.request("standby")["error"]
+        site.run(10)
+        assert site.list_holders() == [d1]
+        assert read_instance(d1)["effective_priority"] == 200
+        assert "in-standby" not in d1.list_problems()
 
 
 def test_a_handover_to_a_director_that_is_just_returning_is_not_taken_back():
-    site = Site()
-    repair = faults.no_forwarding(site, "d1", "")
-    site.wait(3.0)
-    repair()
-    site.delay = 0.02
-    faults.dead_back_end(site, "d2", "")
-    site.wait(BOUND + 5.0)
-    assert site.list_masters() == ["d2", "d1"]
-    assert len(site.back_end.yielded_at["d2"]) == 1
+    with start() as site:
+        d1, d2 = site.directors
+        repair = faults.stop_forwarding(d1)
+        site.run(3)
+        repair()
+        site.delay = 0.02
+        faults.cut_back_end(d2)
+        site.run(BOUND + 5)
+        assert site.list_masters() == ["d2", "d1"]
+        assert sum("d2 peers: (V) yields" in line for line in site.log) == 1
 
 
-@pytest.mark.parametrize("options", [{}, {"shared": True}], ids=str)
-def test_standby_is_refused_if_the_other_director_is_in_standby(options):
-    site = Site(**options)
-    assert site.ask("d2", "standby")["ok"]
-    assert "d2 is in standby" in site.ask("d1", "standby")["error"]
-    assert (site.list_masters(), site.list_answering()) == ([], ["d1"])
-
-
-@pytest.mark.parametrize("preempt", [True, False])
-def test_standby_without_the_link_fails_if_the_other_director_is_in_standby(preempt):
-    site = Site(linked=False, preempt=preempt)
-    assert site.ask("d2", "standby")["ok"]
-    assert "in standby" in site.ask("d1", "standby")["error"]
-    site.wait(10.0)
-    assert (site.list_answering(), site.routers["d1"].priority) == (["d1"], 180)
-
-
-@pytest.mark.parametrize("linked", [True, False])
-def test_a_master_in_standby_hands_over_to_a_director_that_returns_with_nopreempt(linked):
-    site = Site(linked=linked, preempt=False)
-    assert site.ask("d1", "standby")["ok"]
-    boot = faults.stop(site, "d2", "")
-    site.wait(30.0)
-    boot()
-    site.wait(20.0)
-    assert site.list_masters() == ["d2", "d1", "d2"]
+@pytest.mark.parametrize("link", ["eth0", None])
+def test_a_master_in_standby_hands_over_to_a_director_that_returns_with_nopreempt(link):
+    with start("nopreempt", link=link) as site:
+        d1, d2 = site.directors
+        assert d1.request("standby")["ok"]
+        d2.stop()
+        site.run(30)
+        d2.start()
+        site.run(20)
+        assert site.list_masters() == ["d2", "d1", "d2"]

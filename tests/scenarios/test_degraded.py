@@ -1,106 +1,202 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The comparison of services together with weighted tracking, a failed `acquire`, and a master in standby."""
+"""The comparison of services together with tracking, a failed `acquire`, a standby, a takeover and a return."""
 
-from __future__ import annotations
+import signal
 
 import pytest
 
-from lvs_agent.ipc import messages
+from . import linked_site as faults
+from .directors import files
+from .directors.files import R1, R2, VIP
+from .linked_site import BOUND, MAIL, SERVICES, TRACK, WEB, lose, read_instance, start
 
-from .cluster import faults
-from .cluster.world import simulated_sockets
-from .test_able_master import BOUND, HTTPS, Site
-
-
-@pytest.fixture(autouse=True)
-def _sockets():
-    with simulated_sockets():
-        yield
+WEIGHTED = SERVICES + files.script("app", "weight -20")
+ACQUIRE = files.own('acquire "/bin/true app"')
 
 
-def degrade(site, name, kind):
-    """As the VRRP process reports it. kind: tracking, demoted, or "" for neither."""
-    tracking, demoted = (frozenset([name] if kind == each else []) for each in ("tracking", "demoted"))
-    site.machines[name].peers.on_degraded(messages.Degraded(tracking, demoted))
+def demote(site, director):
+    director.failing_scripts.add("app")
+    assert director.request("takeover")["ok"]
+    site.run_until(lambda: director.read_status()["vrrp"]["acquisitions"]["V"]["demoted"], step=1)
+    director.request("end")
+    site.run(5)
+    site.began_at = site.now
 
 
-@pytest.mark.parametrize("kind", ["tracking", "demoted"])
-def test_one_service_is_no_reason_to_move_to_a_degraded_director(kind):
-    site = Site()
-    degrade(site, "d2", kind)
-    faults.unreachable_pool(site, "d1", HTTPS)
-    site.wait(2 * BOUND)
-    assert site.list_masters() == []
-    degrade(site, "d2", "")
-    site.wait(BOUND)
-    assert site.list_masters() == ["d2"]
+def test_one_service_is_no_reason_to_move_to_a_director_whose_tracking_fails():
+    with start(TRACK, rest=WEIGHTED) as site:
+        d1, d2 = site.directors
+        d2.failing_scripts.add("app")
+        lose(d1, R2)
+        site.run(2 * BOUND)
+        assert site.list_masters() == []
+        d2.failing_scripts.clear()
+        site.run(BOUND)
+        assert site.list_masters() == ["d2"]
 
 
-@pytest.mark.parametrize("kind", ["tracking", "demoted"])
-def test_a_director_stops_yielding_to_one_that_becomes_degraded(kind):
-    site = Site()
-    faults.unreachable_pool(site, "d1", HTTPS)
-    site.wait(BOUND)
-    degrade(site, "d2", kind)
-    site.wait(5.0)
-    assert site.list_masters() == ["d2", "d1"]
-    site.wait(2 * BOUND)
-    assert site.list_masters() == ["d2", "d1"]
+@pytest.mark.parametrize(("line", "seconds"), [(TRACK, 5), (ACQUIRE, 15)], ids=["tracking", "acquire"])
+def test_a_director_stops_yielding_to_one_that_becomes_degraded(line, seconds):
+    with start(line, rest=WEIGHTED) as site:
+        d1, d2 = site.directors
+        lose(d1, R2)
+        if line == TRACK:
+            site.run(BOUND)
+        d2.failing_scripts.add("app")
+        site.run(seconds)
+        assert site.list_masters() == ["d2", "d1"]
+        site.run(2 * BOUND)
+        assert site.list_masters() == ["d2", "d1"]
 
 
-def test_the_same_failed_tracking_on_both_does_not_prevent_a_handover():
-    site = Site()
-    for name in site.nodes:
-        degrade(site, name, "tracking")
-    faults.unreachable_pool(site, "d1", HTTPS)
-    site.wait(BOUND)
-    assert site.list_masters() == ["d2"]
+@pytest.mark.parametrize(("failing", "masters"), [("app", ["d2"]), ("uplink", [])])
+def test_of_two_directors_with_failed_tracking_the_heavier_weight_counts(failing, masters):
+    track = files.block("track_script", "app", "uplink")
+    with start(track, rest=WEIGHTED + files.script("uplink", "weight -90")) as site:
+        d1, d2 = site.directors
+        d1.failing_scripts.add("app")
+        d2.failing_scripts.add(failing)
+        lose(d1, R2)
+        site.run(BOUND)
+        assert site.list_masters() == masters
 
 
-def test_a_demoted_director_is_tried_by_a_master_that_serves_nothing_but_not_by_a_standby():
-    site = Site()
-    degrade(site, "d2", "demoted")
-    site.wait(1.0)
-    assert "d2 is impaired" in site.ask("d1", "standby")["error"]
-    faults.dead_back_end(site, "d1", "")
-    site.wait(BOUND)
-    assert site.list_masters() == ["d2"]
+@pytest.mark.parametrize(("floor", "weight"), [(files.own("floor 50%"), ""), ("", "weight -150"), ("", "")])
+def test_a_tracked_quorum_outranks_the_comparison(floor, weight):
+    rest = files.own(files.block("vrrp_track_check pool", f"quorum_of {VIP} 80", weight))
+    rest += files.service(80, [R1], floor) + files.service(25, [R2])
+    with start(files.own(files.block("track_check", "pool")), rest=rest) as site:
+        d1, d2 = site.directors
+        lose(d2, R2)
+        site.run(BOUND)
+        lose(d1, R1)
+        site.run(BOUND + 4)
+        assert site.list_served() == [WEB]
+        site.run(30)
+        assert site.list_masters() == ["d2"]
 
 
-def leave_in_standby_as_the_last(site):
-    """Return what boots d2 again."""
-    assert site.ask("d1", "standby")["ok"]
-    boot = faults.stop(site, "d2", "")
-    site.wait(5.0)
-    assert site.list_answering() == ["d1"]
-    return boot
+def test_a_demoted_director_is_tried_only_by_a_master_that_serves_nothing():
+    with start(ACQUIRE) as site:
+        d1, d2 = site.directors
+        demote(site, d2)
+        assert "192.0.2.2 is impaired" in d1.request("standby")["error"]
+        lose(d1, R2)
+        site.run(2 * BOUND)
+        assert site.list_masters() == []
+        faults.cut_back_end(d1)
+        site.run(BOUND)
+        assert site.list_masters() == ["d2"]
 
 
-@pytest.mark.parametrize("fault", [faults.dead_back_end, faults.no_forwarding, faults.no_ipvs])
+@pytest.mark.parametrize("fault", [faults.cut_back_end, faults.stop_forwarding, faults.remove_ipvs])
 def test_a_master_in_standby_that_cannot_serve_hands_over_with_nopreempt(fault):
-    site = Site(preempt=False)
-    leave_in_standby_as_the_last(site)()
-    site.wait(10.0)
-    fault(site, "d1", "")
-    site.wait(BOUND)
-    assert site.list_answering() == ["d2"]
+    with start("nopreempt", priorities=(200, 20)) as site:  # too low for a brief offer
+        d1, d2 = site.directors
+        assert d1.request("standby")["ok"]
+        d2.stop()
+        site.run(5)
+        d2.start()
+        site.run(10)
+        assert site.list_holders() == [d1]
+        fault(d1)
+        site.run(BOUND)
+        assert site.list_holders() == [d2]
 
 
 def test_an_offer_that_nobody_takes_does_not_end_a_standby():
-    site = Site()
-    boot = leave_in_standby_as_the_last(site)
-    repair = faults.no_ipvs(site, "d1", "")
-    site.wait(10.0)
-    repair()
-    boot()
-    site.wait(15.0)
-    assert (site.list_answering(), site.routers["d1"].priority) == (["d2"], 1)
+    with start() as site:
+        d1, d2 = site.directors
+        assert d1.request("standby")["ok"]
+        d2.stop()
+        repair = faults.remove_ipvs(d1)
+        site.run(10)
+        repair()
+        d2.start()
+        site.run(15)
+        assert site.list_holders() == [d2]
+        assert read_instance(d1)["effective_priority"] == 1
 
 
-def test_with_active_active_a_weight_moves_no_clients_and_so_keeps_none():
-    site = Site(shared=True)
-    degrade(site, "d2", "tracking")
-    faults.dead_back_end(site, "d1", "")
-    site.wait(BOUND)
-    assert site.list_answering() == ["d2"]
+@pytest.mark.parametrize("line", ["", "nopreempt"])
+def test_a_director_in_standby_serves_while_the_master_has_no_servers(line):
+    with start(line) as site:
+        d1, d2 = site.directors
+        assert d1.request("standby")["ok"]
+        repair = faults.cut_back_end(d2)
+        site.run(BOUND)
+        assert site.list_served() == [MAIL, WEB]
+        site.run(30)
+        repair()
+        site.run(20)
+        assert site.list_masters() == ["d2", "d1", "d2"]
+        assert read_instance(d1)["priority_reasons"] == ["standby"]
+
+
+@pytest.mark.parametrize("fault", [faults.cut_back_end, faults.remove_ipvs])
+@pytest.mark.parametrize("is_cancelled", [True, False])
+def test_the_end_of_a_takeover_gives_nothing_to_a_director_that_cannot_serve(fault, is_cancelled):
+    with start() as site:
+        d1, d2 = site.directors
+        assert d2.request("takeover", seconds=40)["ok"]
+        fault(d1)
+        site.run(BOUND)
+        if is_cancelled:
+            assert d2.request("end")["ok"]
+        site.run(45)
+        assert site.list_masters() == ["d2"]
+
+
+@pytest.mark.parametrize("is_cancelled", [True, False])
+def test_a_takeover_and_its_end_set_the_filter_first(is_cancelled):
+    with start() as site:
+        d1, d2 = site.directors
+        site.run(10)
+        d1.nft_seconds = d2.nft_seconds = 0.8
+        assert d2.request("takeover", seconds=15)["ok"]
+        site.run(10)
+        if is_cancelled:
+            assert d2.request("end")["instances"] == {"V": "BACKUP"}
+        site.run(10)
+        assert [arrival.has_filter for arrival in site.list_arrivals(since=site.began_at)] == [True, True]
+
+
+@pytest.mark.parametrize("order", ["fails first", "returns first", "link is cut", "peers process is stuck"])
+def test_a_return_does_not_block_a_failover(order):
+    with start(TRACK, rest=SERVICES + files.script("app", "weight -150")) as site:
+        d1, d2 = site.directors
+        d2.stop()
+        site.run(3)
+        if order == "fails first":
+            d1.failing_scripts.add("app")
+        d2.start(d2.text + files.service(81, [R1]))
+        if order != "fails first":
+            site.run(6)
+            assert read_instance(d2)["priority_reasons"] == ["returning"]
+        if order == "link is cut":
+            site.cut_link(d1, d2)
+        elif order == "peers process is stuck":
+            d1.kill("peers", signal.SIGSTOP)
+        d1.failing_scripts.add("app")
+        site.run(6)
+        assert site.list_holders() == [d2]
+
+
+@pytest.mark.parametrize(("link", "seconds"), [("eth0", BOUND + 1), ("eth1", 15)])
+def test_a_return_does_not_wait_for_a_master_that_has_lost_its_servers(link, seconds):
+    with start(link=link) as site:
+        d1, d2 = site.directors
+        d1.stop()
+        site.run(5)
+        d1.start(d1.text + files.service(81, [R1]))
+        site.run(6)
+        faults.cut_back_end(d2)
+        site.run(seconds)
+        assert site.list_masters() == ["d2", "d1"]
+
+
+def test_a_return_does_not_preempt_an_equal_priority():
+    with start(priorities=(100, 100)) as site:
+        site.run(10)
+        assert [arrival.director.name for arrival in site.arrivals] == ["d1"]

@@ -25,6 +25,7 @@ from ..monitoring.status_words import (
     duration,
     name_service,
 )
+from ..text import printable
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
@@ -85,6 +86,9 @@ def render(status: Status, *, colour: bool) -> str:
         rows = [_instance(name, each, mastership_requests.get(name)) for name, each in vrrp["instances"].items()]
         rows += [_group(name, group, mastership_requests) for name, group in (vrrp.get("groups") or {}).items()]
         lines += ["", screen.paint("VRRP", "head"), *screen.table(rows)]
+        for name, each in vrrp["instances"].items():
+            if each.get("why"):  # an earlier agent does not say
+                lines.append(screen.paint(printable(f"  {name} is {each['state']}, because {each['why']}"), "quiet"))
         tracked = status_tracking.list_rows(vrrp["instances"])
         lines += ["", screen.paint("Tracked", "head"), *screen.table(tracked)] if tracked else []
         acquired = status_tracking.list_acquisition_rows(vrrp.get("acquisitions") or {})

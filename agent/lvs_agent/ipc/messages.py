@@ -9,16 +9,17 @@ A child sends all its messages to the parent. The parent passes each on to the o
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Ledger
 
     from ..control.recent import Entry
-    from ..peers.ability import Health
+    from ..peers.ability import Health, Masters
     from ..problem import Finding
+    from ..vrrp.reasons import Reason
     from .events import StateEvent
 
 
@@ -249,8 +250,15 @@ class PrepareStandby(Message):
 
 
 @dataclass(frozen=True)
+class PrepareTakeover(Message):
+    """A backup is about to take over, at the Request of this number."""
+
+    number: int
+
+
+@dataclass(frozen=True)
 class StandbyPrepared(Message):
-    """The answer to PrepareStandby: the other directors are prepared for this one's clients."""
+    """The answer to both: the director that gets the clients is prepared for them."""
 
     number: int
 
@@ -299,26 +307,47 @@ class Examined(Message):
     passed: tuple[str, ...]
 
 
+class Standing(NamedTuple):
+    """Why an instance has its priority. base: that without the comparison. penalty: what failed tracking costs it."""
+
+    reasons: frozenset[Reason]
+    base: int
+    penalty: int = 0
+    is_refused: bool = False
+    """It is master, and the kernel has refused one of its addresses, routes or rules."""
+
+
 @dataclass(frozen=True)
-class Degraded(Fact):
-    """The instances whose priority is lowered. tracking: by a failed object with a weight. demoted: by `acquire`."""
+class Standings(Fact):
+    """From the VRRP process, by instance."""
 
-    tracking: frozenset[str] = frozenset()
-    demoted: frozenset[str] = frozenset()
+    instances: Mapping[str, Standing]
+
+
+class Lease(NamedTuple):
+    """A priority that another director has granted, as in peers/lease.py. text: for the status."""
+
+    priority: int
+    base: int
+    claims: bool
+    text: str
 
 
 @dataclass(frozen=True)
-class Yielding(Fact):
-    """The result of the comparison with other directors. It ends unless it is repeated.
+class Compared(Fact):
+    """The result of the comparison with other directors, by instance. It ends unless it is repeated."""
 
-    instances: those that get the lowest priority, each with the director and the ids of the services that cause it.
-    offers: those of them that another director should take over now.
-    unfit: by instance, why a standby would give it to a director that serves less.
-    """
-
-    instances: Mapping[str, tuple[str, frozenset[str]]]
-    offers: frozenset[str]
-    unfit: Mapping[str, str]
+    leases: dict[str, Lease] = field(default_factory=dict)
+    serves_less: dict[str, str] = field(default_factory=dict)
+    """Why it has granted a lease."""
+    yields: dict[str, str] = field(default_factory=dict)
+    """Why it takes the lowest priority."""
+    obstacles: dict[str, str] = field(default_factory=dict)
+    """Why it stays master although another director serves what fails here."""
+    unfit: dict[str, str] = field(default_factory=dict)
+    """Why a standby would give it to a director that serves less."""
+    masters: Masters | None = None
+    """None if the link shows no master."""
 
 
 @dataclass(frozen=True)

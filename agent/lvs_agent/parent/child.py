@@ -64,6 +64,8 @@ class ChildKind:
     badly."""
     fills_table: bool = False
     """It writes the IPVS table, for which a child that advertises waits at a first start."""
+    leaves_states: bool = False
+    """It ends with its parent, and the child of the next parent continues from its States."""
     observes: bool = False
     """It reports events to others and serves no traffic: no start, reload, watchdog or status waits for it, and it ends
     last, because the end is an event too."""

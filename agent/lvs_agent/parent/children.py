@@ -70,11 +70,11 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.Settled,
         m.ServiceHealth,
         m.Examined,
-        m.Yielding,
         m.Returning,
         m.TakingOver,
         m.PrepareStandby,
-        m.Degraded,
+        m.PrepareTakeover,
+        m.Standings,
         m.Released,
         m.LoadedFile,
         m.OwnLedger,
@@ -86,7 +86,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.Returned,
         m.ExtendReturn,
         m.GiveWay,
-        m.Yielding,
+        m.Compared,
         m.Advertise,
         m.Announce,
         m.StandbyPrepared,
@@ -106,7 +106,9 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         ),
         ChildKind("bfd", _bfd, _has_bfd_alone, in_keepalived=True),
         ChildKind("tracker", _tracker, _has_track_checks, (m.Quorums,)),
-        ChildKind("peers", peers, _has_peers, to_peers, stop_message=m.HandedOver(), prepare=prepare_peers),
+        ChildKind(
+            "peers", peers, _has_peers, to_peers, stop_message=m.HandedOver(), prepare=prepare_peers, leaves_states=True
+        ),
         ChildKind(
             "vrrp",
             vrrp,

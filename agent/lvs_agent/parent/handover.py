@@ -33,8 +33,8 @@ class Handover:
         self._loop, self.path, self._children, self._sha256 = loop, path, children, sha256
         self._orphans: dict[str, handover_file.Orphan] = {}
         """Children of the previous parent that serve until ours start."""
-        self._left: dict[str, str] = {}
-        """The last report of its checker, even if that has ended: its services and the settings it changed."""
+        self._left: dict[str, dict[str, str]] = {}
+        """By child: its last report, even if it has ended. The checker's has its services and changed settings."""
         self._advertises: handover_file.Orphan | None = None
         """The old VRRP process, which is ended when ours is ready."""
         self.error = ""
@@ -44,8 +44,8 @@ class Handover:
         """Read the previous parent's handover file."""
         self._orphans = handover_file.read(self.path, self._sha256())
         for child in self._children.values():
-            if child.kind.fills_table:
-                self._left = handover_file.last_report(child.name, self.path)
+            if child.kind.fills_table or child.kind.leaves_states:
+                self._left[child.name] = handover_file.last_report(child.name, self.path)
 
     @property
     def succeeds(self) -> bool:
@@ -65,11 +65,11 @@ class Handover:
         """
         orphan = self._orphans.pop(kind.name, None)
         memory_io.discard(self.path, kind.name, unless_of=None if orphan is None else orphan.pid)
-        if orphan is None and kind.fills_table:
-            left, self._left = self._left, {key: text for key, text in self._left.items() if key != "prepared"}
-            return left
         if orphan is None:
-            return {}
+            left = self._left.pop(kind.name, {})
+            if kind.fills_table:
+                self._left[kind.name] = {key: text for key, text in left.items() if key != "prepared"}
+            return left
         if kind.advertises and orphan.served:
             self._advertises = orphan
         else:

@@ -8,10 +8,12 @@ Services and virtual routers are known by ids that are the same on every directo
 from __future__ import annotations
 
 import enum
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
+from typing import NamedTuple
 
+MAX_PENALTY = 255
 ID_LENGTH = 10
 MAX_IDS = 4000
 """The most services and virtual routers in a report, which has to fit into one message."""
@@ -52,15 +54,37 @@ class Role(enum.IntFlag):
     READY = 2
     """It may take over: it is not impaired, standing by or returning, and has not lost ping nodes."""
     YIELDING = 4
+    """It has granted a lease."""
     IMPAIRED = 8
     """It cannot forward or judge. Together with READY: its `acquire` has failed, and may succeed at another try."""
     DEGRADED = 16
     """A tracked object with a weight has failed."""
     STANDBY = 32
     """An operator has asked it to stand by."""
+    TAKEOVER = 64
+    """An operator has asked it to take over."""
+    CUT_OFF = 128
+    """It reaches fewer ping nodes than another director."""
+    FAILING = 256
+    """A tracked object has made it the last resort."""
 
 
-_UNFIT = Role.IMPAIRED | Role.YIELDING | Role.STANDBY
+UNFIT = Role.IMPAIRED | Role.STANDBY | Role.FAILING
+"""With any of these a director is the last resort."""
+
+
+class Masters(enum.Enum):
+    """What the link shows of the directors that are master where this one is backup."""
+
+    SOUND = "they have no fault that this director lacks"
+    WORSE = "one of them has"
+
+
+class Rank(NamedTuple):
+    """A director's priority without the comparison, and how much of it failed tracked objects have cost."""
+
+    priority: int
+    penalty: int = 0
 
 
 @dataclass(frozen=True)
@@ -69,6 +93,15 @@ class Ability:
 
     services: Mapping[str, Health] = field(default_factory=dict)
     roles: Mapping[str, Role] = field(default_factory=dict)
+    ranks: Mapping[str, Rank] = field(default_factory=dict)
+    """For the same virtual routers. Agents of version 1.1 send none."""
+    shapes: frozenset[str] = frozenset()
+    """Those of its units."""
+
+    @property
+    def takes_leases(self) -> bool:
+        """Whether the agent is later than version 1.1."""
+        return bool(self.ranks)
 
     @cached_property
     def failed(self) -> frozenset[str]:
@@ -92,9 +125,50 @@ class Unit:
     """The services for which no check of a backup shows that it reaches their servers."""
 
 
+@dataclass(frozen=True)
+class Reports:
+    """All that is known of one unit."""
+
+    unit: Unit
+    here: Ability
+    others: Mapping[str, Ability]
+    """By name, of the directors that answer."""
+    peers: int
+    """The number of other directors in the file."""
+
+    @cached_property
+    def masters(self) -> Mapping[str, Ability]:
+        """The other directors that serve the unit."""
+        return {name: other for name, other in self.others.items() if is_serving(self.unit, other)}
+
+    def list_others_but(self, name: str) -> list[Ability]:
+        """Return the reports of the third directors."""
+        return [other for each, other in self.others.items() if each != name]
+
+
+def takes_part(unit: Unit, director: Ability) -> bool:
+    """Return whether all of the unit's virtual routers run on a director, and none is in FAULT."""
+    return all(router in director.roles for router in unit.routers)
+
+
+def has_unit(unit: Unit, director: Ability) -> bool:
+    """Return whether a director's file moves the same VIPs together, as far as it says so."""
+    return unit.shape in director.shapes or not director.takes_leases
+
+
+def has_any_role(unit: Unit, director: Ability, roles: Role) -> bool:
+    """Return whether a director has one of these roles in one of the unit's virtual routers."""
+    return any(director.roles.get(router, 0) & roles for router in unit.routers)
+
+
+def is_fit(unit: Unit, director: Ability) -> bool:
+    """Return whether a director may take the unit, and is not the last resort."""
+    return has_role(unit, director, Role.READY) and not has_any_role(unit, director, UNFIT)
+
+
 def is_serving(unit: Unit, director: Ability) -> bool:
     """Return whether a director gets clients of any of the unit's virtual routers."""
-    return any(director.roles.get(router, 0) & Role.SERVING for router in unit.routers)
+    return has_any_role(unit, director, Role.SERVING)
 
 
 def has_role(unit: Unit, director: Ability, role: Role) -> bool:
@@ -112,9 +186,21 @@ def find_gains(unit: Unit, director: Ability, other: Ability) -> frozenset[str]:
     gains = set()
     for service in find_lacking(unit, director, other):
         theirs = other.services[service]
-        if theirs is Health.SERVES or (theirs is Health.UNCHECKED and director.services[service] is Health.BLOCKED):
+        if theirs is Health.SERVES or (theirs is Health.UNCHECKED and director.services[service] is not Health.DOWN):
             gains.add(service)
     return frozenset(gains)
+
+
+def find_losses(unit: Unit, director: Ability, other: Ability) -> frozenset[str]:
+    """Return the services that a move from `other` to `director` is known to lose."""
+    losses = set()
+    for service in unit.services:
+        before, after = other.services.get(service), director.services.get(service)
+        is_lost = before in WORKING and after in (*FAILED, Health.DRAINED, None)
+        # Where only the checks fail, floor or a sorry server may still serve.
+        if is_lost or (before is Health.DOWN and after in (Health.BLOCKED, Health.REFUSED, None)):
+            losses.add(service)
+    return frozenset(losses)
 
 
 def is_no_worse(unit: Unit, director: Ability, other: Ability) -> bool:
@@ -123,61 +209,105 @@ def is_no_worse(unit: Unit, director: Ability, other: Ability) -> bool:
         health = director.services.get(service)
         if health not in WORKING and health is not other.services.get(service):
             return False
-    return True
+    return not find_losses(unit, director, other)
 
 
-def has_other_fault(unit: Unit, director: Ability, other: Ability) -> bool:
-    """Return whether `director` has a fault that `other` lacks, and that may cost more than any service in the reports.
-
-    Only the priorities say how much a tracked object counts. A failed `acquire` costs all that `other` still serves.
-    """
-    demoted = Role.READY | Role.IMPAIRED
+def has_worse_tracking(unit: Unit, director: Ability, other: Ability) -> bool:
+    """Return whether the operator's tracking speaks against `director` more than against `other`."""
     for router in unit.routers:
-        theirs, ours = director.roles.get(router, Role(0)), other.roles.get(router, Role(0))
-        if Role.DEGRADED in theirs and Role.DEGRADED not in ours:
+        if director.roles.get(router, 0) & ~int(other.roles.get(router, 0)) & (Role.DEGRADED | Role.FAILING):
             return True
-        if demoted in theirs and Role.IMPAIRED not in ours and not unit.services <= other.failed:
+        theirs, ours = director.ranks.get(router), other.ranks.get(router)
+        if theirs is not None and ours is not None and theirs.penalty > ours.penalty:
             return True
     return False
 
 
-def is_successor(unit: Unit, director: Ability, other: Ability) -> bool:
-    """Return whether `director` could take the unit from `other` now, with a gain and without a loss."""
-    is_ready = has_role(unit, director, Role.READY) and not has_other_fault(unit, director, other)
-    master, successor = other, director
-    return is_ready and bool(find_gains(unit, master, successor)) and is_no_worse(unit, successor, master)
+def find_veto(unit: Unit, holder: Ability, grantor: Ability, thirds: Iterable[Ability]) -> str:
+    """Return why a director must not have the lease whatever its checks say; '' if it may. Both sides ask this."""
+    serves_nothing = unit.services <= grantor.failed
+    if has_any_role(unit, grantor, Role.TAKEOVER):
+        return "an operator asked for a takeover here"
+    if has_worse_tracking(unit, holder, grantor):
+        return "it fails what it tracks"
+    may_try_again = has_role(unit, holder, Role.READY) and (serves_nothing or has_role(unit, grantor, Role.IMPAIRED))
+    if has_any_role(unit, holder, Role.IMPAIRED) and not may_try_again:
+        return "it is impaired"
+    if has_any_role(unit, holder, Role.STANDBY):
+        is_needed = is_serving(unit, holder) or (serves_nothing and holder.takes_leases)
+        is_replaceable = any(is_fit(unit, third) and is_no_worse(unit, third, holder) for third in thirds)
+        if is_replaceable or not is_needed or unit.is_shared:
+            return "it is in standby"
+    return ""
 
 
-def is_sound_master(unit: Unit, director: Ability, other: Ability) -> bool:
-    """Return whether `director` serves the unit, and only its services can be a reason for `other` to preempt it."""
-    is_sound = not has_role(unit, director, Role.IMPAIRED) and not has_other_fault(unit, director, other)
-    return is_sound and is_serving(unit, director)
+def find_obstacle(reports: Reports, name: str) -> str:
+    """Return why another director gets no new lease, even if it serves what fails here; '' if it does."""
+    unit, here, other = reports.unit, reports.here, reports.others[name]
+    obstacle = _find_lasting_obstacle(reports, name)
+    if obstacle:
+        return obstacle
+    if not has_role(unit, other, Role.READY | Role.SERVING | Role.STANDBY):
+        return "it is not ready"
+    return "" if is_no_worse(unit, other, here) else "its other checks have no result yet"
 
 
-def find_doubts(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> frozenset[str]:
-    """Return the services that work on a serving director, and fail or have begun to fail here."""
+def _find_lasting_obstacle(reports: Reports, name: str) -> str:
+    unit, here, other = reports.unit, reports.here, reports.others[name]
+    if not takes_part(unit, other):
+        return "it is in FAULT"
+    if not has_unit(unit, other):
+        return "its file has other VIPs or sync groups"
+    if find_losses(unit, other, here):
+        return "it fails another service"
+    if unit.unproven - here.failed:
+        return "no check shows that it serves the other services"
+    return find_veto(unit, other, here, reports.list_others_but(name))
+
+
+def find_doubts(reports: Reports) -> frozenset[str]:
+    """Return the services that fail or have begun to fail here, and may earn the master a lease."""
     doubts = set()
-    for other in others.values():
-        if is_sound_master(unit, other, here):
-            for service in unit.services:
-                ours = here.services.get(service)
-                if (ours in FAILED or ours is Health.CHANGING) and other.services.get(service) in WORKING:
+    for name, master in reports.masters.items():
+        if not _find_lasting_obstacle(reports, name):
+            for service in reports.unit.services:
+                ours = reports.here.services.get(service)
+                if (ours in FAILED or ours is Health.CHANGING) and master.services.get(service) in WORKING:
                     doubts.add(service)
     return frozenset(doubts)
 
 
-def find_unfit(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> dict[str, frozenset[str]]:
+def judge_masters(units: Iterable[Reports]) -> Masters | None:
+    """Compare this director with the masters of the units for which it is backup; None if the link shows none."""
+    result = None
+    for reports in units:
+        unit, here = reports.unit, reports.here
+        if not takes_part(unit, here) or has_role(unit, here, Role.SERVING):
+            continue
+        for master in reports.masters.values():
+            has_fault = has_any_role(unit, master, Role.IMPAIRED) or has_worse_tracking(unit, master, here)
+            if (has_fault or find_lacking(unit, master, here)) and not has_any_role(unit, here, Role.IMPAIRED):
+                return Masters.WORSE
+            result = Masters.SOUND
+    return result
+
+
+def find_unfit(reports: Reports) -> dict[str, frozenset[str]]:
     """Return the directors that would take the unit at a standby, unless one of them is as able as this one.
 
-    Each has the services that clients would lose there; none if it is impaired, yields or stands by.
+    Each has the services that clients would lose there; none if it is the last resort or yields.
     """
+    unit, here = reports.unit, reports.here
     if not is_serving(unit, here) or has_role(unit, here, Role.IMPAIRED):
         return {}
+    roles = UNFIT | Role.YIELDING
+    if has_role(unit, here, Role.FAILING):
+        roles ^= Role.FAILING
     unfit = {}
-    for name, other in others.items():
-        if all(router in other.roles for router in unit.routers):
+    for name, other in reports.others.items():
+        if takes_part(unit, other):
             lacking = find_lacking(unit, other, here)
-            if not lacking and not any(other.roles[router] & _UNFIT for router in unit.routers):
+            if not lacking and not has_any_role(unit, other, roles):
                 return {}
             unfit[name] = lacking
     return unfit

@@ -3,8 +3,8 @@
 """Computes what a returning director waits for before it takes over from a serving one. Pure.
 
 It does not wait for a director without a peer link, which runs keepalived, an older agent, or nothing. Silence on the
-link does not prove that a master is gone, so its connections are still awaited. That cannot cause an outage: if its
-adverts stop too, VRRP takes over without a permission (hold.py).
+link does not prove that a master is gone, so its connections are awaited for a while. If its adverts stop too, VRRP
+takes over without a permission (hold.py).
 """
 
 from __future__ import annotations
@@ -14,6 +14,8 @@ from dataclasses import dataclass
 
 FIRST_ANSWER_TIMEOUT = 3.0
 """Seconds to wait for another director's first answer."""
+SILENT_MASTER_TIMEOUT = 10.0
+"""Seconds to wait for a master whose host does not answer on the link. It may have lost its servers with the link."""
 SILENCE = 3.0
 """Seconds without a message after which a director counts as gone."""
 
@@ -74,7 +76,8 @@ def takeover_blockers(
     serving = any(is_alive(peer, now) and peer.state.master for peer in peers.values())
     for name, peer in peers.items():
         if not is_alive(peer, now):
-            may_serve = not serving and (peer.state.master or peer.has_stalled)
+            is_recent = now - max(since, peer.heard_at) < SILENT_MASTER_TIMEOUT
+            may_serve = not serving and ((peer.state.master and is_recent) or peer.has_stalled)
             if now - since < FIRST_ANSWER_TIMEOUT or (awaits_silent and may_serve):
                 blockers.append(f"a response from {name}")
         elif peer.state.master:
@@ -82,7 +85,7 @@ def takeover_blockers(
                 blockers.append(f"the same virtual services as {name} has")
             elif not peer.has_sent_connections and not peer.refused and here.syncid >= 0:
                 blockers.append(f"the connections of {name}")
-        elif not (serving or here.master or peer.state.returning):
+        elif not (serving or here.master or peer.state.returning) and now - since < SILENT_MASTER_TIMEOUT:
             blockers.append("the election of a MASTER")
     if serving and pings:
         blockers.append("the responses of the ping nodes")

@@ -1,13 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides when a director leaves a unit of virtual routers to one that serves more. Pure.
+"""Decides when this director grants the lease of a unit to one that serves more, and for how long. Pure.
 
-A master yields to a director that serves a service which fails here, and is no worse for any other. A backup also
-yields to a master that serves such a service, so that it does not preempt.
-
-Directors check at different moments, so reports alone cannot tell a failure of this director from one of the servers.
-A trial does: the other director has to pass the checks CONFIRMATIONS times on request, while they are repeated here
-without a success.
+The lease is a priority just above this director's own, for one named director (lease.py). A low priority or an offer
+would go to any director, also to a broken one without a link. When the lease ends, the file decides again.
 """
 
 from __future__ import annotations
@@ -15,204 +11,260 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import NamedTuple, Union
 
-from . import ability
-from .ability import Ability, Role, Unit
+from . import ability, trial
+from .ability import FAILED, WORKING, Ability, Health, Reports, Role
+from .trial import Effect, Trials
 
-CONFIRMATIONS = 3
-CONFIRMATION_INTERVAL = 0.3
-"""Seconds from a confirmation to the next request: the time in which a check of this director may still succeed."""
-RETRY_INTERVAL = 2.0
-"""Seconds until an unanswered request is repeated, and until a failed trial begins anew."""
-MAX_TRIED = 8
-"""The most services in a trial. One that is confirmed is enough."""
 HOLD_DOWN, MAX_HOLD_DOWN = 10.0, 320.0
-"""Seconds for which a director has to serve again before it stops yielding. They double with each handover."""
+"""Seconds for which a lease goes on while both directors serve the same. They double with each handover."""
 HANDOVER_MEMORY = 900.0
-"""Seconds after which a handover no longer prolongs the hold-down."""
+"""Seconds after which a handover no longer prolongs the hold-down, and a pause no longer the next pause."""
+GRACE = 4.0
+"""Seconds for which a lease outlasts the link, so that a restart of either agent moves nothing."""
+LOSS_DELAY = 3.0
+"""Seconds for which it outlasts a failure on its holder, which may be one of the servers that is not seen here yet."""
+PAUSES = (30.0, 900.0, 86400.0)
+"""Seconds without a handover for a service whose failure has followed the VIP once, twice, and more often."""
 
 
 @dataclass(frozen=True)
-class Trial:
-    """The confirmations of one other director.
+class Grant:
+    """The lease that this director has granted."""
 
-    services: those that it has confirmed each time.
-    number: of the present request.
-    ask_at: when that request is sent or repeated.
-    is_rechecked: whether this director has repeated its checks since the last confirmation.
-    """
+    holder: str
+    causes: frozenset[str]
+    """The services that the holder served, and this director did not."""
+    is_return: bool = False
+    """Whether the VIPs go back to the director that the file prefers, which need not serve more."""
+    yields: bool = False
+    """Whether this director also takes priority 1."""
+    delay: float = math.inf
+    """The seconds from which `ends_at` was computed."""
+    ends_at: float = math.inf
 
-    services: frozenset[str]
-    number: int
-    ask_at: float
-    confirmations: int = 0
-    is_rechecked: bool = True
+
+@dataclass(frozen=True)
+class History:
+    """What limits the number of moves."""
+
+    hold_down: float = HOLD_DOWN
+    handed_over_at: float = -math.inf
+    moved_for: frozenset[str] = frozenset()
+    """The causes of the last handover, for as long as another director serves."""
+    futile: frozenset[str] = frozenset()
+    """The services whose failure has followed the VIP."""
+    futile_moves: int = 0
+    paused_until: float = -math.inf
 
 
 @dataclass(frozen=True)
 class State:
-    """The state of one unit.
+    """The state of one unit."""
 
-    causes: the services for which this director yields; empty if it does not.
-    rival: the director that served them.
-    offers: whether it is master, and another director should take over now.
-    release_at: when it stops yielding, if nothing changes.
-    requests: the number of the last request.
-    """
-
-    causes: frozenset[str] = frozenset()
-    rival: str = ""
-    offers: bool = False
-    release_at: float | None = None
-    hold_down: float = HOLD_DOWN
-    handed_over_at: float = -math.inf
-    trials: Mapping[str, Trial] = field(default_factory=dict)
-    requests: int = 0
+    grant: Grant | None = None
+    history: History = field(default_factory=History)
+    trials: Trials = field(default_factory=Trials)
+    was_serving: bool = False
 
     @property
-    def wake_at(self) -> float | None:
+    def wake_at(self) -> float:
         """When `step` is due although no report has changed."""
-        moments = [trial.ask_at for trial in self.trials.values()]
-        if self.release_at is not None:
-            moments.append(self.release_at)
-        return min(moments, default=None)
+        return min(self.trials.wake_at, math.inf if self.grant is None else self.grant.ends_at)
 
 
-class AskProof(NamedTuple):
-    """Ask a director to check these services now."""
-
-    director: str
-    number: int
-    services: frozenset[str]
-
-
-class Recheck(NamedTuple):
-    """Check these services here now. restart: give up running attempts, which began before the other's success."""
-
-    services: frozenset[str]
-    restart: bool
-
-
-Effect = Union[AskProof, Recheck]
-
-
-def step(
-    state: State, unit: Unit, here: Ability, others: Mapping[str, Ability], now: float
-) -> tuple[State, list[Effect]]:
-    """Compare the present reports. others: by name, those of the directors that answer."""
-    if not state.causes and not state.trials and here.failed.isdisjoint(unit.services):
+def step(state: State, reports: Reports, lender: str, now: float) -> tuple[State, list[Effect]]:
+    """Compare the present reports. lender: the director that would be master without the comparison, if another."""
+    unit, here, grant, trials = reports.unit, reports.here, state.grant, state.trials
+    if grant is None and not (trials.running or state.history.moved_for) and here.failed.isdisjoint(unit.services):
         return state, []
-    rivals = _find_rivals(unit, here, others)
-    is_master = ability.is_serving(unit, here)
-    if state.causes:
-        state = _continue_yielding(state, unit, here, others, now, has_rival=bool(rivals))
-    if state.offers and not (is_master and rivals):
-        state = replace(state, offers=False)
-    is_decided = state.offers or (bool(state.causes) and not is_master)
-    state, effects = _run_trials(state, {} if is_decided else rivals, now)
-    for name, trial in state.trials.items():
-        if trial.confirmations >= CONFIRMATIONS:
-            return _yield(state, name, rivals[name], now, is_master=is_master), []
-    return state, effects
+    is_serving = ability.is_serving(unit, here)
+    history = _detect_futile_move(state.history, reports, now)
+    if is_serving and not state.was_serving:  # the reports that are at hand may be those of a master that has just died
+        grant, trials, history = None, Trials({}, trials.requests), replace(history, moved_for=frozenset())
+    rivals = _find_rivals(reports, lender, find_paused(history, now) if is_serving else frozenset())
+    trials, effects = trial.step(trials, rivals, now)
+    holder = _choose_holder(reports, trials, grant, now)
+    if holder and (grant is None or grant.holder != holder):
+        grant = Grant(holder, rivals[holder], is_return=_is_preferred(reports, holder, lender))
+        history = _record_grant(history, grant, now, is_handover=is_serving)
+    elif grant is not None:
+        delay = _find_remaining_time(grant, reports, history.hold_down, is_rival=grant.holder in rivals)
+        if delay == LOSS_DELAY != grant.delay:
+            losses = trial.select_services(ability.find_losses(unit, reports.others[grant.holder], here))
+            effects += [trial.Recheck(losses, restart=False), trial.AskProof(grant.holder, 0, losses)]
+        grant = _continue_grant(grant, rivals.get(grant.holder, frozenset()), delay, now)
+    if grant is not None:
+        grant = replace(grant, yields=_may_yield(grant, reports, trials))
+    return State(grant, history, trials, is_serving), effects
 
 
-def confirm(state: State, director: str, number: int, services: frozenset[str], now: float) -> State:
-    """Take a director's answer to AskProof: the services that passed their checks. A `step` has to follow."""
-    trial = state.trials.get(director)
-    if trial is None or trial.number != number:
-        return state
-    number, confirmed = state.requests + 1, trial.services & services
-    if confirmed:
-        trial = Trial(confirmed, number, now + CONFIRMATION_INTERVAL, trial.confirmations + 1, is_rechecked=False)
-    else:
-        trial = Trial(trial.services, number, now + RETRY_INTERVAL)
-    return replace(state, trials={**state.trials, director: trial}, requests=number)
+def find_paused(history: History, now: float) -> frozenset[str]:
+    """Return the services that are no reason for a handover at present."""
+    return history.futile if now < history.paused_until else frozenset()
 
 
-def _find_rivals(unit: Unit, here: Ability, others: Mapping[str, Ability]) -> dict[str, frozenset[str]]:
-    """Return the directors that this one should yield to by their reports, with the services that only they serve."""
-    rivals = {}
-    for name, other in others.items():
-        keeps = ability.is_sound_master(unit, other, here) and not ability.is_serving(unit, here)
-        if keeps or ability.is_successor(unit, other, here):
-            gains = ability.find_gains(unit, here, other)
-            if gains:
-                rivals[name] = gains
-    return rivals
+# the beginning
 
 
-def _run_trials(state: State, rivals: Mapping[str, frozenset[str]], now: float) -> tuple[State, list[Effect]]:
-    """Keep one trial for each rival. It begins anew if its services no longer differ."""
-    trials, number = {}, state.requests
-    effects: list[Effect] = []
-    for name, gains in rivals.items():
-        trial = state.trials.get(name)
-        if trial is None or trial.services.isdisjoint(gains):
-            number += 1
-            trial = Trial(frozenset(sorted(gains)[:MAX_TRIED]), number, now)
-        trial = replace(trial, services=trial.services & gains)
-        if not trial.is_rechecked:
-            effects.append(Recheck(trial.services, restart=trial.confirmations == 1))
-            trial = replace(trial, is_rechecked=True)
-        if now >= trial.ask_at:
-            effects.append(AskProof(name, trial.number, trial.services))
-            trial = replace(trial, ask_at=now + RETRY_INTERVAL)
-        trials[name] = trial
-    return replace(state, trials=trials, requests=number), effects
+def _find_rivals(reports: Reports, lender: str, paused: frozenset[str]) -> dict[str, frozenset[str]]:
+    """Return the directors that deserve the lease by their reports, with the services that only they serve."""
+    unit, here, rivals = reports.unit, reports.here, {}
+    if not ability.takes_part(unit, here):
+        return {}
+    for name, other in reports.others.items():
+        gains = ability.find_gains(unit, here, other)
+        if not gains or _would_split(reports, name):
+            continue
+        if _is_preferred(reports, name, lender):
+            rivals[name] = gains
+        elif gains - paused and not ability.find_obstacle(reports, name):
+            rivals[name] = gains - paused
+    if len(rivals) == reports.peers or unit.is_shared:
+        return rivals
+    # An agent of version 1.1 takes no lease, and an offer to it could go to a third director.
+    return {name: gains for name, gains in rivals.items() if _can_be_named(reports, reports.others[name])}
 
 
-def _yield(state: State, rival: str, causes: frozenset[str], now: float, *, is_master: bool) -> State:
-    is_repeated = now - state.handed_over_at < HANDOVER_MEMORY
-    if not is_repeated:
-        state = replace(state, hold_down=HOLD_DOWN)
-    if is_master and not state.causes:
-        hold_down = min(2 * state.hold_down, MAX_HOLD_DOWN) if is_repeated else HOLD_DOWN
-        state = replace(state, hold_down=hold_down, handed_over_at=now)
-    return replace(state, causes=causes, rival=rival, offers=is_master, release_at=None, trials={})
+def _can_be_named(reports: Reports, other: Ability) -> bool:
+    return other.takes_leases or ability.is_serving(reports.unit, other)
 
 
-def _continue_yielding(
-    state: State, unit: Unit, here: Ability, others: Mapping[str, Ability], now: float, *, has_rival: bool
-) -> State:
-    """Update the causes, and stop yielding when that is due."""
-    masters = [other for other in others.values() if ability.is_serving(unit, other)]
-    lacking = (ability.find_lacking(unit, here, master) for master in masters)
-    state = replace(state, causes=(state.causes & unit.services).union(*lacking))
-    delay = None if has_rival else _find_release_delay(state, unit, here, masters, others)
-    if delay is None:
-        return replace(state, release_at=None)
-    release_at = now + delay if state.release_at is None else min(state.release_at, now + delay)
-    if now < release_at:
-        return replace(state, release_at=release_at)
-    return replace(state, causes=frozenset(), rival="", offers=False, release_at=None)
+def _would_split(reports: Reports, name: str) -> bool:
+    """Return whether a third director is master of a part of the unit, and this one of the rest."""
+    is_serving = ability.is_serving(reports.unit, reports.here)
+    return is_serving and not reports.unit.is_shared and bool(reports.masters.keys() - {name})
 
 
-def _find_release_delay(
-    state: State, unit: Unit, here: Ability, masters: list[Ability], others: Mapping[str, Ability]
-) -> float | None:
-    """Return for how many seconds a director without a rival still yields; None: until something changes.
+def _is_preferred(reports: Reports, name: str, lender: str) -> bool:
+    """Return whether plain VRRP would leave this director's clients to another one."""
+    unit, here, other = reports.unit, reports.here, reports.others[name]
+    if not (other.takes_leases and ability.is_fit(unit, other)) or ability.has_any_role(unit, here, Role.TAKEOVER):
+        return False
+    lead = max(other.ranks[router].priority - here.ranks[router].priority for router in unit.routers)
+    if unit.is_shared:
+        return lead > 0 and not ability.has_any_role(unit, other, Role.YIELDING)
+    return name == lender and (lead >= 0 or not unit.preempts)
 
-    Neither the same failure on the master nor the loss of the link is a reason to take the unit back.
+
+def _choose_holder(reports: Reports, trials: Trials, grant: Grant | None, now: float) -> str:
+    """Return the proven director that should have the lease; '' if there is none."""
+    unit, proven = reports.unit, trials.proven
+    candidates = [name for name in proven if name in reports.masters]
+    if not candidates and (ability.is_serving(unit, reports.here) or _is_master_leaving(reports)):
+        candidates = proven
+    if not candidates:
+        return ""
+    if grant is not None and grant.holder in candidates:
+        return grant.holder
+
+    def rate(name: str) -> tuple[int, int, str]:
+        other = reports.others[name]
+        priority = other.ranks[unit.routers[0]].priority if other.takes_leases else 0
+        return -len(other.failed & unit.services), priority, name
+
+    chosen, best = max(candidates, key=rate), max(trials.running, key=rate)
+    is_best_close = best not in proven and now < trials.running[chosen].ask_at
+    return "" if is_best_close else chosen
+
+
+def _is_master_leaving(reports: Reports) -> bool:
+    """Return whether the master is the last resort, so that the backup with the highest priority is about to follow."""
+    masters = reports.masters.values()
+    return bool(masters) and all(ability.has_any_role(reports.unit, master, ability.UNFIT) for master in masters)
+
+
+def _may_yield(grant: Grant, reports: Reports, trials: Trials) -> bool:
+    """Return whether to take priority 1, so that this director does not get the VIPs when the holder restarts or stops.
+
+    It is safe only if all others are better. A backup that ranks last anyway would only take over later.
     """
-    if not state.causes:
-        return 0.0
-    if ability.is_serving(unit, here) and not masters:
-        # It may be master only during a short partition, or until a returning director takes its offer.
-        failed = state.causes & here.failed
-        return 0.0 if others and all(failed <= other.failed for other in others.values()) else HOLD_DOWN
-    if masters and all(_is_awaited(unit, here, master) for master in masters):
-        return 0.0
-    recovered = {service for service in state.causes if here.services.get(service) in ability.WORKING}
-    if not masters:
-        return state.hold_down if recovered == state.causes else None
-    if recovered and all(ability.is_no_worse(unit, here, master) for master in masters):
-        return state.hold_down
-    return None
-
-
-def _is_awaited(unit: Unit, here: Ability, master: Ability) -> bool:
-    """Return whether a master has a fault of another kind, or yields while this director is the better one."""
-    if ability.has_other_fault(unit, master, here):
+    unit, here, holder = reports.unit, reports.here, reports.others.get(grant.holder)
+    if holder is None or not (ability.takes_part(unit, holder) and ability.takes_part(unit, here)):
+        return grant.yields
+    if unit.is_shared or not holder.takes_leases:
         return True
-    return ability.has_role(unit, master, Role.YIELDING) and ability.is_successor(unit, here, master)
+    better = {grant.holder, *trials.proven}
+    leaving = reports.masters if _is_master_leaving(reports) else ()
+    if ability.is_serving(unit, here) or len({*better, *leaving}) < reports.peers:
+        return False
+    if reports.peers == 1 and not unit.preempts:
+        return False
+    for name in better:
+        ranks = reports.others[name].ranks
+        if not ranks or any(ranks[router].priority <= here.ranks[router].priority for router in unit.routers):
+            return True
+    return False
+
+
+# the end
+
+
+def _find_remaining_time(grant: Grant, reports: Reports, hold_down: float, *, is_rival: bool) -> float:
+    """Return for how many seconds a lease goes on if nothing changes. The first condition that holds decides."""
+    unit, here, holder = reports.unit, reports.here, reports.others.get(grant.holder)
+    has_other_master = bool(reports.masters) and grant.holder not in reports.masters
+    if is_rival and (not has_other_master or unit.is_shared or _is_master_leaving(reports)):
+        return math.inf
+    if has_other_master:
+        return 0.0
+    if ability.is_serving(unit, here):
+        return GRACE if holder is not None and _is_about_to_take(reports, holder) else 0.0
+    if holder is None or not ability.takes_part(unit, holder):
+        return GRACE
+    if ability.find_veto(unit, holder, here, reports.list_others_but(grant.holder)):
+        return 0.0
+    if ability.find_losses(unit, holder, here):
+        return 0.0 if ability.has_any_role(unit, holder, Role.YIELDING) else LOSS_DELAY
+    may_be_better = any(_may_gain(here.services, holder.services, each) for each in grant.causes & unit.services)
+    return math.inf if may_be_better and ability.has_unit(unit, holder) else hold_down
+
+
+def _is_about_to_take(reports: Reports, holder: Ability) -> bool:
+    """A holder that has yielded until now begins with a failback, and is not ready for a moment."""
+    unit = reports.unit
+    is_returning = ability.takes_part(unit, holder) and not ability.has_any_role(
+        unit, holder, Role.READY | ability.UNFIT
+    )
+    return is_returning and bool(ability.find_gains(unit, reports.here, holder))
+
+
+def _may_gain(ours: Mapping[str, Health], theirs: Mapping[str, Health], service: str) -> bool:
+    has_recovered = ours.get(service) in (*WORKING, Health.DRAINED)
+    return not has_recovered and theirs.get(service) not in (*FAILED, Health.DRAINED, None)
+
+
+def _continue_grant(grant: Grant, gains: frozenset[str], delay: float, now: float) -> Grant | None:
+    ends_at = grant.ends_at if delay == grant.delay else now + delay
+    return replace(grant, causes=grant.causes | gains, delay=delay, ends_at=ends_at) if now < ends_at else None
+
+
+# the number of moves
+
+
+def _record_grant(history: History, grant: Grant, now: float, *, is_handover: bool) -> History:
+    is_repeated = now - history.handed_over_at < HANDOVER_MEMORY
+    if not is_repeated:
+        history = replace(history, hold_down=HOLD_DOWN)
+    if not is_handover or grant.is_return:
+        return history
+    hold_down = min(2 * history.hold_down, MAX_HOLD_DOWN) if is_repeated else HOLD_DOWN
+    return replace(history, hold_down=hold_down, handed_over_at=now, moved_for=grant.causes)
+
+
+def _detect_futile_move(history: History, reports: Reports, now: float) -> History:
+    """Pause after the new master has failed what works here: the fault may come with the VIP, and go with it."""
+    if now - history.handed_over_at >= HANDOVER_MEMORY:
+        return replace(history, moved_for=frozenset())
+    followed: frozenset[str] = frozenset()
+    for master in reports.masters.values():
+        lacking = ability.find_lacking(reports.unit, master, reports.here)
+        gives_up = lacking and ability.has_any_role(reports.unit, master, Role.YIELDING)
+        followed |= history.moved_for if gives_up else history.moved_for & lacking
+    if not followed:
+        return history
+    count, futile = 1, followed
+    if history.handed_over_at - history.paused_until < HANDOVER_MEMORY:
+        count, futile = min(history.futile_moves + 1, len(PAUSES)), history.futile | followed
+    paused_until = now + PAUSES[count - 1]
+    return replace(history, moved_for=frozenset(), futile=futile, futile_moves=count, paused_until=paused_until)

@@ -32,12 +32,12 @@ REVISION_INTERVAL = 5.0
 """Seconds between two readings of the revision, which can change without a reload."""
 
 
-def run(channel: Channel, document: model.Document, _carried: Mapping[str, str], line: DirectLine) -> int:
+def run(channel: Channel, document: model.Document, resume: Mapping[str, str], line: DirectLine) -> int:
     """Run the peers process until Stop, SIGTERM, or the parent's end. line: leads to the VRRP process."""
     loop = Loop()
     first = plan_peers.plan(document)
     directors = Directors(loop, channel.send, line, Host.open(loop), first)
-
+    directors.comparison.resume(resume)
     stored = StoredServers(loop, lambda quiet: directors.configure(replace(directors.cluster.plan, quiet=quiet)))
     stops: list[messages.Stop] = []
     releases: list[messages.Released] = []
@@ -83,15 +83,14 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
             messages.Settled: lambda message: directors.on_settled(settled=message.settled),
             messages.OwnLedger: lambda message: directors.on_ledger(message.ledger),
             messages.ServiceHealth: lambda message: directors.comparison.on_health(message.services),
-            messages.Degraded: directors.on_degraded,
+            messages.Standings: directors.on_standings,
             messages.Examined: directors.comparison.on_examined,
-            messages.Yielding: directors.comparison.resume,
             messages.Returning: lambda _message: directors.on_returning(),
             messages.TakingOver: lambda _message: directors.on_taking_over(),
             messages.PrepareStandby: directors.prepare_standby,
+            messages.PrepareTakeover: directors.prepare_takeover,
             messages.MastershipRequests: lambda message: directors.on_requests(message.requests),
         },
-        first={messages.Yielding},
     )
     configure(document, first)
     channel.send(messages.Ready())

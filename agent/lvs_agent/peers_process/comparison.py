@@ -1,23 +1,29 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares what this director can serve with the reports of the others, and tells the VRRP process where to yield.
+"""Compares what this director can serve with the reports of the others, and tells the VRRP process of the leases.
 
-peers/yielding.py decides. The checker supplies the health of the services, and runs the checks of a trial.
+peers/yielding.py grants them, and peers/lease.py takes them. The checker supplies the health of the services, and runs
+the checks of a trial.
 """
 
 from __future__ import annotations
 
+import functools
 import logging
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+import math
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from ..ipc import messages
-from ..peers import ability, yielding
-from ..peers.ability import Ability, Health, Role, Unit
+from ..peers import ability, lease, trial, yielding
+from ..peers.ability import Ability, Health, Rank, Reports, Role, Unit
 from ..plan.units import Units
 from ..problem import Finding, make_finding
+from ..vrrp.reasons import MAX_LEASE
+from . import comparison_texts as texts
 from . import wire
+from .comparison_record import UnitState, dump_state, load_state
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -27,9 +33,9 @@ log = logging.getLogger("peers")
 
 MAX_QUESTIONS = 4000
 """The most requests of other directors that wait for the checker."""
-_NAMED_SERVICES = 3
-_NO_ROLE = Role(0)
-_NO_DECISION = messages.Yielding({}, frozenset(), {})
+RENEWAL_INTERVAL = 2.5
+"""Seconds after which the VRRP process is told the same decision again."""
+_IDLE = UnitState()
 
 
 @dataclass(frozen=True)
@@ -37,13 +43,15 @@ class Ports:
     """Access to the rest of the peers process."""
 
     send: messages.Send
-    find_others: Callable[[], Mapping[str, Ability | None]]
-    """Returns the reports of the directors that answer; None for one that does not compare."""
-    find_role: Callable[[str], Role | None]
-    """Returns this director's role in an instance, without YIELDING; None if it is in FAULT or not running."""
+    find_others: Callable[[], Mapping[str, wire.Report]]
+    """Returns the reports of the directors that answer."""
+    find_role: Callable[[str], tuple[Role, Rank] | None]
+    """Returns this director's part in an instance, without YIELDING; None if it is in FAULT or not running."""
     find_stream: Callable[[str], Stream | None]
+    protect: Callable[[str, Callable[[], None]], None]
+    """Fetches the connections of a director, and calls back when those that are still missing are protected."""
     on_change: Callable[[], None]
-    """Called when this director's report has changed."""
+    """Called when what this director reports or grants has changed."""
 
 
 class Comparison:
@@ -51,36 +59,50 @@ class Comparison:
 
     def __init__(self, loop: Loop, ports: Ports) -> None:
         self._loop, self._ports = loop, ports
-        self._plan = Units()
+        self._plan, self._peers = Units(), 0
+        self._units: tuple[Unit, ...] = ()
+        """Those of the plan, and one without services for each other virtual router."""
         self.report: Ability | None = None
-        """For the other directors; None if this one does not compare."""
-        self.decision = _NO_DECISION
+        """For the other directors; None if there are too many virtual routers."""
+        self.grants: Mapping[str, Mapping[str, lease.Terms]] = {}
+        """By director and virtual router."""
+        self.decision = messages.Compared()
         self._health: Mapping[str, Health] = {}
         """By name, as the checker reported it."""
         self._services: Mapping[str, Health] = {}
         """The same by id."""
-        self._states: dict[str, yielding.State] = {}
+        self._states: dict[str, UnitState] = {}
         """By the first virtual router of each unit."""
+        self._refused: set[str] = set()
+        self._record: Mapping[str, str] = {}
+        self._protected: dict[str, bool] = {}
+        """By director whose VIPs are claimed: whether the packet filter is set."""
         self._questions: dict[int, tuple[Stream, wire.AskProof]] = {}
         self._last_question = 0
-        self._hastened_at = -yielding.RETRY_INTERVAL
+        self._hastened_at = -trial.RETRY_INTERVAL
+        self._sent_at = -math.inf
 
-    def configure(self, plan: Units) -> None:
-        """Use this plan. A unit goes on yielding if one of its virtual routers did, also in the previous process."""
-        before = {router: self._find_state(unit) for unit in self._plan.units for router in unit.routers}
-        for router, name in plan.routers.items():
-            if router not in before and name in self.decision.instances:
-                rival, causes = self.decision.instances[name]
-                before[router] = yielding.State(causes, rival)
-        self._plan, self._states = plan, {}
+    def resume(self, record: Mapping[str, str]) -> None:
+        """Before `configure`, take the previous process's leases, whose reasons the reports may no longer show."""
+        self._record = record
+        self._states = {router: load_state(text) for router, text in record.items()}
+
+    def configure(self, plan: Units, peers: int) -> None:
+        """Use this plan. A unit keeps the state of one of its virtual routers. peers: the number of other directors."""
+        before = dict(self._states)
+        for unit in self._plan.units:
+            before.update(dict.fromkeys(unit.routers, self._find_state(unit)))
+        self._plan, self._peers, self._states = plan, peers, {}
         for unit in plan.units:
-            states = [before[router] for router in unit.routers if router in before]
-            self._states[unit.routers[0]] = max(states, key=lambda state: len(state.causes), default=yielding.State())
+            states = [before[router] for router in unit.routers if before.get(router, _IDLE) != _IDLE]
+            self._states[unit.routers[0]] = states[0] if states else _IDLE
+        compared = {router for unit in plan.units for router in unit.routers}
+        self._units = (
+            *plan.units,
+            *(Unit((router,), frozenset()) for router in plan.routers if router not in compared),
+        )
         self.on_health(self._health)
-
-    def resume(self, decision: messages.Yielding) -> None:
-        """Before `configure`, take the previous process's decision, whose reasons the reports may no longer show."""
-        self.decision = decision
+        self._decide(self._list_reports())
 
     def on_health(self, health: Mapping[str, Health]) -> None:
         """Take the checker's report."""
@@ -88,24 +110,28 @@ class Comparison:
         self._services = {service: health.get(name, Health.UNKNOWN) for service, name in self._plan.services.items()}
         self.request_update()
 
+    def on_refused(self, instances: set[str]) -> None:
+        """Take the masters of which the kernel has refused an address, a route or a rule."""
+        self._refused = instances
+        self.request_update()
+
     def request_update(self) -> None:
         """Decide when all waiting messages have been read."""
-        if self._plan.services:
-            self._loop.wake(self, self._loop.now(), self._update)
+        self._loop.wake(self, self._loop.now(), self._update)
 
     def renew(self) -> None:
         """The periodic work: notice silent directors, and repeat the decision before the VRRP process drops it."""
-        before = self.decision
-        if self._plan.services or self.report is not None or before != _NO_DECISION:
-            self._update(self._loop.now())
-        if self.decision == before != _NO_DECISION:
+        now = self._loop.now()
+        self._update(now)
+        if now - self._sent_at >= RENEWAL_INTERVAL:
+            self._sent_at = now
             self._ports.send(self.decision)
 
     # trials
 
     def on_question(self, stream: Stream, question: wire.AskProof) -> None:
         """Let the checker examine the services that another director asks about."""
-        names = self._name_services(question.services)
+        names = texts.name_services(self._plan, question.services)
         if not names:
             stream.send(wire.encode(wire.Proof(question.unit, question.number, frozenset())))
             return
@@ -125,7 +151,8 @@ class Comparison:
         """Take another director's answer."""
         if proof.unit in self._states:
             state = self._states[proof.unit]
-            self._states[proof.unit] = yielding.confirm(state, director, proof.number, proof.services, self._loop.now())
+            trials = trial.confirm(state.granted.trials, director, proof.number, proof.services, self._loop.now())
+            self._states[proof.unit] = replace(state, granted=replace(state.granted, trials=trials))
             self.request_update()
 
     def check_return(self) -> bool:
@@ -133,124 +160,175 @@ class Comparison:
 
         The checks in doubt run early: with a long delay_loop the time limit of the return would come first.
         """
-        if self.report is None:
-            return bool(self._plan.units)
-        now, here, others = self._loop.now(), Ability(self._services, self.report.roles), self._find_comparing()
+        now = self._loop.now()
         doubts: set[str] = set()
-        for unit in self._plan.units:
-            if not self._find_state(unit).causes:
-                doubts |= ability.find_doubts(unit, here, others)
-        undecided = doubts - here.failed
-        if undecided and now - self._hastened_at >= yielding.RETRY_INTERVAL:
+        for reports in self._list_reports():
+            if self._find_state(reports.unit).granted.grant is None:
+                doubts |= ability.find_doubts(reports)
+        undecided = [service for service in doubts if self._services[service] not in ability.FAILED]
+        if undecided and now - self._hastened_at >= trial.RETRY_INTERVAL:
             self._hastened_at = now
-            self._ports.send(messages.Examine(0, self._name_services(undecided)))
+            self._ports.send(messages.Examine(0, texts.name_services(self._plan, undecided)))
         return bool(doubts)
 
-    # the decision
-
-    def _find_state(self, unit: Unit) -> yielding.State:
-        return self._states[unit.routers[0]]
-
-    def _find_comparing(self) -> dict[str, Ability]:
-        return {name: report for name, report in self._ports.find_others().items() if report is not None}
-
-    def _name_services(self, services: Iterable[str]) -> tuple[str, ...]:
-        return tuple(sorted(self._plan.services[service] for service in services if service in self._plan.services))
-
-    def _make_report(self) -> Ability:
-        yields = {router for unit in self._plan.units if self._find_state(unit).causes for router in unit.routers}
-        roles = {}
-        for router, name in self._plan.routers.items():
-            role = self._ports.find_role(name)
-            if role is not None:
-                roles[router] = role | (Role.YIELDING if router in yields else _NO_ROLE)
-        if self.report is not None and self.report.services is self._services and self.report.roles == roles:
-            return self.report
-        return Ability(self._services, roles)
-
-    def _update(self, _now: float) -> None:
-        now, here, others = self._loop.now(), self._make_report(), self._find_comparing()
-        for unit in self._plan.units:
-            before = self._find_state(unit)
-            self._states[unit.routers[0]], effects = yielding.step(before, unit, here, others, now)
-            for effect in effects:
-                self._execute(unit, effect)
-            self._log_change(unit, before)
-        moments = (state.wake_at for state in self._states.values())
-        self._loop.wake(self, min((moment for moment in moments if moment is not None), default=None), self._update)
-        before_decision, self.decision = self.decision, self._make_decision(here, others)
-        if self.decision != before_decision:
-            self._ports.send(self.decision)
-        report = self._make_report() if self._plan.services else None
-        if report is not self.report or self.decision != before_decision:
-            self.report = report
-            self._ports.on_change()
-
-    def _execute(self, unit: Unit, effect: yielding.Effect) -> None:
-        if isinstance(effect, yielding.Recheck):
-            self._ports.send(messages.Examine(0, self._name_services(effect.services), effect.restart))
+    def _execute(self, unit: Unit, effect: trial.Effect) -> None:
+        if isinstance(effect, trial.Recheck):
+            self._ports.send(messages.Examine(0, texts.name_services(self._plan, effect.services), effect.restart))
             return
         stream = self._ports.find_stream(effect.director)
         if stream is not None:
             stream.send(wire.encode(wire.AskProof(unit.routers[0], effect.number, effect.services)))
 
-    def _make_decision(self, here: Ability, others: Mapping[str, Ability]) -> messages.Yielding:
-        instances, offers, unfit = {}, set(), {}
-        do_all_compare = len(others) == len(self._ports.find_others())
+    # the reports
+
+    def _find_state(self, unit: Unit) -> UnitState:
+        return self._states.get(unit.routers[0], _IDLE)
+
+    def _list_reports(self) -> list[Reports]:
+        here = self._make_report()
+        others = {name: each.ability for name, each in self._ports.find_others().items() if each.ability is not None}
+        return [Reports(unit, here, others, self._peers) for unit in self._units]
+
+    def _make_report(self) -> Ability:
+        roles, ranks = {}, {}
+        for unit in self._units:
+            has_granted = self._find_state(unit).granted.grant is not None
+            for router in unit.routers:
+                part = self._ports.find_role(self._plan.routers[router])
+                if part is not None:
+                    roles[router], ranks[router] = part
+                    if has_granted:
+                        roles[router] |= Role.YIELDING
+        report = Ability(self._list_health(), roles, ranks, frozenset(unit.shape for unit in self._plan.units))
+        return self.report if self.report is not None and self.report == report else report
+
+    def _list_health(self) -> Mapping[str, Health]:
+        """Borrowed VIPs go back if they cannot be set. On another master a refused route may cost less than a move."""
+        services = self._services
         for unit in self._plan.units:
-            state, names = self._find_state(unit), [self._plan.routers[router] for router in unit.routers]
-            if state.causes:
-                instances.update(dict.fromkeys(names, (state.rival, state.causes)))
-            if state.offers:
-                offers.update(names)
-            successors = ability.find_unfit(unit, here, others) if do_all_compare else {}
-            if successors:
-                unfit.update(dict.fromkeys(names, self._describe_unfit(unit, successors, others)))
-        return messages.Yielding(instances, frozenset(offers), unfit)
+            if self._find_state(unit).held.debt.lender and not self._refused.isdisjoint(self._name_routers(unit)):
+                services = {**services, **dict.fromkeys(unit.services, Health.REFUSED)}
+        return services
+
+    # the decision
+
+    def _update(self, _now: float) -> None:
+        now, units = self._loop.now(), self._list_reports()
+        granted = {name: report.grants for name, report in self._ports.find_others().items() if report.grants}
+        before = dict(self._states)
+        for reports in units:
+            if reports.unit.services:
+                self._step_unit(reports, granted, now)
+        due = min((state.granted.wake_at for state in self._states.values()), default=math.inf)
+        self._loop.wake(self, due if math.isfinite(due) else None, self._update)
+        if self._states != before:
+            self._keep_record()
+        self._protect_claims()
+        is_new = self._decide(units)
+        report, grants = self._make_report() if self._units else None, self._list_grants(units)
+        if is_new or report is not self.report or grants != self.grants:
+            self.report, self.grants = report, grants
+            self._ports.on_change()
+
+    def _step_unit(self, reports: Reports, granted: Mapping[str, Mapping[str, lease.Terms]], now: float) -> None:
+        unit, before = reports.unit, self._find_state(reports.unit)
+        own, effects = yielding.step(before.granted, reports, before.held.debt.lender, now)
+        if own.grant is not None:  # two directors that held each other's lease would outbid one another
+            granted = {name: terms for name, terms in granted.items() if name != own.grant.holder}
+        self._states[unit.routers[0]] = UnitState(own, lease.step(before.held, reports, granted, now))
+        for effect in effects:
+            self._execute(unit, effect)
+        if own.grant is not None and before.granted.grant is None:
+            log.warning("(%s) yields: %s", ", ".join(self._name_routers(unit)), self._describe_grant(own.grant))
+        elif own.grant is None and before.granted.grant is not None:
+            log.info("(%s) no longer yields to %s", ", ".join(self._name_routers(unit)), before.granted.grant.holder)
+
+    def _keep_record(self) -> None:
+        record = {router: text for router, state in self._states.items() if (text := dump_state(state))}
+        if record != self._record:
+            self._record = record
+            self._ports.send(messages.States(record))
+
+    def _protect_claims(self) -> None:
+        """Set the packet filter before the VIPs come, or the young connections of healthy services would be reset."""
+        leases = (state.held.lease for state in self._states.values())
+        grantors = {held.grantor for held in leases if held is not None and held.claims}
+        self._protected = {name: is_set for name, is_set in self._protected.items() if name in grantors}
+        for name in sorted(grantors - self._protected.keys()):
+            self._protected[name] = False
+            self._ports.protect(name, functools.partial(self._on_protected, name))
+
+    def _on_protected(self, name: str) -> None:
+        if name in self._protected:
+            self._protected[name] = True
+            self.request_update()
+
+    def _list_grants(self, units: list[Reports]) -> dict[str, dict[str, lease.Terms]]:
+        grants: dict[str, dict[str, lease.Terms]] = {}
+        for reports in units:
+            unit, state = reports.unit, self._find_state(reports.unit)
+            grant, held = state.granted.grant, state.held.lease
+            if grant is None or unit.is_shared or not ability.takes_part(unit, reports.here):
+                continue
+            for router in unit.routers:
+                priority = reports.here.ranks[router].priority
+                if held is not None:
+                    priority = held.priorities.get(router, priority)
+                terms = lease.Terms(min(priority + 1, MAX_LEASE), grant.is_return)
+                grants.setdefault(grant.holder, {})[router] = terms
+        return grants
+
+    def _decide(self, units: list[Reports]) -> bool:
+        """Tell the VRRP process what follows from the states. Return whether that is news."""
+        decision = messages.Compared(masters=ability.judge_masters(units))
+        answering = len(self._ports.find_others())
+        for reports in units:
+            self._add_reasons(decision, reports)
+            unfit = texts.describe_unfit(self._plan, reports) if len(reports.others) == answering else ""
+            if unfit:
+                decision.unfit.update(dict.fromkeys(self._name_routers(reports.unit), unfit))
+        if decision == self.decision:
+            return False
+        self.decision = decision
+        self._ports.send(decision)
+        return True
+
+    def _add_reasons(self, decision: messages.Compared, reports: Reports) -> None:
+        unit, state, now = reports.unit, self._find_state(reports.unit), self._loop.now()
+        grant, held, names = state.granted.grant, state.held.lease, self._name_routers(unit)
+        if grant is not None:
+            text = texts.describe_grant(self._plan, grant)
+            decision.serves_less.update(dict.fromkeys(names, text))
+            if grant.yields:
+                decision.yields.update(dict.fromkeys(names, text))
+        elif reports.here.failed and ability.is_serving(unit, reports.here):
+            text = texts.describe_obstacles(self._plan, reports, yielding.find_paused(state.granted.history, now))
+            if text:
+                decision.obstacles.update(dict.fromkeys(names, text))
+        if now < state.held.debt.hands_back_until:
+            text = "a service fails here, and the link to the director that lent the VIPs is gone"
+            decision.yields.update(dict.fromkeys(names, text))
+        if held is not None and (self._protected.get(held.grantor) or not held.claims):
+            text = f"it has a lease from {held.grantor}, which could not serve as much"
+            for router in held.priorities.keys() & set(unit.routers):
+                terms = messages.Lease(held.priorities[router], held.bases[router], held.claims, text)
+                decision.leases[self._plan.routers[router]] = terms
 
     # texts
 
     def list_problems(self) -> Iterator[Finding]:
         """List one problem for each instance that yields."""
         for unit in self._plan.units:
-            if self._find_state(unit).causes:
-                for name in sorted(self._plan.routers[router] for router in unit.routers):
-                    yield make_finding("serves-less", name, f"{name} yields: {self._describe_causes(unit)}")
+            grant = self._find_state(unit).granted.grant
+            if grant is not None:
+                for name in self._name_routers(unit):
+                    yield make_finding("serves-less", name, f"{name} yields: {self._describe_grant(grant)}")
 
-    def _log_change(self, unit: Unit, before: yielding.State) -> None:
-        is_yielding = bool(self._find_state(unit).causes)
-        if is_yielding is bool(before.causes):
-            return
-        names = ", ".join(sorted(self._plan.routers[router] for router in unit.routers))
-        if is_yielding:
-            log.warning("(%s) yields: %s", names, self._describe_causes(unit))
-        else:
-            log.info("(%s) no longer yields to %s", names, before.rival)
+    def _name_routers(self, unit: Unit) -> list[str]:
+        return sorted(self._plan.routers[router] for router in unit.routers)
 
-    def _format_services(self, services: Iterable[str]) -> str:
-        names = self._name_services(services)
-        more = f" and {len(names) - _NAMED_SERVICES} more" if len(names) > _NAMED_SERVICES else ""
-        return ", ".join(names[:_NAMED_SERVICES]) + more
-
-    def _describe_causes(self, unit: Unit) -> str:
-        state = self._find_state(unit)
-        text = f"{state.rival} could serve {self._format_services(state.causes)}, and this director could not"
-        if state.release_at is not None:
-            return f"{text}; it gets its priority back in {max(0.0, state.release_at - self._loop.now()):.0f} s"
-        if any(self._services.get(service) is Health.BLOCKED for service in state.causes):
-            return f"{text}: IP forwarding is off here"
-        return f"{text}: too many servers fail their checks from here"
-
-    def _describe_unfit(self, unit: Unit, unfit: Mapping[str, frozenset[str]], others: Mapping[str, Ability]) -> str:
-        texts = []
-        for name, services in sorted(unfit.items()):
-            roles = [others[name].roles[router] for router in unit.routers]
-            if services:
-                texts.append(f"{name} cannot serve {self._format_services(services)}")
-            elif any(Role.STANDBY in role for role in roles):
-                texts.append(f"{name} is in standby")
-            elif any(Role.IMPAIRED in role for role in roles):
-                texts.append(f"{name} is impaired")
-            else:
-                texts.append(f"{name} still yields after a failure")
-        return "; ".join(texts)
+    def _describe_grant(self, grant: yielding.Grant) -> str:
+        text = texts.describe_grant(self._plan, grant)
+        if math.isfinite(grant.ends_at):
+            return f"{text}; it gets its priority back in {max(0.0, grant.ends_at - self._loop.now()):.0f} s"
+        return f"{text}: {texts.describe_failure(grant, Ability(self._services))}"

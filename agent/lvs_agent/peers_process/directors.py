@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
 from ..peers import reach, returning, two_masters
-from ..peers.ability import Ability, Role
+from ..peers.ability import Rank, Role
 from ..peers.returning import Peer
 from ..peers.takeover_filter_io import Rules
-from . import samples, wire
+from . import roles, samples, wire
 from .background_filter import BackgroundFilter
 from .comparison import Comparison, Ports
 from .exchange import Exchange
@@ -90,7 +90,14 @@ class Directors:
             self._find_answering, self._send_reports, lambda done: self.handover.fetch(self._find_answering(), done)
         )
         self.sharing = Sharing(loop, host.kernel, line, link)
-        ports = Ports(send, self._find_abilities, self._find_role, host.streams.find_stream, self._on_compared)
+        ports = Ports(
+            send,
+            self._find_reports,
+            self._find_role,
+            host.streams.find_stream,
+            lambda name, done: self.handover.fetch([name], done),
+            self._on_compared,
+        )
         self.comparison = Comparison(loop, ports)
         self.missing = samples.SyncSampler(loop, host.exchange.connections)
         self.ledgers = Ledgers(loop, send)
@@ -103,7 +110,7 @@ class Directors:
         self.fetches: set[tuple[str, int]] = set()
         """During a stop: the directors that have fetched the connections, with the number of the request."""
         self._states: Mapping[str, str] = {}
-        self._degraded = messages.Degraded()
+        self._standings: Mapping[str, messages.Standing] = {}
         self._silent: set[str] = set()
         self._failed_masters: set[str] = set()
         self._sequence = 0
@@ -133,8 +140,8 @@ class Directors:
         self.host.exchange.namespace = plan.namespace
         streams.configure(plan)
         self.host.nodes.configure(plan.nodes)
-        self.comparison.configure(plan.compared)
-        self.sharing.yielding = self.comparison.decision.instances
+        self.comparison.configure(plan.compared, len(cluster.peers))
+        self.sharing.yielding = self.comparison.decision.serves_less
         self.sharing.configure(plan.shared, tuple(cluster.peers), plan.quiet.addresses, has_key=bool(plan.key))
         self._turn(self.loop.now())
 
@@ -159,6 +166,7 @@ class Directors:
         before, self._states = self._find_masters(), states
         if self._find_masters().keys() - before.keys():
             self.on_taking_over()
+        self.comparison.request_update()
         left = before.keys() - self._find_masters().keys()
         if self.cluster.plan.syncs and any(self.sharing.requests.get(name, ("",))[0] == "standby" for name in left):
             self.standby.request_fetch()
@@ -168,6 +176,11 @@ class Directors:
     def prepare_standby(self, message: messages.PrepareStandby) -> None:
         """A master is about to stand by."""
         self.standby.prepare(message.number, can_hand_over=self.can_hand_over())
+
+    def prepare_takeover(self, message: messages.PrepareTakeover) -> None:
+        """A backup is about to take over at an operator's request."""
+        answer = messages.StandbyPrepared(message.number)
+        self.handover.fetch(self.cluster.find_serving(self.loop.now()), lambda: self._send(answer))
 
     def on_taking_over(self) -> None:
         """A virtual router is about to become MASTER, or has just done so: get the newest connections. The former
@@ -179,13 +192,12 @@ class Directors:
     def on_requests(self, requests: Mapping[str, tuple[str, float]]) -> None:
         """Take the operator's mastership requests: a director that stands by gives its clients away."""
         self.sharing.requests = requests
-        self.comparison.request_update()
         self.sharing.request_update()
 
-    def on_degraded(self, degraded: messages.Degraded) -> None:
-        """Take the faults of this director that its checks do not show."""
-        self._degraded = degraded
-        self.comparison.request_update()
+    def on_standings(self, standings: messages.Standings) -> None:
+        """Take the reasons for the priorities of the virtual routers."""
+        self._standings = standings.instances
+        self.comparison.on_refused({name for name, standing in self._standings.items() if standing.is_refused})
 
     def on_settled(self, *, settled: bool) -> None:
         """Take the checker's answer whether every check has a result."""
@@ -300,7 +312,7 @@ class Directors:
         if now < nodes.since:
             return
         cluster.here = here = replace(cluster.here, reached=nodes.reached())
-        states = (cluster.peers[name].state for name in cluster.find_answering(now))
+        states = (cluster.peers[name].state for name in cluster.find_answering(now) if not self._is_impaired(name))
         able = [state.reached for state in states if state.settled and not state.returning]
         before, self.reach = self.reach, reach.judge(self.reach, here.reached, able, now)
         gives = self.reach.gives_way
@@ -310,43 +322,36 @@ class Directors:
         if gives or before.gives_way:
             self._send(messages.GiveWay(gives))
 
-    def _find_abilities(self) -> dict[str, Ability | None]:
-        return {name: self._latest[name].ability for name in self._find_answering()}
+    def _is_impaired(self, name: str) -> bool:
+        """Whether another director would serve nobody, however many ping nodes it reaches."""
+        ability = self._latest[name].ability
+        if ability is None:
+            return False
+        return all(Role.IMPAIRED in role and Role.CUT_OFF not in role for role in ability.roles.values())
 
-    def _find_role(self, instance: str) -> Role | None:
-        state, sharing = self._states.get(instance), self.sharing
-        if state not in ("MASTER", "BACKUP"):
+    def _find_reports(self) -> dict[str, wire.Report]:
+        return {name: self._latest[name] for name in self._find_answering()}
+
+    def _find_role(self, instance: str) -> tuple[Role, Rank] | None:
+        state = self._states.get(instance)
+        if state not in ("MASTER", "BACKUP") or instance not in self._standings:
             return None
-        role = Role(0)
-        if state == "MASTER" or any(
-            one.plan.instance == instance and one.share.cells for one in sharing.addresses.values()
-        ):
-            role |= Role.SERVING
-        stands_by = sharing.requests.get(instance, ("", 0.0))[0] == "standby"
-        if stands_by:
-            role |= Role.STANDBY
-        if sharing.is_impaired:
-            role |= Role.IMPAIRED
-        elif not (stands_by or self.handover.gate.is_closed or self.reach.gives_way):
-            role |= Role.READY
-        if instance in self._degraded.demoted:
-            role |= Role.IMPAIRED
-        is_shared = any(one.instance == instance for one in self.cluster.plan.shared)  # shares ignore priorities
-        if instance in self._degraded.tracking and not is_shared:
-            role |= Role.DEGRADED
-        return role
+        shared = [one for one in self.sharing.addresses.values() if one.plan.instance == instance]
+        is_serving = state == "MASTER" or any(one.share.cells for one in shared)
+        return roles.translate_standing(self._standings[instance], is_serving=is_serving, is_shared=bool(shared))
 
     def _on_compared(self) -> None:
-        self.sharing.yielding = self.comparison.decision.instances
+        self.sharing.yielding = self.comparison.decision.serves_less
         self.sharing.request_update()
         self._send_reports()
 
     # the link
 
     def _send_reports(self) -> None:
-        self._send_report(*filter(None, map(self.host.streams.find_stream, self.cluster.peers)))
+        find_stream = self.host.streams.find_stream
+        self._send_report({name: stream for name in self.cluster.peers if (stream := find_stream(name)) is not None})
 
-    def _send_report(self, *streams: Stream) -> None:
+    def _send_report(self, streams: Mapping[str, Stream]) -> None:
         self._sequence += 1
         self.cluster.here = here = replace(self.cluster.here, master=self._is_serving(), starting=self._is_starting())
         context, masters = self.sharing.context, list(self._find_masters().values())[:MAX_MASTERS]
@@ -359,15 +364,16 @@ class Directors:
             self.sharing.vrids,
             self.comparison.report,
         )
-        for stream in streams:
+        body, masters_body = wire.encode(report), wire.encode(wire.Masters(frozenset(masters)))
+        for name, stream in streams.items():
+            grants = self.comparison.grants.get(name)
             self.ledgers.send_own(stream)
-        for body in (wire.encode(report), wire.encode(wire.Masters(frozenset(masters)))):
-            for stream in streams:
-                stream.send(body)
+            stream.send(wire.encode(replace(report, grants=grants)) if grants else body)
+            stream.send(masters_body)
 
     def _on_connected(self, name: str, stream: Stream) -> None:
         self.host.exchange.cancel(name)
-        self._send_report(stream)
+        self._send_report({name: stream})
 
     def _on_message(self, name: str, stream: Stream, message: wire.Message) -> None:
         """Requests arrive on accepted connections, answers on the one that this director opened."""
@@ -376,7 +382,7 @@ class Directors:
         if isinstance(message, wire.Report):
             self._on_report(name, message, accepted=accepted)
             if accepted:
-                self._send_report(stream)
+                self._send_report({name: stream})
         elif isinstance(message, wire.Masters):
             self._compare_masters(name, message.identities)
         elif isinstance(message, wire.LedgerPart):
@@ -418,7 +424,7 @@ class Directors:
         if latest.process == report.process and latest.sequence > report.sequence:
             return
         self._latest[name] = report
-        if report.ability != latest.ability or report is latest:
+        if report.ability != latest.ability or report.grants != latest.grants or report is latest:
             self.comparison.request_update()
         now, before = self.loop.now(), self.cluster.peers[name]
         interrupted = name in self._silent or now >= self._expect_report(name)

@@ -17,7 +17,8 @@ from typing import TYPE_CHECKING, Callable, Union
 import voluptuous as vol
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 
-from ..peers.ability import ID_LENGTH, MAX_IDS, Ability, Health, Role
+from ..peers.ability import ID_LENGTH, MAX_IDS, Ability, Health, Rank, Role
+from ..peers.lease import Terms
 from ..peers.returning import PeerState
 from ..shares.agreement import MOST_WEIGHT, ShareState
 
@@ -32,6 +33,7 @@ class Report:
     """A director's state. name: its name in the weights. Reports take either of two connections, so one may overtake
     another: `sequence` counts those of one `process`. vrids: of all shared addresses that it runs, even if it takes no
     part at present; None from an older agent. ability: None from one that does not compare its services.
+    grants: by virtual router, the leases for the director that gets this report.
     """
 
     state: PeerState
@@ -41,6 +43,7 @@ class Report:
     sequence: int = 0
     vrids: Mapping[str, int] | None = None
     ability: Ability | None = None
+    grants: Mapping[str, Terms] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -186,9 +189,15 @@ _ABILITY = {
     vol.Required("services"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[a-z])*\Z")),
     vol.Required("roles"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[0-9a-v])*\Z")),
     "standby": vol.All(str, vol.Length(max=MAX_IDS), vol.Match(r"[01]*\Z")),
+    "ranks": vol.All(str, _MOST_ENTRIES, vol.Match(r"([0-9a-f]{6})*\Z")),
+    "shapes": vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}})*\Z")),
+    "grants": vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH + 2}}}[01])*\Z")),
 }
 """Each entry is an id and one character, so that thousands of services fit into a message. `standby` has one
-digit for each entry of `roles`, whose character has no room for that flag."""
+digit for each entry of `roles`, whose character has no room for that flag. `ranks` has three bytes for each: the
+later flags, the priority and the penalty. An entry of `grants` is an id, the priority, and 1 for a return."""
+_LATER_FLAGS = 6
+"""The position of the first flag after STANDBY."""
 _TRIAL = {vol.Required("unit"): _TEXT, vol.Required("number"): _COUNT, vol.Required("services"): [_TEXT]}
 _DIGITS = "0123456789abcdefghijklmnopqrstuv"
 _HEALTH = {health.value: health for health in Health}
@@ -237,8 +246,9 @@ def decode(body: bytes) -> Message | None:
         shares = {address: ShareState(**share) for address, share in fields.get("shares", {}).items()}
         name, process = fields.get("name", ""), fields.get("process", "")
         state, sequence = PeerState(**fields["said"]), fields.get("sequence", 0)
+        grants = _decode_grants(fields.get("ability", {}).pop("grants", ""))
         ability = _decode_ability(**fields["ability"]) if "ability" in fields else None
-        message = Report(state, name, shares, process, sequence, fields.get("vrids"), ability)
+        message = Report(state, name, shares, process, sequence, fields.get("vrids"), ability, grants)
     elif "prove" in fields or "proof" in fields:
         kind, trial = (AskProof, fields["prove"]) if "prove" in fields else (Proof, fields["proof"])
         message = kind(trial["unit"], trial["number"], frozenset(trial["services"]))
@@ -265,24 +275,48 @@ def decode(body: bytes) -> Message | None:
     return message
 
 
-def _split_entries(text: str) -> dict[str, str]:
-    return {text[start : start + ID_LENGTH]: text[start + ID_LENGTH] for start in range(0, len(text), ID_LENGTH + 1)}
+def _split_text(text: str, length: int) -> list[str]:
+    return [text[start : start + length] for start in range(0, len(text), length)]
+
+
+def _split_entries(text: str, length: int = 1) -> dict[str, str]:
+    return {entry[:ID_LENGTH]: entry[ID_LENGTH:] for entry in _split_text(text, ID_LENGTH + length)}
+
+
+def _decode_grants(text: str) -> dict[str, Terms]:
+    return {router: Terms(int(entry[:2], 16), entry[2] == "1") for router, entry in _split_entries(text, 3).items()}
 
 
 @functools.lru_cache(maxsize=8)  # a director repeats its report
-def _decode_ability(services: str, roles: str, standby: str = "") -> Ability:
+def _decode_ability(services: str, roles: str, standby: str = "", ranks: str = "", shapes: str = "") -> Ability:
     decoded = {router: Role(int(digit, 32)) for router, digit in _split_entries(roles).items()}
     decoded.update(
         {router: role | Role.STANDBY for (router, role), flag in zip(decoded.items(), standby) if flag == "1"}
     )
+    entries, decoded_ranks = _split_text(ranks, 6), {}
+    if entries and len(entries) != len(decoded):
+        raise ValueError("expected one rank for each role")
+    for router, entry in zip(decoded, entries):
+        flags, priority, penalty = bytes.fromhex(entry)
+        decoded[router] |= flags << _LATER_FLAGS
+        decoded_ranks[router] = Rank(priority, penalty)
     return Ability(
         {service: _HEALTH.get(letter, Health.UNKNOWN) for service, letter in _split_entries(services).items()},
         decoded,
+        decoded_ranks,
+        frozenset(_split_text(shapes, ID_LENGTH)),
     )
 
 
-def _encode_ability(ability: Ability) -> dict[str, str]:
+def _encode_ability(ability: Ability, grants: Mapping[str, Terms]) -> dict[str, str]:
+    ranks = bytearray()
+    if ability.takes_leases:
+        for router, role in ability.roles.items():
+            ranks.extend((role >> _LATER_FLAGS, *ability.ranks[router]))
     return {
+        "ranks": ranks.hex(),
+        "shapes": "".join(sorted(ability.shapes)),
+        "grants": "".join(f"{router}{terms.priority:02x}{terms.is_return:d}" for router, terms in grants.items()),
         "services": "".join(service + health.value for service, health in ability.services.items()),
         "roles": "".join(router + _DIGITS[role.value % len(_DIGITS)] for router, role in ability.roles.items()),
         "standby": "".join(str(int(Role.STANDBY in role)) for role in ability.roles.values()).rstrip("0"),
@@ -304,7 +338,7 @@ def encode(message: Message) -> bytes:
         if message.vrids is not None:
             fields = {**fields, "vrids": message.vrids}
         if message.ability is not None:
-            fields = {**fields, "ability": _encode_ability(message.ability)}
+            fields = {**fields, "ability": _encode_ability(message.ability, message.grants)}
     elif isinstance(message, (AskProof, Proof)):
         trial = {"unit": message.unit, "number": message.number, "services": sorted(message.services)}
         fields = {"prove" if isinstance(message, AskProof) else "proof": trial}

@@ -61,7 +61,7 @@ class Event(enum.Enum):
 
 
 class Effect(enum.Enum):
-    """What the VRRP process has to do. The priority follows `Acquisition.priority_limit`."""
+    """What the VRRP process has to do. The priority follows `is_demoted` and `is_rested`."""
 
     ACQUIRE = "start acquire"
     VERIFY = "start verify"
@@ -106,13 +106,6 @@ class Acquisition:
     """Until then a command of another master may take effect."""
     started_at: float = 0.0
     """When the latest command started."""
-
-    @property
-    def priority_limit(self) -> int | None:
-        """The highest priority that it may have, None without a limit."""
-        if not self.is_demoted:
-            return None
-        return 2 if self.is_rested else 1
 
 
 Step = tuple[Acquisition, tuple[Effect, ...]]

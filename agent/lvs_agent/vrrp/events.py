@@ -87,7 +87,12 @@ class StandBy:
 
 @dataclass(frozen=True)
 class PlannedTakeOver:
-    """Operator request: become MASTER and use TAKEOVER priority instead of the file's until PlannedEnd."""
+    """Operator request: become MASTER and use TAKEOVER priority instead of the file's until PlannedEnd.
+
+    `is_claim`: only for a BACKUP, which becomes MASTER with the priority that it has.
+    """
+
+    is_claim: bool = False
 
 
 @dataclass(frozen=True)
@@ -105,7 +110,8 @@ class PlannedStandBy:
 @dataclass(frozen=True)
 class PlannedEnd:
     """The operator's request is over: the file's priority applies again. `waiting`: a router that would preempt a
-    present master does so by its timer, as after a start, not at once. `reason`: why it becomes MASTER, for the log.
+    present master does so by its timer, as after a start, not at once, and a master hands nothing back.
+    `reason`: why it becomes MASTER, for the log.
     """
 
     waiting: bool = False

@@ -54,13 +54,13 @@ BRIEF_SHARE = 0.9
 """The length of a brief offer, as a share of the longest skew time. Backups with a priority from 30 are in time."""
 
 
-def refusal(router: Router, event: Event) -> str:
-    """Why a request is refused, '' if it is accepted."""
-    if isinstance(event, PlannedEnd):
+def refusal(router: Router, kind: str) -> str:
+    """Why a takeover, standby or end is refused, '' if it is accepted."""
+    if kind == "end":
         return ""
     if router.settings.priority == OWNER:
         return "priority 255 says that the addresses are this host's own: they cannot move by request"
-    if isinstance(event, PlannedStandBy):
+    if kind == "standby":
         return ""
     if router.state not in (State.BACKUP, State.MASTER):
         return f"it is in {router.state.value}" + (f": {router.reason}" if router.reason else "")
@@ -84,7 +84,9 @@ def _inactive_take_over(router: Router, _event: PlannedTakeOver, _now: float) ->
 # Takeover
 
 
-def _backup_take_over(router: Router, _event: PlannedTakeOver, now: float) -> Step:
+def _backup_take_over(router: Router, event: PlannedTakeOver, now: float) -> Step:
+    if event.is_claim:
+        return become_master(router, now, "it serves more", None)
     last_advert = _last_advert(router) if router.master is not None else None
     return become_master(replace(router, planned=TAKEOVER, priority=TAKEOVER), now, "takeover", last_advert)
 
@@ -125,11 +127,6 @@ def _master_stand_by(router: Router, event: PlannedStandBy, now: float) -> Step:
     if not event.offers or router.let_go_at is not None or router.farewells not in (None, BRIEF):
         return router, ()
     return _yield(router, now)
-
-
-def may_offer_briefly(router: Router) -> bool:
-    """Return whether a router serves with the lowest priority, and makes no offer yet."""
-    return router.state is State.MASTER and router.priority == STANDBY and router.farewells is None
 
 
 def _yield(router: Router, now: float) -> Step:
@@ -204,14 +201,14 @@ def _backup_end(router: Router, event: PlannedEnd, now: float) -> Step:
     if router.planned is None:
         return router, ()
     after = _with_priority(router, router.own, None)
-    own_rank = (after.priority, after.settings.source)
+    preempts = after.settings.preempt and after.priority > router.master_priority
     # take over again without waiting for a down interval, but only if the configuration would preempt
-    if not event.waiting and router.master is not None and after.settings.preempt and own_rank > _last_advert(router):
+    if not event.waiting and router.master is not None and preempts:
         return become_master(after, now, event.reason, None)
     return after, ()
 
 
-def _master_end(router: Router, _event: PlannedEnd, now: float) -> Step:
+def _master_end(router: Router, event: PlannedEnd, now: float) -> Step:
     if router.planned is None:
         return router, ()
     after = replace(router, priority=router.own, planned=None, master_priority=router.own)
@@ -219,6 +216,7 @@ def _master_end(router: Router, _event: PlannedEnd, now: float) -> Step:
     # return it to the former master if that would preempt, without a time in which no router has the addresses
     if (
         replaced_master is not None
+        and not event.waiting
         and after.settings.preempt
         and replaced_master > (after.priority, after.settings.source)
     ):

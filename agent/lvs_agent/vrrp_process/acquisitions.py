@@ -8,7 +8,6 @@ control socket, never in a problem or the log: it may contain credentials.
 
 from __future__ import annotations
 
-import functools
 import itertools
 import logging
 import zlib
@@ -20,10 +19,10 @@ from ..notify.job import NOT_STARTED, TIMED_OUT, Job, describe_failure
 from ..problem import Finding, make_finding
 from ..vrrp import acquisition as machine
 from ..vrrp.acquisition import Acquisition, Effect, Event
-from ..vrrp.events import PlannedStandBy
 from ..vrrp.machine import FAREWELL_TIME
-from ..vrrp.router import OWNER, Router, State
-from .last_resort import CHECK_INTERVAL, FIRST_OFFER, PRIORITY, find_end_of_offer, may_offer
+from ..vrrp.planned import STANDBY
+from ..vrrp.reasons import Reason
+from ..vrrp.router import Router, State
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types
@@ -31,7 +30,7 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from ..memory import Memory
     from ..plan.acquisition import Commands
-    from ..vrrp import events
+    from .arbiter import Arbiter
     from .instance import VirtualRouter
 
 log = logging.getLogger("lvs-agent")
@@ -52,6 +51,7 @@ _REMEMBERED = (
     "stays_until",
     "contested_until",
 )
+_DEMOTIONS = (Reason.ACQUIRE_FAILED, Reason.ACQUIRE_RESTED)
 _ATTEMPTING = (machine.State.ACQUIRING, machine.State.VERIFYING)
 _UNWANTED = (machine.State.CANCELLING, machine.State.RESTARTING)
 
@@ -63,12 +63,10 @@ class Ports:
     routers: Mapping[str, VirtualRouter]
     members: Callable[[str], tuple[str, ...]]
     """Gives the members of an instance's sync group, at least itself."""
-    deliver: Callable[[str, events.Event], None]
-    is_requested: Callable[[str], bool]
-    """Whether an operator's request holds for an instance."""
+    arbiter: Arbiter
     start: Callable[[Job], None]
-    on_demotion: Callable[[str], None]
-    """Called with an instance whose demotion has begun, changed or ended."""
+    on_change: Callable[[], None]
+    """Called when the memory has to be saved."""
 
 
 @dataclass(eq=False)
@@ -88,7 +86,6 @@ class _Subject:
     outputs: dict[str, str] = field(default_factory=dict)
     runs: int = 0
     """How often `acquire` was started."""
-    is_offer_due: bool = False
     has_succeeded: bool = False
     """With these commands and VIPs. Before that, a `verify` that precedes `acquire` is expected to fail."""
 
@@ -124,11 +121,6 @@ class Acquisitions:
         self._inherited = memory.take(_SUBJECT, parse_record) or {}
         self._subjects: dict[VirtualRouter, _Subject] = {}
         self._numbers = itertools.count()
-        self._offering: set[VirtualRouter] = set()
-        self.demoted: dict[VirtualRouter, int] = {}
-        """The demoted routers, each with the highest priority that it may have."""
-        self.on_change: Callable[[], None] = lambda: None
-        """Called when the memory has to be saved."""
 
     def configure(self) -> None:
         """Follow the routers' plans, at the start and after a reload."""
@@ -137,7 +129,6 @@ class Acquisitions:
             if router not in names or router.plan.commands is None:
                 self._step(subject, Event.LEFT_MASTER)
                 self._loop.cancel(("acquire", subject))
-                self._loop.cancel(("offer", subject))
                 del self._subjects[router]
         for router, name in names.items():
             if router.plan.commands is None:
@@ -169,10 +160,6 @@ class Acquisitions:
         elif old != commands and subject.router.router.state is State.MASTER:
             self._step(subject, Event.RESUMED)
 
-    def limit(self, router: VirtualRouter, priority: int) -> int:
-        """Return the priority that a router may have."""
-        return min(priority, self.demoted.get(router, priority))
-
     # events
 
     def on_moved(self, router: VirtualRouter, before: Router, *, resumed: bool) -> None:
@@ -183,7 +170,7 @@ class Acquisitions:
         if router.router.state is State.MASTER:
             if not (resumed or subject.acquisition.is_demoted):
                 subject.errors.clear()  # of an earlier term
-            event = Event.TOOK_BACK if before.master_priority == PRIORITY else Event.BECAME_MASTER
+            event = Event.TOOK_BACK if before.master_priority == STANDBY else Event.BECAME_MASTER
             self._step(subject, Event.RESUMED if resumed else event)
         elif before.state in (State.MASTER, State.INIT):  # the previous process may have been master
             self._step(subject, Event.LEFT_MASTER)
@@ -230,12 +217,12 @@ class Acquisitions:
         self._loop.wake(("acquire", subject), after.wake_at, lambda _now: self._step(subject, Event.TIMER))
         if after.state is machine.State.ACQUIRED and before.state in _ATTEMPTING:
             log.info("(%s) has acquired its addresses", subject.name)
-        for effect in effects:
-            self._execute(subject, effect)
-        if before.priority_limit != after.priority_limit:
+        if (before.is_demoted, before.is_rested) != (after.is_demoted, after.is_rested):
             self._publish()
         elif any(getattr(before, key) != getattr(after, key) for key in _REMEMBERED):
-            self.on_change()
+            self._ports.on_change()
+        for effect in effects:
+            self._execute(subject, effect)
 
     # effects
 
@@ -251,7 +238,7 @@ class Acquisitions:
             self._record_result(subject, "gave no result", "")
             subject.ident = self._make_ident()
         else:
-            self._schedule_offer(subject)
+            self._ports.arbiter.offer(subject.name, after_notice=True)
 
     def _start(self, subject: _Subject, keyword: str) -> None:
         commands = subject.commands
@@ -265,49 +252,28 @@ class Acquisitions:
     def _make_ident(self) -> str:
         return f"{_IDENT}{next(self._numbers)}"
 
-    def _schedule_offer(self, subject: _Subject) -> None:
-        """The backups first hear the lowest priority, so that an impaired one declines (last_resort.py)."""
-        if not subject.is_offer_due:
-            subject.is_offer_due = True
-            longest = max(member.router.settings.advert_int for member in self._list_members(subject.name))
-            due = self._loop.now() + FIRST_OFFER * longest
-            self._loop.wake(("offer", subject), due, functools.partial(self._offer, subject))
-
-    def _offer(self, subject: _Subject, now: float) -> None:
-        subject.is_offer_due = False
-        group = self._list_members(subject.name)
-        is_free = may_offer([one.router for one in group], is_requested=self._ports.is_requested(subject.name))
-        if is_free and subject.router in self.demoted:
-            self._offering.update(group)
-            self._ports.deliver(subject.name, PlannedStandBy())
-            self._finish_offers(now)
-
-    def _finish_offers(self, now: float) -> None:
-        """End the standby of the routers that have yielded: from then on only the demotion limits their priority."""
-        self._offering &= set(self._ports.routers.values())
-        for name, one in list(self._ports.routers.items()):
-            if one in self._offering and all(member.router.farewells is None for member in self._list_members(name)):
-                self._offering.discard(one)
-                end = find_end_of_offer([one.router], is_requested=self._ports.is_requested(name))
-                if end is not None:
-                    self._ports.deliver(name, end)
-        self._loop.wake("offers", now + CHECK_INTERVAL if self._offering else None, self._finish_offers)
-
     def _list_members(self, name: str) -> list[VirtualRouter]:
         routers = self._ports.routers
         return [routers[member] for member in self._ports.members(name) if member in routers]
 
     def _publish(self) -> None:
-        """Apply the demotions to the priorities. The addresses of an owner are the host's own, and cannot move."""
-        before, self.demoted = self.demoted, {}
-        for subject in self._subjects.values():
-            group, limit = self._list_members(subject.name), subject.acquisition.priority_limit
-            if limit is not None and all(one.plan.settings.priority != OWNER for one in group):
-                self.demoted.update({one: min(limit, self.demoted.get(one, limit)) for one in group})
-        for name, router in list(self._ports.routers.items()):
-            if before.get(router) != self.demoted.get(router):
-                self._ports.on_demotion(name)
-        self.on_change()
+        """Give the demoted instances their reasons."""
+        arbiter = self._ports.arbiter
+        with arbiter.gather():
+            for name, router in self._ports.routers.items():
+                acquisition = self._subjects[router].acquisition if router in self._subjects else Acquisition()
+                present = None
+                if acquisition.is_demoted:
+                    present = Reason.ACQUIRE_RESTED if acquisition.is_rested else Reason.ACQUIRE_FAILED
+                    arbiter.add(name, present)
+                for reason in _DEMOTIONS:
+                    if reason is not present:
+                        arbiter.remove(name, reason)
+        self._ports.on_change()
+
+    def _is_demoted(self, subject: _Subject) -> bool:
+        """Also by another member of its sync group."""
+        return any(reason in _DEMOTIONS for reason in self._ports.arbiter.list_reasons(subject.name))
 
     def keep_record(self) -> None:
         """Put the record for the next process into the memory."""
@@ -329,7 +295,7 @@ class Acquisitions:
                 "state": subject.acquisition.state.value,
                 "verified": subject.acquisition.is_verified,
                 "failures": subject.acquisition.failures,
-                "demoted": subject.router in self.demoted,
+                "demoted": self._is_demoted(subject),
                 "runs": subject.runs,
                 "last": _join_errors(subject),
                 "output": "; ".join(filter(None, (subject.outputs.get(word) for word in sorted(subject.errors)))),
@@ -341,7 +307,7 @@ class Acquisitions:
         """One problem for each instance that fails as master, or is demoted."""
         for subject in self._subjects.values():
             name, acquisition, errors = subject.name, subject.acquisition, _join_errors(subject)
-            is_demoted = subject.router in self.demoted
+            is_demoted = self._is_demoted(subject)
             if subject.router.router.state is not State.MASTER:
                 if is_demoted:
                     left = max(0.0, acquisition.demoted_until - self._loop.now())

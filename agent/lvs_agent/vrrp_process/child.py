@@ -106,7 +106,7 @@ def run(
         handlers={
             messages.Begin: begin,
             messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
-            messages.Yielding: routers.last_resort.follow,
+            messages.Compared: routers.link_reasons.follow,
             messages.Stop: on_stop,
             messages.MayYield: handover.on_progress,
             messages.HandedOver: handover.on_progress,
@@ -114,7 +114,7 @@ def run(
                 switch=message.switch, held_back=message.held_back
             ),
             messages.ExtendReturn: lambda message: routers.returning.extend(message.routers),
-            messages.GiveWay: lambda message: routers.returning.give_way(gives=message.gives),
+            messages.GiveWay: lambda message: routers.link_reasons.give_way(gives=message.gives),
             messages.Advertise: lambda message: routers.advertise(message.router),
             messages.Announce: lambda message: routers.announce(message.router),
             messages.Request: lambda message: standby.ask(message.number, *message.words),
@@ -122,7 +122,7 @@ def run(
             messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
             messages.TrackedChecks: routers.tracking.on_checks,
         },
-        first={messages.Impaired, messages.Yielding, messages.MastershipRequests, messages.TrackedChecks},
+        first={messages.Impaired, messages.Compared, messages.MastershipRequests, messages.TrackedChecks},
         problems=lambda: [
             *problems.find(routers),
             *routers.last_resort.list_problems(),

@@ -101,8 +101,15 @@ class Continuity:
     """Restores the previous process's record, and keeps that of this process."""
 
     def __init__(
-        self, loop: Loop, memory: Memory, routers: Mapping[str, VirtualRouter], tracking: Tracking, returning: Returning
+        self,
+        loop: Loop,
+        memory: Memory,
+        routers: Mapping[str, VirtualRouter],
+        tracking: Tracking,
+        returning: Returning,
+        before_save: Callable[[], None],
     ) -> None:
+        """before_save: called so that others put their records into the memory."""
         self._loop, self._memory, self._routers = loop, memory, routers
         self._tracking, self._returning = tracking, returning
         self._notified: dict[str, str] = {}
@@ -110,8 +117,7 @@ class Continuity:
         self._last_states: Mapping[str, str] = {}
         self._has_begun = False
         self._is_save_due = False
-        self.before_save: Callable[[], None] = lambda: None
-        """Called so that others put their records into the memory."""
+        self._before_save = before_save
 
     def recall(self, instances: Mapping[str, Instance], states: Mapping[str, str]) -> None:
         """Continue from the previous process, before anything is tracked.
@@ -178,5 +184,5 @@ class Continuity:
             if router.router.state is State.BACKUP and router.router.preempt_at is not None:
                 failbacks[name] = router.router.preempt_at
         self._memory.keep(_SUBJECT, Record(verdicts, scores, self._notified, failbacks))
-        self.before_save()
+        self._before_save()
         self._memory.save()

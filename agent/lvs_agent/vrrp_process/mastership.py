@@ -3,7 +3,7 @@
 """The operator's requests `takeover` and `standby`, by instance or sync group.
 
 Keeps the requests until they expire, reports them to the parent (so that the next VRRP process continues them), and
-answers when the switch is done. vrrp/planned.py defines what a request does to a virtual router.
+answers when the switch is done. vrrp/reasons.py defines what a request does to a virtual router.
 """
 
 from __future__ import annotations
@@ -18,15 +18,16 @@ from typing import TYPE_CHECKING, Callable
 from ..control import events
 from ..ipc import messages
 from ..vrrp import planned
-from ..vrrp.events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
-from ..vrrp.router import OWNER, Router, State, skew_time
-from .last_resort import FIRST_OFFER, OFFER_INTERVAL
+from ..vrrp.reasons import RULES, Condition, Reason
+from ..vrrp.router import Router, State
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Request
 
     from ..loop import Loop
+    from .arbiter import Arbiter
     from .instance import VirtualRouter
+    from .returning import Returning
 
 log = logging.getLogger("lvs-agent")
 
@@ -34,8 +35,13 @@ POLL_INTERVAL = 0.01
 """Seconds between two checks whether a switch is done."""
 DIRECTOR = ""
 """In the published requests, the name for a standby of the whole director, which also applies to later instances."""
-EVENTS: Mapping[str, Event] = {"takeover": PlannedTakeOver(), "standby": PlannedStandBy(), "end": PlannedEnd()}
+_REASONS = {"takeover": Reason.TAKEOVER, "standby": Reason.STANDBY}
 _FORCING = "to move it all the same, run lvs-agent takeover there first"
+_NOT_TAKEN = "nobody took over; it stays MASTER here, with its own priority"
+_GIVEN_BACK = (
+    f"the director that took over is impaired or in standby (priority 1), so this one does not stand by; {_FORCING}"
+)
+_REPLACED = "the request ended before the switch was done"
 MastershipRequests = dict[str, tuple[str, float]]
 """By instance: takeover or standby, and when it expires on the monotonic clock, which all processes of a host share.
 A standby without a time limit expires at infinity."""
@@ -44,19 +50,17 @@ A standby without a time limit expires at infinity."""
 @dataclass(frozen=True)
 class Ports:
     """Access to the virtual routers of this host. `groups` gives the members of each sync group by its name, `members`
-    those of an instance's group (at least itself); `give` delivers an event, `send` sends to the parent.
+    those of an instance's group (at least itself); `send` sends to the parent.
     """
 
     routers: Mapping[str, VirtualRouter]
     groups: Callable[[], Mapping[str, tuple[str, ...]]]
     members: Callable[[str], tuple[str, ...]]
-    give: Callable[[str, Event], None]
+    arbiter: Arbiter
+    returning: Returning
     send: messages.Send
-    asked: Callable[[Sequence[str]], None] = lambda _names: None
-    """Called with the instances of each accepted request."""
-    return_from_standby: Callable[[str], bool] = lambda _name: False
-    """Begins the return of an instance, which then gets its own priority. False if it has nothing to wait for."""
-    is_returning: Callable[[str], bool] = lambda _name: False
+    explain_unfit: Callable[[str], str]
+    """Returns why the linked directors would serve an instance worse than this one; '' if one would not."""
 
 
 class Mastership:
@@ -67,11 +71,8 @@ class Mastership:
         self.mastership_requests: MastershipRequests = {}
         self.resumed: MastershipRequests = {}
         """Requests made to an earlier process, for instances that have not started yet."""
-        self.explain_unfit: Callable[[str], str] = lambda _name: ""
-        """Returns why the linked directors would serve an instance worse than this one; '' if one would not."""
-        self.is_failing_open: Callable[[str], bool] = lambda _name: False
-        self._leaving: set[str] = set()
-        """The instances that were MASTER when they were last told to stand by."""
+        self._leaving: dict[str, float] = {}
+        """The instances that were MASTER when they were last told to stand by, and since when they had been."""
         self._offered_back: set[str] = set()
         """The instances whose master has offered the VIPs since their last request."""
         self._standby_until = -math.inf
@@ -97,8 +98,8 @@ class Mastership:
                     self._continue(member, kind, until)
 
     def _continue(self, name: str, kind: str, until: float) -> None:
-        if until > self.loop.now() and self.ports.routers[name].router.settings.priority != OWNER:
-            self.ports.give(name, PlannedStandBy(offers=False) if kind == "standby" else EVENTS[kind])
+        if until > self.loop.now() and self.ports.arbiter.can_move(name):
+            self.ports.arbiter.add(name, _REASONS[kind])
             self._remember(name, kind, until)
         # Once for all instances that start, because the parent writes each list to the disk.
         self.loop.wake("resumed requests", self.loop.now(), lambda _now: self._publish_requests())
@@ -121,31 +122,29 @@ class Mastership:
         if kind == "end":
             chosen = [name for name in chosen if name in self.mastership_requests]
         for name in chosen:
-            why = planned.refusal(routers[name].router, EVENTS[kind]) or self._refuse_standby(kind, name)
+            why = planned.refusal(routers[name].router, kind) or self._refuse_standby(kind, name)
             if why:
                 refused.append(f"{name}: {why}")
         if refused:
             self._answer(number, {"ok": False, "error": "; ".join(refused)})
             return
         now = self.loop.now()
-        self._leaving.difference_update(chosen)
         self._offered_back.difference_update(chosen)
-        self._leaving.update(
-            name for name in chosen if kind == "standby" and routers[name].router.state is State.MASTER
-        )
-        self.ports.asked(chosen)
+        for name in chosen:
+            self._leaving.pop(name, None)
+            if kind == "standby" and routers[name].router.state is State.MASTER:
+                self._leaving[name] = routers[name].router.since
         for name in self._one_of_each_group(chosen):
             if kind == "end":
                 log.info(events.REQUEST_ENDED, name)
-                self._end(name)
             else:
                 log.info(events.REQUEST if math.isfinite(seconds) else events.UNLIMITED_REQUEST, name, kind, seconds)
-                self.ports.give(name, EVENTS[kind])
         if kind != "standby" or not names:
             self._standby_until = now + seconds if kind == "standby" else -math.inf
         if kind == "end":
-            self._forget(chosen)
+            self._end(chosen)
         else:
+            self._begin_request(chosen, _REASONS[kind])
             self._request(chosen, kind, now + seconds)
         longest = max((planned.longest_standby(routers[name].router) for name in chosen), default=0.0)
         self._await_switch(number, kind, chosen, now + longest + 1.0, now)
@@ -156,18 +155,8 @@ class Mastership:
         Priority 1 may also be a director's configured one. So one that takes over as the last resort offers the VIPs
         back after FIRST_OFFER intervals, and the other's standby fails only then.
         """
-        router = self.ports.routers[name].router
-        if router.state is not State.BACKUP:
-            return
-        self._offered_back.add(name)
-        if self._is_last_resort(name):
-            # The other director's patience follows its own interval.
-            due = self.loop.now() + skew_time(router) + FIRST_OFFER * router.active_adver_interval
-            self.loop.wake(("offer back", name), due, functools.partial(self._offer_back, name))
-
-    def has_request(self, name: str) -> bool:
-        """Return whether a request holds for an instance, or for another member of its sync group."""
-        return any(member in self.mastership_requests for member in self.ports.members(name))
+        if self.ports.routers[name].router.state is State.BACKUP:
+            self._offered_back.add(name)
 
     def status(self) -> dict[str, Request]:
         """JSON-able."""
@@ -180,7 +169,7 @@ class Mastership:
     def _refuse_standby(self, kind: str, name: str) -> str:
         if kind != "standby" or self.ports.routers[name].router.state is not State.MASTER:
             return ""
-        reason = self.explain_unfit(name)
+        reason = self.ports.explain_unfit(name)
         return reason and f"it stays MASTER here, because {reason}; {_FORCING}"
 
     # which instances
@@ -217,42 +206,35 @@ class Mastership:
         self.mastership_requests[name] = (kind, until)
         due = until if math.isfinite(until) else None
         self.loop.wake(("mastership", name), due, functools.partial(self._on_expired, name))
-        if kind == "standby":
-            self.loop.wake("brief offers", self.loop.now() + OFFER_INTERVAL, self._offer_briefly)
 
-    def _offer_briefly(self, now: float) -> None:
-        """A backup with nopreempt would leave the VIPs to a master in standby for good."""
-        names = [name for name, (kind, _until) in self.mastership_requests.items() if kind == "standby"]
-        for name in self._one_of_each_group(names):
-            self._make_brief_offer(name)
-        if names:
-            self.loop.wake("brief offers", now + OFFER_INTERVAL, self._offer_briefly)
+    def _begin_request(self, names: Sequence[str], reason: Reason) -> None:
+        """A request replaces the one before it, and the delay of a return."""
+        arbiter = self.ports.arbiter
+        with arbiter.gather():
+            self.ports.returning.release(names)
+            for name in names:
+                for earlier in _REASONS.values():
+                    arbiter.remove(name, earlier, fails_back=False)
+                arbiter.add(name, reason, at_once=reason.value)
+                if reason is Reason.STANDBY:
+                    arbiter.offer(name)
 
-    def _is_last_resort(self, name: str) -> bool:
-        return self.ports.routers[name].router.planned == planned.STANDBY or self.is_failing_open(name)
-
-    def _offer_back(self, name: str, _now: float) -> None:
-        if name in self.ports.routers and self._is_last_resort(name):
-            self._make_brief_offer(name)
-
-    def _make_brief_offer(self, name: str) -> None:
-        group = [self.ports.routers[member].router for member in self.ports.members(name)]
-        if all(map(planned.may_offer_briefly, group)) and not self.explain_unfit(name):
-            self.ports.give(name, PlannedStandBy(is_brief=True))
-
-    def _end(self, name: str) -> None:
-        """After a standby, a linked director takes over only when it has its checks and the newest connections."""
-        is_standing_by = self.ports.routers[name].router.planned == planned.STANDBY
-        if not (is_standing_by and self.ports.return_from_standby(name)):
-            self.ports.give(name, EVENTS["end"])
+    def _end(self, names: Sequence[str], *, hands_back: bool = True, fails_back: bool = True) -> None:
+        """hands_back: after a takeover, offer the VIPs. Otherwise the former master preempts, if it is able."""
+        arbiter = self.ports.arbiter
+        with arbiter.gather():
+            for name in names:
+                may_offer = hands_back and not self.ports.explain_unfit(name)
+                arbiter.remove(name, Reason.TAKEOVER, at_once="the takeover is over" if may_offer else "")
+                arbiter.remove(name, Reason.STANDBY, at_once="the standby is over", fails_back=fails_back)
+        self._forget(names)
 
     def _on_expired(self, name: str, _now: float) -> None:
         kind, _until = self.mastership_requests.get(name, ("", 0.0))
         if kind and name in self.ports.routers:
             log.info(events.REQUEST_OVER, name, kind)
-            self.ports.asked(self.ports.members(name))
-            self._end(name)
-            self._forget(self.ports.members(name))
+            # A linked director sets its packet filter before it preempts, but an offer would surprise it.
+            self._end(self.ports.members(name), hands_back=not self.ports.returning.wait)
 
     def _forget(self, names: Sequence[str]) -> None:
         for name in names:
@@ -270,36 +252,49 @@ class Mastership:
 
     def _await_switch(self, number: int, kind: str, names: list[str], patience: float, now: float) -> None:
         routers = {name: self.ports.routers[name].router for name in names if name in self.ports.routers}
-        moving = any(r.farewells is not None or r.settle_at is not None for r in routers.values())
-        is_returning = kind == "end" and any(map(self.ports.is_returning, routers))
-        # A successor with the lowest priority may be the last resort. It then offers the VIPs back.
-        leaving = {name: router for name, router in routers.items() if name in self._leaving}
-        doubtful = [name for name, router in leaving.items() if _follows_lowest_priority(router)]
-        if (moving or is_returning or doubtful) and now < patience:
-            self.loop.wake(
-                ("asked", number),
-                now + POLL_INTERVAL,
-                lambda later: self._await_switch(number, kind, names, patience, later),
-            )
+        if now < patience and any(self._is_switching(kind, name, router) for name, router in routers.items()):
+            again = functools.partial(self._await_switch, number, kind, names, patience)
+            self.loop.wake(("asked", number), now + POLL_INTERVAL, again)
             return
-        states = {name: router.state.value for name, router in routers.items()}
-        failed = [name for name, router in routers.items() if kind != "end" and router.planned is None]
-        failed += [name for name, r in routers.items() if kind == "takeover" and r.state is not State.MASTER]
-        returned = [name for name, router in leaving.items() if router.state is State.MASTER and name not in failed]
-        unfit = [name for name in doubtful if name in self._offered_back and name not in failed]
-        unfit = [name for name in unfit if not self.is_failing_open(name)]
-        error = _failure_text(kind, failed) if failed else _describe_return([*returned, *unfit])
-        failed += [*returned, *unfit]
-        if not failed:
-            self._answer(number, {"ok": True, "instances": states})
-            return
-        self._standby_until = -math.inf
-        self._forget(failed)
-        for name in self._one_of_each_group(failed):
-            if routers[name].planned is not None:  # otherwise it would keep the priority of a forgotten request
-                self.ports.give(name, EVENTS["end"])
+        failures: dict[str, list[str]] = {}
+        for name, router in routers.items():
+            failure = self._explain_failure(kind, name, router)
+            if failure:
+                failures.setdefault(failure, []).append(name)
+        for failure, failed in failures.items():
+            if failure != _REPLACED:
+                self._standby_until = -math.inf
+                self._end(self._select(failed)[0], fails_back=False)
         states = {name: self.ports.routers[name].router.state.value for name in routers}
-        self._answer(number, {"ok": False, "error": error, "instances": states})
+        if failures:
+            error = "; ".join(f"{', '.join(failed)}: {failure}" for failure, failed in failures.items())
+            self._answer(number, {"ok": False, "error": error, "instances": states})
+        else:
+            self._answer(number, {"ok": True, "instances": states})
+
+    def _is_switching(self, kind: str, name: str, router: Router) -> bool:
+        if router.farewells is not None or router.settle_at is not None:
+            return True
+        if kind == "end":
+            return self.ports.returning.is_delayed(name)
+        # A successor with the lowest priority may be the last resort. It then offers the VIPs back.
+        return name in self._leaving and _follows_lowest_priority(router)
+
+    def _explain_failure(self, kind: str, name: str, router: Router) -> str:
+        """Return why a request has failed; '' if it has not."""
+        if kind == "end":
+            return ""
+        if self.mastership_requests.get(name, ("", 0.0))[0] != kind:
+            return _REPLACED
+        if kind == "takeover":
+            return "" if router.state is State.MASTER else "it did not become MASTER; the log says why"
+        if name not in self._leaving:
+            return ""
+        if router.state is State.MASTER:
+            return _NOT_TAKEN if router.since == self._leaving[name] else _GIVEN_BACK
+        is_failing = any(RULES[each].condition is Condition.FAILING for each in self.ports.arbiter.list_reasons(name))
+        is_refused = _follows_lowest_priority(router) and name in self._offered_back
+        return _GIVEN_BACK if is_refused and not is_failing else ""
 
     def _answer(self, number: int, answer: dict[str, object]) -> None:
         self.ports.send(messages.Answer(number, answer))
@@ -307,15 +302,3 @@ class Mastership:
 
 def _follows_lowest_priority(router: Router) -> bool:
     return router.state is State.BACKUP and router.master_priority == planned.STANDBY
-
-
-def _describe_return(names: Sequence[str]) -> str:
-    reason = "the director that took over is impaired or in standby (priority 1), so this one does not stand by"
-    return f"{', '.join(names)}: {reason}; {_FORCING}"
-
-
-def _failure_text(kind: str, names: Sequence[str]) -> str:
-    listed = ", ".join(dict.fromkeys(names))
-    if kind == "standby":
-        return f"{listed}: nobody took over; it stays MASTER here, with its own priority"
-    return f"{listed}: it did not become MASTER; the log says why"

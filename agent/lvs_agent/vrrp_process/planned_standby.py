@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Delays the standby of a linked master until the other directors are prepared for its clients.
+"""Delays an operator's request that moves a VIP until the linked director that gets the clients is prepared for them.
 
 A busy director can need longer than the skew time to set its packet filter.
 """
@@ -31,13 +31,23 @@ class PlannedStandby:
         self._proceed()
         loop, ports = self._mastership.loop, self._mastership.ports
         ask = functools.partial(self._mastership.ask, number, kind, names, seconds)
-        is_master = any(one.router.state is State.MASTER for one in ports.routers.values())
-        if kind == "standby" and is_master and self._is_linked():
-            self._delayed = (number, ask)
-            loop.wake(self, loop.now() + STANDBY_FETCH_TIMEOUT, self._proceed)
-            ports.send(messages.PrepareStandby(number))
-        else:
+        question = self._choose_question(number, kind) if self._is_linked() else None
+        if question is None:
             ask()
+            return
+        self._delayed = (number, ask)
+        loop.wake(self, loop.now() + STANDBY_FETCH_TIMEOUT, self._proceed)
+        ports.send(question)
+
+    def _choose_question(self, number: int, kind: str) -> messages.Message | None:
+        routers = [instance.router for instance in self._mastership.ports.routers.values()]
+        if kind == "takeover" and any(router.state is State.BACKUP for router in routers):
+            return messages.PrepareTakeover(number)
+        if kind == "standby" and any(router.state is State.MASTER for router in routers):
+            return messages.PrepareStandby(number)
+        if kind == "end" and any(router.taken_from is not None for router in routers):
+            return messages.PrepareStandby(number)
+        return None
 
     def on_prepared(self, message: messages.StandbyPrepared) -> None:
         """Take the answer of the peers process."""

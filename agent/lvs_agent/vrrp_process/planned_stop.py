@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, Callable
 from ..ipc import messages
 from ..peers.takeover import STOP_FETCH_TIMEOUT, STOP_TIMEOUT
 from ..vrrp.planned import GRACE_INTERVALS
-from ..vrrp.router import OWNER, State
+from ..vrrp.reasons import Reason
+from ..vrrp.router import State
 
 if TYPE_CHECKING:
     from .routers import Routers
@@ -47,7 +48,10 @@ class PlannedStop:
         if self._is_terminated:
             return
         masters = self._find_masters()
-        self._routers.returning.yield_for_stop(masters)
+        for name, instance in self._routers.routers.items():
+            if name in masters or instance.router.state is State.BACKUP:  # a backup must not preempt meanwhile
+                self._routers.arbiter.add(name, Reason.STOPPING)
+                self._routers.arbiter.offer(name)
         timeout = min(GRACE_INTERVALS * max(masters.values(), default=0.0), STOP_TIMEOUT)
         if self._wait(lambda: masters.keys().isdisjoint(self._find_masters()), timeout):
             # the IPVS table goes when this process ends
@@ -61,5 +65,5 @@ class PlannedStop:
         return {
             name: one.router.settings.advert_int
             for name, one in self._routers.routers.items()
-            if one.router.state is State.MASTER and one.router.settings.priority != OWNER and one.plan.addresses
+            if one.router.state is State.MASTER and self._routers.arbiter.can_move(name) and one.plan.addresses
         }

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Delays the takeover of returning virtual routers while other directors send them their connections.
 
-peers/hold.py decides. The peers process reports when all connections have arrived (`returned`).
+peers/hold.py decides. The peers process reports when all connections have arrived (`returned`). Waiting is worth it
+only while the master is sound: otherwise it would block a failover that plain VRRP makes.
 """
 
 from __future__ import annotations
@@ -14,50 +15,51 @@ from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
 from ..peers import hold as machine
+from ..peers.ability import Masters
 from ..peers.hold import Effect, Hold
-from ..vrrp.events import Event, PlannedEnd, PlannedStandBy
-from ..vrrp.planned import STANDBY
-from ..vrrp.router import OWNER, State
+from ..vrrp.reasons import Failback, Reason
+from ..vrrp.router import State
 
 if TYPE_CHECKING:
     from ..loop import Loop
+    from .arbiter import Arbiter
     from .instance import VirtualRouter
 
 log = logging.getLogger("lvs-agent")
 
 PREEMPTION_NOTICE = 1.0
 """The most seconds before a preemption at which the peers process hears of it."""
-_EVENTS: Mapping[Effect, Event] = {
-    Effect.STAND_BY: PlannedStandBy(),
-    Effect.PREEMPT: PlannedEnd(reason="it no longer waits for the other directors"),
-    Effect.RESUME: PlannedEnd(waiting=True),
-}
+HURRIED_WAIT = 2.0
+"""Seconds that a return still waits when the master is worse. They are for the packet filter and a small table."""
+_REASONS = {machine.State.HELD: Reason.RETURNING, machine.State.PERMITTED: Reason.PREEMPT_DELAY}
 
 
 class Returning:
-    """The delayed routers. `give` delivers an event to a router, `send` a message to the parent process."""
+    """The delayed routers. `send` sends to the parent process; `on_change` is called when a delay has changed."""
 
     def __init__(
         self,
         loop: Loop,
         routers: Mapping[str, VirtualRouter],
-        give: Callable[[str, Event], None],
+        arbiter: Arbiter,
         send: messages.Send,
+        on_change: Callable[[], None],
     ) -> None:
-        self._loop, self._routers, self._give, self._send = loop, routers, give, send
+        self._loop, self._routers, self._arbiter, self._send, self._on_change = loop, routers, arbiter, send, on_change
         self.wait = 0.0
         """The longest delay in seconds; 0: the file names no other director."""
-        self.on_change: Callable[[], None] = lambda: None
-        """Called when a delay has begun, changed or ended."""
-        self.is_requested: Callable[[str], bool] = lambda _name: False
-        """Whether an operator's request holds for an instance."""
         self._holds: dict[str, Hold] = {}
-        self._gives_way = self._stopping = False
+        self._masters: Masters | None = None
+        self._highest_heard: dict[str, int] = {}
+        """By delayed router, the master's highest priority since the delay began."""
+        self._fallen: set[str] = set()
+        """Those whose master has a lower priority now."""
+        self._is_hurrying = False
 
-    def hold(self, name: str) -> None:
-        """Delay a router that starts or has left FAULT."""
-        self._step(name, machine.Event.RETURNED)
-        if self._holds.get(name, Hold()).is_delayed:
+    def hold(self, name: str, failback: Failback = Failback.DELAYED) -> None:
+        """Delay a router that starts, has left FAULT, or no longer yields."""
+        if self.wait and self._arbiter.can_move(name) and Reason.TAKEOVER not in self._arbiter.list_reasons(name):
+            self._step(name, machine.Event.RETURNED, failback)
             self._ask_peers(self._loop.now())
 
     def check_pause(self, name: str, now: float) -> None:
@@ -70,6 +72,7 @@ class Returning:
         limit = router.settings.down_timer_adverts * router.settings.advert_int
         if router.state is State.MASTER and router.deadline is not None and now - router.deadline >= limit:
             self.hold(name)
+            self._arbiter.offer(name)
 
     def returned(self, *, switch: bool, held_back: Collection[str] = ()) -> None:
         """All connections have arrived. switch: a present master yields at once if our priority is higher."""
@@ -81,6 +84,11 @@ class Returning:
         for name in list(self._holds if names is None else names):
             self._step(name, machine.Event.EXTEND)
 
+    def release(self, names: Iterable[str]) -> None:
+        """End the delay of these routers."""
+        for name in names:
+            self._step(name, machine.Event.RELEASE)
+
     def moved(self, before: Mapping[str, State]) -> None:
         """After changes of state, end the delay of routers that became MASTER and delay those that left FAULT."""
         states = {name: self._routers[name].router.state for name in before if name in self._routers}
@@ -90,16 +98,53 @@ class Returning:
             self._loop.wake(("moved", *states), self._loop.now(), lambda _now: self._follow(masters, back))
 
     def _follow(self, masters: Iterable[str], back: Iterable[str]) -> None:
-        for name in masters:
-            self._step(name, machine.Event.RELEASE)
+        self.release(masters)
         for name in back:
             if name in self._routers and self._routers[name].router.state is State.BACKUP:
                 self.hold(name)
 
-    def heard_lower(self, name: str) -> None:
-        """After an advert with a lower priority: tell the peers process shortly before the router preempts."""
+    # the master
+
+    def on_advert(self, name: str, priority: int) -> None:
+        """Take the priority of an advert that a router has handled."""
+        if not self.wait:
+            return
+        if priority < self._routers[name].router.priority:
+            self._announce_preemption(name)
+        if priority and name in self._holds:
+            self._highest_heard[name] = max(priority, self._highest_heard.get(name, 0))
+            if priority < min(self._highest_heard[name], self._arbiter.find_base_priority(name)):
+                self._fallen.add(name)
+            else:
+                self._fallen.discard(name)
+            self._check_masters()
+
+    def on_masters(self, masters: Masters | None) -> None:
+        """Take what the link shows of the masters."""
+        self._masters = masters
+        self._check_masters()
+
+    def _check_masters(self) -> None:
+        """A priority also falls at the end of a takeover or a lease, so it counts only where the link cannot tell."""
+        is_worse = self._masters is Masters.WORSE or (self._masters is None and bool(self._fallen))
+        hurries = is_worse and any(hold.state is machine.State.HELD for hold in self._holds.values())
+        if hurries is self._is_hurrying:
+            return
+        self._is_hurrying = hurries
+        self._loop.wake("hurry", self._loop.now() + HURRIED_WAIT if hurries else None, self._stop_waiting)
+        if hurries:
+            self._send(messages.TakingOver())
+
+    def _stop_waiting(self, _now: float) -> None:
+        self._is_hurrying = False
+        if any(hold.state is machine.State.HELD for hold in self._holds.values()):
+            log.warning("this director no longer waits for the master, which has a fault")
+            self.returned(switch=True)
+
+    def _announce_preemption(self, name: str) -> None:
+        """Tell the peers process shortly before the router preempts."""
         router = self._routers[name].router
-        if not self.wait or router.state is not State.BACKUP or router.deadline is None:
+        if router.state is not State.BACKUP or router.deadline is None:
             return
 
         def send_notice(_now: float) -> None:
@@ -109,109 +154,69 @@ class Returning:
         notice = min(PREEMPTION_NOTICE, 2 * router.active_adver_interval)
         self._loop.wake(("preempts", name), router.deadline - notice, send_notice)
 
-    def give_way(self, *, gives: bool) -> None:
-        """Yield to a director that reaches more ping nodes, or stop doing so. It ends unless it is repeated."""
-        self._gives_way = gives
-        expires_at = self._loop.now() + machine.YIELD_INTERVAL if gives else None
-        self._loop.wake("give way", expires_at, lambda _now: self.give_way(gives=False))
-        for name in list(self._routers):
-            self._step(name, machine.Event.GIVE_WAY if gives else machine.Event.STOP_GIVING_WAY)
+    # reloads, new processes and the status
 
-    def yield_for_stop(self, names: Iterable[str]) -> None:
-        """Let these masters yield. No router gets its own priority back by a message of the peers process."""
-        self._stopping = True
-        for name in names:
-            self._give(name, PlannedStandBy())
-
-    def list_holds(self, members: Mapping[str, tuple[str, ...]]) -> dict[str, Hold]:
-        """Return the delay of each router. That of a sync group is kept for one member, and applies to all."""
-        return {member: hold for name, hold in self._holds.items() for member in members[name]}
-
-    def replace_holds(self, holds: Mapping[str, Hold]) -> None:
-        """Keep exactly these delays: those of the routers that a reload continues, by their new names."""
-        for name in list(self._holds):
+    def rename(self, names: Mapping[str, str]) -> None:
+        """Follow a reload. names: new name by old name, of the instances that continue."""
+        before, heard = dict(self._holds), dict(self._highest_heard)
+        for name in before:
             self._store(name, Hold())
-        for name, hold in holds.items():
-            self._store(name, hold)
-
-    def regroup(self, members: Mapping[str, tuple[str, ...]]) -> None:
-        """After a reload, keep one delay for each sync group. New members wait too, unless one of them serves."""
-        for names in dict.fromkeys(members[name] for name in self._holds):
-            first, *others = (name for name in names if name in self._holds)
-            for name in others:
-                self._store(name, Hold())
-            routers = [self._routers[name].router for name in names]
-            has_new_member = {router.planned for router in routers} == {None, STANDBY}
-            if has_new_member and all(router.state is not State.MASTER for router in routers):
-                self._give(first, PlannedStandBy())
+        for name, hold in before.items():
+            if name in names:
+                self._store(names[name], hold)
+                self._highest_heard[names[name]] = heard.get(name, 0)
 
     def list_delays(self) -> dict[str, float]:
         """Return when the preempt_delay of each returning router ends."""
-        return {name: hold.not_before for name, hold in self._holds.items() if hold.is_delayed}
+        return {name: hold.not_before for name, hold in self._holds.items()}
 
     def resume_delay(self, name: str, not_before: float) -> None:
         """Let a returning router's preempt_delay end when it would have in the previous process."""
         if name in self._holds:
             self._store(name, replace(self._holds[name], not_before=not_before))
 
-    def on_operator_request(self, names: Collection[str]) -> None:
-        """An operator's request for these routers replaces their delay."""
-        for name in names:
-            self._step(name, machine.Event.OPERATOR)
-
-    def return_from_standby(self, name: str) -> bool:
-        """End an operator's standby by a return, without preempt_delay. False: this router has nothing to wait for."""
-        if not self.wait or self._stopping or self._routers[name].router.state is not State.BACKUP:
-            return False
-        now = self._loop.now()
-        self._store(name, Hold(machine.State.HELD, now + self.wait, now, wake_at=now + self.wait))
-        self._ask_peers(now)
-        return True
-
     def is_delayed(self, name: str) -> bool:
         """Whether a router is returning."""
-        return self._holds.get(name, Hold()).is_delayed
+        return name in self._holds
 
     def status(self) -> dict[str, dict[str, float]]:
         """By instance, the seconds until its delay ends at the latest."""
         now = self._loop.now()
-        return {
-            name: {"seconds_left": round(one.until - now, 3)} for name, one in self._holds.items() if one.is_delayed
-        }
+        return {name: {"seconds_left": round(hold.until - now, 3)} for name, hold in self._holds.items()}
 
-    def _step(self, name: str, event: machine.Event) -> None:
-        if name not in self._routers or self._stopping:
+    def _step(self, name: str, event: machine.Event, failback: Failback = Failback.DELAYED) -> None:
+        if name not in self._routers:
             return
         router = self._routers[name].router
         view = machine.View(
-            free=router.planned is None and router.settings.priority != OWNER,
-            standing_by=router.planned == STANDBY,
-            master=router.state is State.MASTER,
             unheard=router.state is State.BACKUP and router.master is None,
-            preempt_delay=router.settings.preempt_delay,
+            preempt_delay=router.settings.preempt_delay if failback is Failback.DELAYED else 0.0,
             wait=self.wait,
-            gives_way=self._gives_way,
-            in_maintenance=router.planned == STANDBY and self.is_requested(name),
         )
         after, effects = machine.step(self._holds.get(name, Hold()), event, view, self._loop.now())
         self._store(name, after)
-        for effect in effects:
-            if effect is Effect.WARN:
-                log.warning(
-                    "(%s) takes over without all connections of the other director: it waited long enough", name
-                )
-            else:
-                self._give(name, _EVENTS[effect])
+        if Effect.WARN in effects and Reason.STANDBY not in self._arbiter.list_reasons(name):
+            log.warning("(%s) takes over without all connections of the other director: it waited long enough", name)
+        at_once = "it no longer waits for the other directors" if Effect.PREEMPT in effects else ""
+        with self._arbiter.gather():
+            for state, reason in _REASONS.items():
+                if state is after.state:
+                    self._arbiter.add(name, reason)
+                else:
+                    self._arbiter.remove(name, reason, at_once=at_once)
 
     def _store(self, name: str, value: Hold) -> None:
         if value != self._holds.get(name, Hold()):
-            self.on_change()
+            self._on_change()
         self._holds[name] = value
         if value.state is machine.State.FREE:
             del self._holds[name]
+            self._highest_heard.pop(name, None)
+            self._fallen.discard(name)
         self._loop.wake(("returning", name), value.wake_at, lambda _now: self._step(name, machine.Event.TIMER))
 
     def _ask_peers(self, now: float) -> None:
-        if any(one.is_delayed for one in self._holds.values()):
+        self._check_masters()
+        if self._holds:
             self._send(messages.Returning())
             self._loop.wake("returning", now + machine.ASK_INTERVAL, self._ask_peers)

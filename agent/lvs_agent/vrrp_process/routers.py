@@ -29,7 +29,6 @@ from ..vrrp.events import (
     FaultRaised,
     Notice,
     Notify,
-    PriorityChanged,
     Resume,
     SendAdvert,
     Shutdown,
@@ -39,13 +38,13 @@ from ..vrrp.events import (
 from ..vrrp.pacing import Pacer
 from ..vrrp.planned import STANDBY
 from ..vrrp.router import State
-from . import acquisitions, carry_over
+from . import acquisitions, arbiter, carry_over
 from .address_log import log_addresses
 from .continuity import Continuity, list_replacements
-from .degraded import find_degraded, find_failing_open
 from .instance import VirtualRouter
 from .kernel_view import KernelView
 from .last_resort import LastResort
+from .link_reasons import LinkReasons
 from .mastership import Mastership, Ports
 from .notices import Notices
 from .packet_filter import TRACKED_AS, Filter
@@ -54,6 +53,7 @@ from .repairs import Repairs
 from .resets import Resets
 from .returning import Returning
 from .sockets import AdvertSockets
+from .standings import list_standings
 from .static_objects import StaticObjects
 from .sysctls import Sysctls, states_of
 from .tracking import Tracking
@@ -64,6 +64,7 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from ..notify.scripts import Job
     from ..vrrp import packet
+    from ..vrrp.reasons import Failback
     from .host_io import Host
 
 log = logging.getLogger("lvs-agent")
@@ -90,7 +91,11 @@ class Routers:
         self.plan = plan_vrrp.Plan()
         self.notices = Notices(self._run, lambda happened: send_to_parent(messages.Event(happened)))
         self.tracking = Tracking(
-            loop, self._run, self._verdicts_changed, lambda states: send_to_parent(messages.BfdStates(dict(states)))
+            loop,
+            self._run,
+            self._verdicts_changed,
+            lambda states: send_to_parent(messages.BfdStates(dict(states))),
+            self._save_soon,
         )
         self.filter = Filter(
             self._start_job,
@@ -101,52 +106,38 @@ class Routers:
         self.overheard: dict[str, overheard.Overheard] = {}  # since the last change of state, faults or interface
         self.sockets = AdvertSockets(loop, host.open_socket, self._on_advert)
         self.members: dict[str, tuple[str, ...]] = {}
-        self.returning = Returning(loop, self.routers, self._deliver, send_to_parent)
-        self.continuity = Continuity(loop, host.memory, self.routers, self.tracking, self.returning)
-        self.tracking.on_score = self.returning.on_change = self.continuity.save_soon
+        self.arbiter = arbiter.Arbiter(
+            loop,
+            arbiter.Ports(
+                self.routers, self._list_members, self._deliver, self._begin_failback, self._report_standings_soon
+            ),
+        )
+        self.returning = Returning(loop, self.routers, self.arbiter, send_to_parent, self._save_soon)
+        self.last_resort = LastResort(self.routers, self.tracking, self.arbiter)
+        self.link_reasons = LinkReasons(loop, self.routers, self.arbiter, self.returning, self.advertise)
         self.mastership = Mastership(
             loop,
             Ports(
                 self.routers,
                 self._groups,
-                lambda name: self.members.get(name, (name,)),
-                self._deliver,
+                self._list_members,
+                self.arbiter,
+                self.returning,
                 send_to_parent,
-                self.returning.on_operator_request,
-                self.returning.return_from_standby,
-                self.returning.is_delayed,
+                lambda name: self.link_reasons.compared.unfit.get(name, ""),
             ),
-        )
-        self.returning.is_requested = lambda name: name in self.mastership.mastership_requests
-        self.repairs = Repairs(loop, self.routers, lambda: self.links)
-        self.refresh = Refresh(loop, self.routers, host.listener, VirtualRouter.announce)
-        self.last_resort = LastResort(
-            loop,
-            self.routers,
-            lambda name: self.members.get(name, (name,)),
-            self._deliver,
-            self.mastership.has_request,
-            self._ability_changed,
         )
         self.acquisitions = acquisitions.Acquisitions(
             loop,
             host.memory,
-            acquisitions.Ports(
-                self.routers,
-                lambda name: self.members.get(name, (name,)),
-                self._deliver,
-                self.mastership.has_request,
-                self._run,
-                self._on_demotion,
-            ),
+            acquisitions.Ports(self.routers, self._list_members, self.arbiter, self._run, self._save_soon),
         )
+        self.continuity = Continuity(
+            loop, host.memory, self.routers, self.tracking, self.returning, self.acquisitions.keep_record
+        )
+        self.repairs = Repairs(loop, self.routers, lambda: self.links)
+        self.refresh = Refresh(loop, self.routers, host.listener, VirtualRouter.announce)
         self.resets = Resets(self.routers, self._start_job)
-        self.acquisitions.on_change = self.continuity.save_soon
-        self.continuity.before_save = self.acquisitions.keep_record
-        self.tracking.on_failing_open = self._update_failing_open
-        self.last_resort.on_yielding = self._update_ability
-        self.mastership.explain_unfit = lambda name: self.last_resort.decision.unfit.get(name, "")
-        self.mastership.is_failing_open = lambda name: name in self.last_resort.failing_open
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
@@ -154,7 +145,8 @@ class Routers:
         self._resumed: Mapping[str, str] = {}
         self._routes_audit_at = 0.0
         self._is_report_due = False
-        self._degraded: messages.Degraded | None = None
+        self._refused: set[str] = set()  # the masters of which the kernel has refused something
+        self._standings: messages.Standings | None = None
 
     @property
     def links(self) -> link.Links:
@@ -213,7 +205,6 @@ class Routers:
         """Apply a new plan: changed instances get a ConfigChanged, removed ones stop, new ones start."""
         self.reloads += 1
         names = carry_over.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
-        holds = self.returning.list_holds(self.members)
         self._removed = {name: router.router.state for name, router in self.routers.items() if name not in names}
         for name in self._removed:
             self._deliver(name, Shutdown())
@@ -221,7 +212,6 @@ class Routers:
         self._removed = {}
         self._notified_groups = self._group_states()
         self._rename(names)
-        self.returning.replace_holds({names[name]: hold for name, hold in holds.items() if name in names})
         self.plan, self.members = plan, plan.members
         self._configure_host()
         self.tracking.presume_down(list_replacements(self.routers, plan.instances, self.tracking.verdicts))
@@ -241,12 +231,12 @@ class Routers:
         for name in changed:
             router = self.routers[name]
             if router.settings() != router.router.settings:
-                self._deliver(name, ConfigChanged(router.settings(), self._effective(router)[0]))
+                self.arbiter.set_tracked(name, self._effective(router)[0])
+                self._deliver(name, ConfigChanged(router.settings(), self.arbiter.decide(name).own))
             self._settle(router)
         self._regroup()
         self._add_routers(plan, new)
         self._start(new, {})
-        self.returning.regroup(self.members)
         self._apply_verdicts()
         self.static_objects.restore_routes(self.view.read_all())
         self._on_link_messages()
@@ -266,6 +256,8 @@ class Routers:
                 log.info("(%s) has the name %s now", name, names[name])
             self.routers[names[name]] = router
             self._wake(names[name])
+        self.arbiter.rename(names)
+        self.returning.rename(names)
         self.mastership.configure(names)
         self.continuity.rename(names)
 
@@ -307,11 +299,14 @@ class Routers:
         for name in new:
             self._settle(self.routers[name])
         self._arrange_sockets()
-        self.acquisitions.configure()
+        with self.arbiter.gather():
+            self.acquisitions.configure()
+            self.link_reasons.apply()
+            for name in self.routers:
+                self.arbiter.update(name)
 
     def _start(self, new: tuple[str, ...], resume: Mapping[str, str]) -> None:
         """Start these routers, as MASTER where all members of the group were MASTER and still have their addresses."""
-        self._update_failing_open()
         for name in new:
             router = self.routers[name]
             resumable = all(
@@ -382,6 +377,10 @@ class Routers:
                 self._apply_tracking(router)
             if router.announcements.error is not None and router.router.state is State.MASTER:
                 router.announce()
+        refused = {name for name, router in self.routers.items() if router.kernel.refused}
+        if refused != self._refused:
+            self._refused = refused
+            self._report_standings_soon()
         self.static_objects.retry(self.view.reported)
         self.sysctls.audit()
         if now >= self._routes_audit_at:  # there is no message about the removal of a route that another replaces
@@ -417,11 +416,11 @@ class Routers:
         """Pass the priority and then the faults that result from tracking and the interface to the state machine."""
         name = router.plan.name
         priority, faults = self._effective(router)
-        if router.plan.settings.linked:
-            self.loop.wake("degraded", self.loop.now(), self._report_degraded)
-        if priority != router.router.own:
-            log.info(events.VRRP_PRIORITY, name, router.router.own, priority)
-            self._deliver(name, PriorityChanged(priority))
+        with self.arbiter.gather():
+            self.last_resort.detect(name)
+            if self.arbiter.set_tracked(name, priority):
+                self.arbiter.update(name)
+        self._report_standings_soon()
         causes = (*router.place.faults, *router.own_faults, *faults)
         self._raise_faults(router, causes)
         before, router.causes = router.causes, causes
@@ -443,28 +442,7 @@ class Routers:
             self._deliver(router.plan.name, FaultRaised(cause))
 
     def _effective(self, router: VirtualRouter) -> tuple[int, tuple[Cause, ...]]:
-        priority, faults = track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
-        priority = self.acquisitions.limit(router, priority)
-        return self.last_resort.limit(router, priority), faults
-
-    def _on_demotion(self, name: str) -> None:
-        router = self.routers[name]
-        self._apply_tracking(router)
-        if router not in self.acquisitions.demoted and router.router.state is State.BACKUP:
-            self.returning.hold(name)
-
-    def _update_failing_open(self) -> None:
-        self.last_resort.set_failing_open(find_failing_open(self.routers, self.members, self.tracking.failing_open))
-
-    def _ability_changed(self) -> None:
-        for name in list(self.routers):
-            self._update_ability(name)
-
-    def _update_ability(self, name: str) -> None:
-        router = self.routers[name]
-        self._apply_tracking(router)
-        if not self.last_resort.yields(name) and router.router.state is State.BACKUP:
-            self.returning.hold(name)
+        return track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
 
     def _track_interfaces(self) -> None:
         """Pass the state of tracked interfaces to the tracking."""
@@ -509,7 +487,7 @@ class Routers:
 
     def _on_advert(self, router: VirtualRouter, heard: packet.ValidAdvert, now: float) -> None:
         advert, name = heard.advert, router.plan.name
-        priority = advert.priority or self.last_resort.interpret(router.router, advert.priority)
+        priority = advert.priority or self.arbiter.interpret_resignation(name)
         event = _advert_received(priority, advert.interval / 100, heard.source)
         router.sending.record_advert(
             heard.source if router.plan.peers else router.plan.group, advert.priority, event.interval, now
@@ -525,8 +503,7 @@ class Routers:
         self._deliver(name, event, now)
         if router.router.preempt_at != preempt_at:
             self.continuity.save_soon()
-        if advert.priority < router.router.priority:
-            self.returning.heard_lower(name)
+        self.returning.on_advert(name, advert.priority)
         if router.router.state is State.MASTER:
             self.acquisitions.on_rival(name)
 
@@ -569,7 +546,7 @@ class Routers:
         """Deliver one event to one router, with all consequences for its sync group."""
         if self._deliver_quietly(name, event, now):
             return
-        names = [each for each in self.members.get(name, (name,)) if each in self.routers]
+        names = self._list_members(name)
         before = {each: self.routers[each].router for each in names}
         after, done = group.step(before, name, event, self.loop.now() if now is None else now)
         for each in names:
@@ -581,6 +558,7 @@ class Routers:
             self._wake(each)
         for each in moved:
             self.routers[each].moved(before[each].state)
+            self.arbiter.on_moved(each, before[each])
             self.acquisitions.on_moved(self.routers[each], before[each], resumed=isinstance(event, Resume))
             if before[each].state is State.MASTER:
                 self.resets.on_left_master(each)
@@ -613,6 +591,17 @@ class Routers:
         self._wake(name)
         return True
 
+    def _list_members(self, name: str) -> tuple[str, ...]:
+        """Return the running members of an instance's sync group, at least itself."""
+        members = self.members.get(name, (name,))
+        return members if len(members) == 1 else tuple(each for each in members if each in self.routers)
+
+    def _begin_failback(self, name: str, failback: Failback) -> None:
+        self.returning.hold(name, failback)
+
+    def _save_soon(self) -> None:
+        self.continuity.save_soon()
+
     def _groups(self) -> dict[str, tuple[str, ...]]:
         return {each.name: each.members for each in self.plan.groups}
 
@@ -633,11 +622,15 @@ class Routers:
         states = {name: router.router.state.value for name, router in self.routers.items()}
         self.send_to_parent(messages.States({**states, **self.sysctls.report}))
 
-    def _report_degraded(self, _now: float) -> None:
-        degraded = find_degraded(self.routers, self.tracking.verdicts, self.acquisitions.demoted)
-        if degraded != self._degraded:
-            self._degraded = degraded
-            self.send_to_parent(degraded)
+    def _report_standings_soon(self) -> None:
+        if self.plan.process.peer_wait:
+            self.loop.wake("standings", self.loop.now(), self._report_standings)
+
+    def _report_standings(self, _now: float) -> None:
+        standings = list_standings(self.routers, self.arbiter, self.tracking.verdicts)
+        if standings != self._standings:
+            self._standings = standings
+            self.send_to_parent(standings)
 
     # notifications
 

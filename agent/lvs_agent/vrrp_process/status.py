@@ -10,10 +10,12 @@ from ..fault_cause import Cause, CauseKind
 from ..vrrp import group
 from ..vrrp.router import State
 from .interface import text
+from .standings import explain_state
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Tracked, VrrpRouters
 
+    from ..vrrp.reasons import Reason
     from .instance import VirtualRouter
     from .routers import Routers
 
@@ -28,6 +30,8 @@ def report(routers: Routers) -> VrrpRouters:
                 [*map(tracking.describe, router.plan.tracked), *tracking.describe_left_out(name)],
                 now,
                 standby=_is_standby(routers, name, now),
+                reasons=routers.arbiter.decide(name).reasons,
+                why=_explain_state(routers, name),
             )
             for name, router in every.items()
         },
@@ -50,6 +54,12 @@ def report(routers: Routers) -> VrrpRouters:
     }
 
 
+def _explain_state(routers: Routers, name: str) -> str:
+    line = explain_state(routers.routers[name], routers.arbiter, routers.tracking.verdicts)
+    obstacles = routers.link_reasons.compared.obstacles.get(name)
+    return f"{line}; {obstacles}" if obstacles else line
+
+
 def _is_standby(routers: Routers, name: str, now: float) -> bool:
     """Whether only a standby database keeps the router and its sync group in FAULT, while another host is master."""
     last = routers.overheard.get(name)
@@ -60,7 +70,15 @@ def _is_standby(routers: Routers, name: str, now: float) -> bool:
     return bool(causes) and causes <= {Cause(CauseKind.CHECK, each) for each in routers.tracking.standbys}
 
 
-def instance(one: VirtualRouter, tracked: list[Tracked], now: float, *, standby: bool = False) -> Instance:
+def instance(
+    one: VirtualRouter,
+    tracked: list[Tracked],
+    now: float,
+    *,
+    standby: bool = False,
+    reasons: tuple[Reason, ...] = (),
+    why: str = "",
+) -> Instance:
     """JSON-able; `since` in seconds since the epoch, durations in seconds."""
     router, settings = one.router, one.plan.settings
     return {
@@ -69,6 +87,8 @@ def instance(one: VirtualRouter, tracked: list[Tracked], now: float, *, standby:
         "since": round(one.since, 3),
         "since_seconds": 0.0 if router.state is State.INIT else round(now - router.since, 3),
         "reason": router.reason,
+        "why": why,
+        "priority_reasons": [reason.value for reason in reasons],
         "interface": one.plan.interface,
         "virtual_router_id": settings.vrid,
         "version": settings.version,

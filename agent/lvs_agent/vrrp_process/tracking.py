@@ -35,7 +35,7 @@ log = logging.getLogger("lvs-agent")
 
 class Tracking:
     """Verdicts by (kind, name). `start` runs a job, `changed` is called after a verdict changed, `settled` with the BFD
-    sessions whose state is certain.
+    sessions whose state is certain, `on_score` when a script's result has changed its score.
     """
 
     def __init__(
@@ -44,16 +44,14 @@ class Tracking:
         start: Callable[[Job], None],
         changed: Callable[[], None],
         settled: Callable[[Mapping[str, int]], None],
+        on_score: Callable[[], None] = lambda: None,
     ) -> None:
         self.verdicts: dict[tuple[str, str], track.Verdict] = {}
         self.standbys: frozenset[str] = frozenset()  # checks that are down because their database is a standby
         self._loop, self._start, self._changed = loop, start, changed
-        self.on_score: Callable[[], None] = lambda: None
-        """Called when a script's result has changed its score."""
+        self._on_score = on_score
         self.failing_open: frozenset[str] = frozenset()
         """The checks that are up only because `floor` keeps failed servers."""
-        self.on_failing_open: Callable[[], None] = lambda: None
-        """Called when those have changed."""
         self._traits: Mapping[tuple[str, str], Hashable] = {}
         self._plans: dict[str, TrackScript] = {}
         self.scores: dict[str, track.Hysteresis] = {}
@@ -114,7 +112,7 @@ class Tracking:
         self._apply_checks()
         if message.failing_open != self.failing_open:
             self.failing_open = message.failing_open
-            self.on_failing_open()
+            self._changed()
 
     def _apply_checks(self) -> None:
         for name in self._check_names & self._check_verdicts.keys():
@@ -188,7 +186,7 @@ class Tracking:
             score = track.after_result(self.scores[name], success=status in (0, NOT_STARTED))
             if score != self.scores[name]:
                 self.scores[name] = score
-                self.on_score()
+                self._on_score()
             before = self.verdicts.get(("script", name))
             self._publish(name)
             if score.verdict is not None and self.verdicts["script", name] != before:

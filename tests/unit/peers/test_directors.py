@@ -23,6 +23,7 @@ from lvs_agent.peers_process.worker_io import Worker
 from lvs_agent.plan.peers import plan as plan_peers
 from lvs_agent.plan.process import PEER_WAIT
 from lvs_agent.vrrp.router import Settings, State, create
+from lvs_agent.vrrp_process.arbiter import Arbiter, Ports
 from lvs_agent.vrrp_process.returning import Returning
 
 
@@ -104,9 +105,9 @@ def test_the_default_wait_cuts_off_only_a_transfer_without_progress(pair, monkey
     begin = now = loop.now()
     loop.now = lambda: now
     router = replace(create(Settings("VI_1", 3, 51, 150, 1.0, bytes(4), ())), state=State.BACKUP)
-    vrrp = Returning(
-        loop, {"VI_1": SimpleNamespace(router=router)}, lambda *_event: None, lambda _m: returns.on_returning()
-    )
+    routers = {"VI_1": SimpleNamespace(router=router, plan=router)}
+    arbiter = Arbiter(loop, Ports(routers, lambda name: (name,), lambda *_event: None, None, tuple))
+    vrrp = Returning(loop, routers, arbiter, lambda _message: returns.on_returning(), tuple)
     vrrp.wait = PEER_WAIT
     serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)

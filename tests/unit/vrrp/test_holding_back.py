@@ -1,9 +1,13 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A virtual router that begins holds back until the other director's connections are here, or its time is over."""
+"""A virtual router that begins holds back until the other director's connections are here, or its time is over.
+
+Also each pair of the reasons for another priority, on the same router.
+"""
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Hashable
 from types import SimpleNamespace
 from typing import Any, Callable
@@ -12,17 +16,20 @@ import pytest
 
 from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.ipc import messages
-from lvs_agent.vrrp import group, machine
+from lvs_agent.vrrp import arbiter, group, machine
 from lvs_agent.vrrp.events import (
     AdvertReceived,
     Event,
     FaultCleared,
     FaultRaised,
-    PlannedTakeOver,
+    SendAdvert,
     Startup,
     TimerExpired,
 )
+from lvs_agent.vrrp.reasons import RULES, Reason
 from lvs_agent.vrrp.router import Settings, State, create
+from lvs_agent.vrrp_process.arbiter import Arbiter, Ports
+from lvs_agent.vrrp_process.link_reasons import LinkReasons
 from lvs_agent.vrrp_process.returning import Returning
 
 LINK = Cause(CauseKind.INTERFACE_DOWN, "eth0")
@@ -45,7 +52,12 @@ class Host:
         self.at, self.outbox, self.due = 0.0, [], {}
         self.one = SimpleNamespace(router=create(Settings(**{**usual, "addresses": ("a",), **settings})))
         loop: Any = SimpleNamespace(now=lambda: self.at, wake=self.wake, cancel=lambda key: self.due.pop(key, None))
-        self.returning = Returning(loop, {"V": self.one}, self.give, self.outbox.append)  # type: ignore[dict-item]
+        self.one.plan, self.routers = self.one.router, {"V": self.one}
+        ports = Ports(self.routers, lambda name: (name,), self.give, self.fail_back, tuple)
+        self.arbiter = Arbiter(loop, ports)
+        self.returning = Returning(loop, self.routers, self.arbiter, self.outbox.append, tuple)
+        self.link = LinkReasons(loop, self.routers, self.arbiter, self.returning, None)
+        self.sent = []
         self.returning.wait = 20.0
         self.serves = True
 
@@ -54,15 +66,20 @@ class Host:
         if when is not None:
             self.due[key] = (when, call)
 
-    def give(self, _name: str, event: Event) -> None:
-        before = self.one.router.state
-        self.one.router, _effects = machine.step(self.one.router, event, self.at)
-        if self.one.router.state is not before:
-            self.returning.moved({"V": before})
+    def fail_back(self, name, failback) -> None:
+        self.returning.hold(name, failback)
 
-    def run(self, until: float) -> State:
+    def give(self, _name: str, event: Event) -> None:
+        (name,), before = self.routers, self.one.router
+        self.one.router, effects = machine.step(before, event, self.at)
+        self.sent += [effect.priority for effect in effects if isinstance(effect, SendAdvert)]
+        if self.one.router.state is not before.state:
+            self.arbiter.on_moved(name, before)
+            self.returning.moved({name: before.state})
+
+    def run(self, until: float, step: float = 0.01) -> State:
         while self.at < until:
-            self.at = round(self.at + 0.01, 2)
+            self.at = round(self.at + step, 2)
             if self.serves and round(self.at * 100) % 100 == 0:
                 self.give("V", AdvertReceived(100, 1.0, OTHER))
             for key, (when, call) in list(self.due.items()):
@@ -153,8 +170,7 @@ def test_back_from_a_fault() -> None:
 def test_what_the_operator_asks_for_counts() -> None:
     host = Host().start()
     host.run(2.5)
-    host.returning.on_operator_request(["V"])
-    host.give("V", PlannedTakeOver())
+    host.arbiter.add("V", Reason.TAKEOVER)
     host.returning.returned(switch=False)
     assert host.one.router.priority == 254
 
@@ -172,28 +188,30 @@ def test_to_give_way_and_back() -> None:
     host.serves = False
     host.start()
     host.run(5)
-    host.returning.give_way(gives=True)
+    host.link.give_way(gives=True)
     host.run(5.5)
     host.serves = True
     assert host.run(8) is State.BACKUP
-    host.returning.give_way(gives=False)
+    host.link.give_way(gives=False)
+    host.returning.returned(switch=True)
     assert host.one.router.state is State.MASTER
 
 
 def test_giving_way_ends_when_the_peers_process_is_gone() -> None:
     host = Host().start()
     host.run(2.5)
-    host.returning.give_way(gives=True)
+    host.link.give_way(gives=True)
     host.returning.returned(switch=True)
     assert host.run(12) is State.BACKUP
-    assert host.run(13) is State.MASTER
+    assert host.run(15.5) is State.MASTER
 
 
 def test_the_time_limit_holds_for_a_renamed_router() -> None:
     host = Host().start()
     host.run(2.5)
-    host.returning._routers = {"W": host.one}
-    host.returning.replace_holds({"W": host.returning.list_holds({"V": ("V",)})["V"]})
+    host.routers["W"] = host.routers.pop("V")
+    host.arbiter.rename({"V": "W"})
+    host.returning.rename({"V": "W"})
     assert host.run(19.9) is State.BACKUP
     assert host.run(20.1) is State.MASTER
 
@@ -203,7 +221,7 @@ def test_the_peers_process_hears_of_a_preemption_before_it(preempt: bool) -> Non
     host = Host(preempt=preempt)
     host.give("V", Startup())
     host.run(1)
-    host.returning.heard_lower("V")
+    host.returning.on_advert("V", 100)
     assert host.run(3 if preempt else 10) is State.BACKUP
     assert host.outbox == [messages.TakingOver()] * preempt
 
@@ -224,3 +242,46 @@ def test_a_linked_director_preempts_make_before_break(linked, priorities, first,
         router, _effects = machine.step(router, AdvertReceived(priority, 1.0, OTHER), now)
     router, effects = group.alone(router, TimerExpired(), router.deadline)
     assert (router.state, type(effects[0]).__name__) == (State.MASTER, first)
+
+
+def test_every_reason_has_a_rule_and_the_table_is_complete() -> None:
+    assert list(RULES) == list(Reason)
+    assert set(arbiter.TABLE) == set(itertools.product(arbiter.Phase, arbiter.Aim))
+
+
+def switch(host, reason, *, is_on) -> None:
+    if reason is Reason.SERVES_MORE:
+        host.arbiter.assign_leases({"V": messages.Lease(201, 150, claims=False, text="lease")} if is_on else {})
+    else:
+        host.arbiter.assign(reason, {"V": ""} if is_on else {})
+
+
+def expect_priority(reasons) -> int:
+    """As docs/master.md says it."""
+    if Reason.TAKEOVER in reasons:
+        return 1 if Reason.STOPPING in reasons else 254
+    if Reason.SERVES_MORE in reasons and reasons <= {Reason.SERVES_MORE, Reason.SERVES_LESS, Reason.PREEMPT_DELAY}:
+        return 201
+    others = reasons - {Reason.SERVES_MORE, Reason.SERVES_LESS}
+    if not others:
+        return 150
+    return 2 if others == {Reason.ACQUIRE_RESTED} else 1
+
+
+@pytest.mark.parametrize("is_alone", [True, False])
+@pytest.mark.parametrize("first", Reason)
+def test_each_pair_of_reasons_in_each_order(first, is_alone) -> None:
+    for second, order in itertools.product(set(Reason) - {first}, (1, -1)):
+        host, present = Host(), set()
+        host.returning.wait, host.serves = 0.0, not is_alone
+        host.start().run(5, 0.25)
+        for reason in (first, second, *(first, second)[::order]):
+            present ^= {reason}
+            switch(host, reason, is_on=reason in present)
+            assert host.one.router.priority == expect_priority(present), present
+            host.run(host.at + 7, 0.25)
+            assert host.one.router.priority == expect_priority(present), present
+            assert (host.one.router.state is State.MASTER) is (is_alone or expect_priority(present) > 100), present
+        host.sent.clear()
+        host.run(host.at + 16, 0.25)
+        assert set(host.sent) == {150}, second

@@ -154,7 +154,7 @@ def test_a_request_from_before_the_start(ask, priority) -> None:
     ],
 )
 def test_refusals(router: Router, ask, word: str) -> None:
-    refusal = planned.refusal(router, ask)
+    refusal = planned.refusal(router, ("takeover", "standby", "end")[ASKS.index(ask)])
     assert word in refusal
     assert bool(refusal) is bool(word)
 

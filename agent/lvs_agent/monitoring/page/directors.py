@@ -79,6 +79,8 @@ def _describe_instance(vrrp: Vrrp, name: str, one: Instance) -> Row:
     if one["state"] == "BACKUP":
         master = f"the master is {one['master']}, priority {one['master_priority']}"
         since.append(tag("div", master if one["master"] else "no master is heard yet"))
+    if one["state"] != "FAULT" and one.get("why"):
+        since.append(tag("div", note(one["why"])))
     request = vrrp["mastership"].get(name)
     if request:
         since.append(tag("div", tag("strong", describe_request(request))))

@@ -1,0 +1,176 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turns the decision for a sync group (reasons.py) into the events of planned.py. Nothing else makes them. Pure.
+
+A step compares what the routers have with what they should have, so it can be repeated at any time.
+"""
+
+from __future__ import annotations
+
+import enum
+import math
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Callable
+
+from .events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
+from .planned import BRIEF, STANDBY, TAKEOVER
+from .reasons import Decision, Offer, Reason
+from .router import Router, State
+
+FIRST_OFFER = 1.5
+"""Advert intervals before the first offer. A backup has to hear priority 1 first, or it cannot decline."""
+OFFER_INTERVAL = 10.0
+"""Seconds from an offer that nobody took to the next one, and between two claims."""
+POLL_INTERVAL = 0.1
+"""Seconds between two steps during an offer."""
+
+
+class Phase(enum.Enum):
+    """What the group does."""
+
+    INACTIVE = "a member is in INIT or FAULT"
+    FOLLOWING = "it is backup"
+    SERVING = "it is master"
+    OFFERING = "it is master, and has sent priority 0"
+
+
+class Aim(enum.Enum):
+    """What its reasons want."""
+
+    ELECT = "the priorities decide"
+    CLAIM = "take the VIPs from the director that has granted a lease"
+    OFFER = "give them to any backup"
+
+
+@dataclass(frozen=True)
+class Timers:
+    """The state of one group. Times are those of the caller's clock."""
+
+    asked_at: float = math.inf
+    """When a single full offer is due that a feature has asked for."""
+    offer_at: float = math.inf
+    """When the next repeated offer is due."""
+    offer: Offer = Offer.NONE
+    """The kind that `offer_at` was set for."""
+    claim_at: float = -math.inf
+    """No claim is made before."""
+    wake_at: float = math.inf
+
+
+@dataclass(frozen=True)
+class View:
+    """The input of a step."""
+
+    routers: Sequence[Router]
+    decision: Decision
+    interval: float
+    """The advert interval that the first offer counts with."""
+    claims: bool = False
+    """Whether the director that has granted the lease is master."""
+    at_once: str = ""
+    """Why the VIPs move now if the new priority says so; '' leaves that to VRRP's timers."""
+
+
+Step = tuple[Timers, tuple[Event, ...]]
+
+
+def step(timers: Timers, view: View, now: float) -> Step:
+    """Return the next state, and the events for the group. Its routers have `Decision.own` already."""
+    phase = _find_phase(view.routers)
+    if not _is_lowered(view.decision):
+        timers = replace(timers, asked_at=math.inf)
+    if now >= timers.asked_at and phase in (Phase.SERVING, Phase.OFFERING):
+        return Timers(wake_at=now + POLL_INTERVAL), (PlannedStandBy(),)
+    timers, events = TABLE[phase, _find_aim(view)](timers, view, now)
+    return timers, (*_align_priority(phase, view), *events)
+
+
+def _is_lowered(decision: Decision) -> bool:
+    return (decision.planned or decision.own) == STANDBY and bool(decision.reasons)
+
+
+def _find_phase(routers: Sequence[Router]) -> Phase:
+    states = {router.state for router in routers}
+    if any(router.farewells is not None for router in routers):
+        return Phase.OFFERING
+    if State.MASTER in states:
+        return Phase.SERVING
+    return Phase.FOLLOWING if states == {State.BACKUP} else Phase.INACTIVE
+
+
+def _find_aim(view: View) -> Aim:
+    if view.decision.offer is not Offer.NONE:
+        return Aim.OFFER
+    if view.claims and Reason.SERVES_MORE in view.decision.reasons and not _is_lowered(view.decision):
+        return Aim.CLAIM
+    return Aim.ELECT
+
+
+def _align_priority(phase: Phase, view: View) -> tuple[Event, ...]:
+    """Give the routers the planned priority of the decision. A full offer changes it too."""
+    wanted = view.decision.planned
+    is_aligned = all(router.planned == wanted for router in view.routers)
+    if wanted == TAKEOVER:
+        return () if is_aligned and not view.at_once else (PlannedTakeOver(),)
+    if is_aligned:
+        return ()
+    if wanted == STANDBY:
+        return (PlannedStandBy(offers=False),)
+    if phase is Phase.OFFERING and _is_lowered(view.decision):
+        return ()
+    if view.at_once and not view.decision.reasons:
+        return (PlannedEnd(reason=view.at_once),)
+    return (PlannedEnd(waiting=True),)
+
+
+def _rest(_timers: Timers, _view: View, _now: float) -> Step:
+    return Timers(), ()
+
+
+def _claim(timers: Timers, view: View, now: float) -> Step:
+    due = max(timers.claim_at, *(router.not_before for router in view.routers))
+    if now < due:
+        return Timers(claim_at=due, wake_at=due), ()
+    return Timers(claim_at=now + OFFER_INTERVAL), (PlannedTakeOver(is_claim=True),)
+
+
+def _serve(timers: Timers, _view: View, _now: float) -> Step:
+    return Timers(asked_at=timers.asked_at, wake_at=timers.asked_at), ()
+
+
+def _remember_claim(timers: Timers, _view: View, _now: float) -> Step:
+    """If a master with a higher priority takes the VIPs back, the next claim must not follow at once."""
+    return Timers(claim_at=timers.claim_at), ()
+
+
+def _offer(timers: Timers, view: View, now: float) -> Step:
+    kind, due = view.decision.offer, timers.offer_at
+    if kind > timers.offer:
+        due = min(due, now + FIRST_OFFER * view.interval)
+    if now < due:
+        return Timers(timers.asked_at, due, kind, wake_at=min(due, timers.asked_at)), ()
+    after = Timers(timers.asked_at, now + OFFER_INTERVAL, kind, wake_at=now + POLL_INTERVAL)
+    return after, (PlannedStandBy(is_brief=kind is Offer.BRIEF),)
+
+
+def _await_end(timers: Timers, view: View, now: float) -> Step:
+    if any(router.farewells not in (None, BRIEF) for router in view.routers):
+        timers = replace(timers, offer_at=now + OFFER_INTERVAL, offer=view.decision.offer)
+    return replace(timers, wake_at=now + POLL_INTERVAL), ()
+
+
+TABLE: Mapping[tuple[Phase, Aim], Callable[[Timers, View, float], Step]] = {
+    (Phase.INACTIVE, Aim.ELECT): _rest,
+    (Phase.INACTIVE, Aim.CLAIM): _rest,
+    (Phase.INACTIVE, Aim.OFFER): _rest,
+    (Phase.FOLLOWING, Aim.ELECT): _rest,
+    (Phase.FOLLOWING, Aim.CLAIM): _claim,
+    (Phase.FOLLOWING, Aim.OFFER): _rest,
+    (Phase.SERVING, Aim.ELECT): _serve,
+    (Phase.SERVING, Aim.CLAIM): _remember_claim,
+    (Phase.SERVING, Aim.OFFER): _offer,
+    (Phase.OFFERING, Aim.ELECT): _await_end,
+    (Phase.OFFERING, Aim.CLAIM): _await_end,
+    (Phase.OFFERING, Aim.OFFER): _await_end,
+}

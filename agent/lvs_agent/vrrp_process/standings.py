@@ -1,0 +1,80 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells the peers process and the status why each instance has its priority. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from ..ipc import messages
+from ..vrrp import track
+from ..vrrp.reasons import RULES
+from ..vrrp.router import State
+from . import interface
+
+if TYPE_CHECKING:
+    from .arbiter import Arbiter
+    from .instance import VirtualRouter
+
+_NAMED_OBJECTS = 3
+
+
+def list_standings(
+    routers: Mapping[str, VirtualRouter], arbiter: Arbiter, verdicts: track.Verdicts
+) -> messages.Standings:
+    """Return the standings of all instances."""
+    standings = {}
+    for name, instance in routers.items():
+        penalty = sum(_find_penalties(instance, verdicts).values())
+        reasons = frozenset(arbiter.list_reasons(name))
+        standings[name] = messages.Standing(
+            reasons, arbiter.find_base_priority(name), penalty, bool(instance.kernel.refused)
+        )
+    return messages.Standings(standings)
+
+
+def explain_state(instance: VirtualRouter, arbiter: Arbiter, verdicts: track.Verdicts) -> str:
+    """Return in one line why an instance is or is not master."""
+    router, name = instance.router, instance.plan.name
+    if router.state is State.INIT:
+        return "it has not started yet"
+    if router.state is State.FAULT:
+        return f"it takes no part in the election: {router.reason}"
+    reasons, texts = arbiter.decide(name).reasons, arbiter.list_reasons(name)
+    causes = [texts[reason] for reason in reasons]
+    if not any(RULES[reason].overrides for reason in reasons):
+        failing = list(_find_penalties(instance, verdicts))
+        causes += [f"{each.kind} {each.name} fails" for each in failing[:_NAMED_OBJECTS]]
+    election = _describe_election(instance)
+    return f"{election}: {'; '.join(dict.fromkeys(causes))}" if causes else election
+
+
+def _describe_election(instance: VirtualRouter) -> str:
+    router, heard = instance.router, instance.last_advert
+    if router.state is State.MASTER:
+        if router.farewells is not None:
+            return "it serves until another director takes its offer"
+        return f"no director preempts its priority {router.priority}"
+    if heard is None or not heard.advert.priority:
+        return f"it waits for the election with priority {router.priority}"
+    master = f"{interface.text(heard.source)} has priority {heard.advert.priority}, and this one {router.priority}"
+    if heard.advert.priority > router.priority:
+        return master
+    if heard.advert.priority == router.priority:
+        return f"{master}, so it does not preempt"
+    if not router.settings.preempt:
+        return f"{master} with nopreempt"
+    if router.preempt_at is not None:
+        return f"{master}, but it waits for preempt_delay"
+    return f"{master}, but it waits for its sync group" if router.wants_master else f"{master}, so it preempts soon"
+
+
+def _find_penalties(instance: VirtualRouter, verdicts: track.Verdicts) -> dict[track.Tracked, int]:
+    """Return the failed tracked objects with a weight, each with the priority that it costs."""
+    penalties = {}
+    for each in instance.plan.tracked:
+        verdict = verdicts.get((each.kind, each.name))
+        if each.weight and track.is_failing(each, verdict):
+            penalties[each] = abs(track.priority_change(each, verdict) or each.weight)
+    return penalties
