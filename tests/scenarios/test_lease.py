@@ -131,6 +131,16 @@ def test_the_moves_stop_if_the_fault_follows_the_vip(line, priorities, most):
         assert WEB in site.list_served()
 
 
+@pytest.mark.parametrize("weight", ["", "weight -20"])
+def test_the_moves_stop_if_a_script_fails_only_while_its_director_is_master(weight):
+    with start(faults.TRACK, rest=SERVICES + files.script("app", weight)) as site:
+        d1, d2 = site.directors
+        d2.run_script = lambda _job: (0.01, int(d2.holds(files.VIP)), "")
+        lose(d1, R2)
+        site.run(120)
+        assert site.list_masters() == ["d2", "d1", "d2", "d1"]
+
+
 def test_a_director_whose_kernel_refuses_the_vip_gives_it_back():
     with start() as site:
         d1, d2 = site.directors

@@ -25,7 +25,7 @@ GRACE = 4.0
 LOSS_DELAY = 3.0
 """Seconds for which it outlasts a failure on its holder, which may be one of the servers that is not seen here yet."""
 PAUSES = (30.0, 900.0, 86400.0)
-"""Seconds without a handover for a service whose failure has followed the VIP once, twice, and more often."""
+"""Seconds without a handover for a service for which a move did not help once, twice, and more often."""
 
 
 @dataclass(frozen=True)
@@ -53,7 +53,7 @@ class History:
     moved_for: frozenset[str] = frozenset()
     """The causes of the last handover, for as long as another director serves."""
     futile: frozenset[str] = frozenset()
-    """The services whose failure has followed the VIP."""
+    """The services for which a move did not help."""
     futile_moves: int = 0
     paused_until: float = -math.inf
 
@@ -79,8 +79,9 @@ def step(state: State, reports: Reports, lender: str, now: float) -> tuple[State
     if grant is None and not (trials.running or state.history.moved_for) and here.failed.isdisjoint(unit.services):
         return state, []
     is_serving = ability.is_serving(unit, here)
-    history = _detect_futile_move(state.history, reports, now)
-    if is_serving and not state.was_serving:  # the reports that are at hand may be those of a master that has just died
+    is_back = is_serving and not state.was_serving
+    history = _detect_futile_move(state.history, reports, now, is_back=is_back)
+    if is_back:  # the reports that are at hand may be those of a master that has just died
         grant, trials, history = None, Trials({}, trials.requests), replace(history, moved_for=frozenset())
     rivals = _find_rivals(reports, lender, find_paused(history, now) if is_serving else frozenset())
     trials, effects = trial.step(trials, rivals, now)
@@ -221,12 +222,12 @@ def _find_remaining_time(grant: Grant, reports: Reports, hold_down: float, *, is
 
 
 def _is_about_to_take(reports: Reports, holder: Ability) -> bool:
-    """A holder that has yielded until now begins with a failback, and is not ready for a moment."""
+    """Both serve during a switch. A holder that has yielded until now begins with a failback, and is not ready yet."""
     unit = reports.unit
     is_returning = ability.takes_part(unit, holder) and not ability.has_any_role(
         unit, holder, Role.READY | ability.UNFIT
     )
-    return is_returning and bool(ability.find_gains(unit, reports.here, holder))
+    return ability.is_serving(unit, holder) or (is_returning and bool(ability.find_gains(unit, reports.here, holder)))
 
 
 def _may_gain(ours: Mapping[str, Health], theirs: Mapping[str, Health], service: str) -> bool:
@@ -252,15 +253,27 @@ def _record_grant(history: History, grant: Grant, now: float, *, is_handover: bo
     return replace(history, hold_down=hold_down, handed_over_at=now, moved_for=grant.causes)
 
 
-def _detect_futile_move(history: History, reports: Reports, now: float) -> History:
-    """Pause after the new master has failed what works here: the fault may come with the VIP, and go with it."""
-    if now - history.handed_over_at >= HANDOVER_MEMORY:
+def _list_unrepaired(moved_for: frozenset[str], reports: Reports) -> frozenset[str]:
+    """Return the causes of a handover that still fail here, unless their servers fail for all directors."""
+    unrepaired = set()
+    for service in moved_for & reports.here.failed:
+        healths = {other.services.get(service) for other in reports.others.values()}
+        if not healths or not healths <= {Health.DOWN, Health.CHANGING}:
+            unrepaired.add(service)
+    return frozenset(unrepaired)
+
+
+def _detect_futile_move(history: History, reports: Reports, now: float, *, is_back: bool) -> History:
+    """Pause if the failure has moved with the VIP, or if the VIP is back before a repair.
+
+    A fault that a director has only as master, of a check, a script or the link, would move the VIP for ever.
+    """
+    is_asked = ability.has_any_role(reports.unit, reports.here, Role.TAKEOVER)
+    if is_asked or now - history.handed_over_at >= HANDOVER_MEMORY:
         return replace(history, moved_for=frozenset())
-    followed: frozenset[str] = frozenset()
+    followed = _list_unrepaired(history.moved_for, reports) if is_back else frozenset()
     for master in reports.masters.values():
-        lacking = ability.find_lacking(reports.unit, master, reports.here)
-        gives_up = lacking and ability.has_any_role(reports.unit, master, Role.YIELDING)
-        followed |= history.moved_for if gives_up else history.moved_for & lacking
+        followed |= history.moved_for & ability.find_lacking(reports.unit, master, reports.here)
     if not followed:
         return history
     count, futile = 1, followed
