@@ -161,6 +161,7 @@ tiers:
   tests/scenarios/test_acquire.py: {test_if_all_fail_*: ci, test_a_broken_director_*: ci, test_after_random_faults_*: ci}
   tests/scenarios/test_able_master.py: {"*": ci, test_it_fails_back_*: quick}
   tests/scenarios/test_degraded.py: ci
+  tests/scenarios/test_yield_on_failure.py: {"*": ci, test_a_failing_backup_*: quick}
   tests/scenarios/test_lease.py: {"*": ci, test_the_status_says_why: quick, test_a_lease_does_not_outlast_*: quick}
   tests/scenarios/test_cluster.py:
     "*": ci

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
 from ..vrrp.process import Pattern, Quorum
 from ..vrrp.track import Tracked
@@ -201,11 +201,12 @@ def list_tracked_objects(
         ("check", block.track_check, document.vrrp_track_checks[::-1], model.TrackWeight(0)),
         ("bfd", block.track_bfd, document.bfd_instances, model.TrackWeight(0)),
     )
+    yielding = track_check.list_yielding(document)
     for kind, lines, declared, otherwise in kinds:
         weights = {each.name: each.weight for each in declared}
         for line in lines:
             own = weights.get(line.name) or otherwise
             weight = own.weight if line.weight is None else line.weight
             reverse = own.reverse if line.reverse is None else line.reverse
-            objects.append(Tracked(kind, line.name, weight, reverse))
+            objects.append(Tracked(kind, line.name, weight, reverse, (kind, line.name) in yielding))
     return tuple(objects)

@@ -8,7 +8,7 @@ vrrp_limits.unsupported reports settings that are not supported.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
@@ -253,6 +253,8 @@ def _instance(
         # objects tracked by the group itself may have weights, as in keepalived
         members = in_group(tracked, weights=bool(group.sync_group_tracking_weight))
         tracked = tuple(dict.fromkeys((*members, *plan_tracking.list_tracked_objects(document, group))))
+    if any(each.yields for each in tracked) and _has_owner(document, block, group):  # it can only yield by a FAULT
+        tracked = tuple(replace(each, yields=False) for each in tracked)
     of_groups = plan_host.track_group_interfaces(document, block.name)
     tracked = plan_tracking.with_carriers(tracked, block, own_interfaces, of_groups)
     if not effective.accept(document, block):
@@ -325,6 +327,11 @@ def _notifies_priority(document: model.Document, block: model.VrrpInstance) -> b
     if block.notify_priority_changes is not None:
         return block.notify_priority_changes
     return bool(effective.global_defs(document).vrrp_notify_priority_changes)
+
+
+def _has_owner(document: model.Document, block: model.VrrpInstance, group: model.VrrpSyncGroup | None) -> bool:
+    names = (block.name,) if group is None else group.group or ()
+    return any(each.name in names and effective.priority(each) == OWNER for each in document.vrrp_instances)
 
 
 def _settings(

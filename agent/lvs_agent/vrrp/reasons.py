@@ -32,6 +32,7 @@ class Reason(enum.Enum):
     ACQUIRE_FAILED = "acquire-failed"
     ACQUIRE_RESTED = "acquire-rested"
     FEWER_PING_NODES = "fewer-ping-nodes"
+    TRACKED_FAILS = "tracked-fails"
     FAILS_OPEN = "fails-open"
     PREEMPT_DELAY = "preempt-delay"
 
@@ -124,6 +125,13 @@ RULES: Mapping[Reason, Rule] = {
         offer=Offer.FULL,
         failback=Failback.CONNECTIONS,
         condition=Condition.CUT_OFF,
+    ),
+    Reason.TRACKED_FAILS: Rule(
+        "a script or check with yield_on_failure fails",
+        offer=Offer.FULL,
+        declines=True,
+        failback=Failback.DELAYED,
+        condition=Condition.FAILING,
     ),
     Reason.FAILS_OPEN: Rule(
         "a tracked quorum holds only because of floor",

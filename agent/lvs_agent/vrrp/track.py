@@ -27,6 +27,8 @@ class Tracked:
     name: str
     weight: int
     reverse: bool = False
+    yields: bool = False
+    """yield_on_failure: a failure is no fault, but a reason for the lowest priority (reasons.py)."""
 
 
 Verdict = Optional[int]
@@ -50,7 +52,7 @@ def effective(priority: int, tracked: Iterable[Tracked], verdicts: Verdicts) -> 
             total += change
         elif verdict is None:
             unknown.append(each)
-        else:
+        elif not each.yields:
             faults.append(Cause(CauseKind(each.kind), each.name))
     if len(unknown) == 1:
         faults.append(Cause(CauseKind(unknown[0].kind), unknown[0].name, is_pending=True))
@@ -147,6 +149,6 @@ def in_group(tracked: Iterable[Tracked], *, weights: bool) -> tuple[Tracked, ...
     for each in tracked:
         if weights or not each.weight:
             left.append(each)
-        elif each.kind == "interface":
+        elif each.kind == "interface" or each.yields:
             left.append(replace(each, weight=0))
     return tuple(left)

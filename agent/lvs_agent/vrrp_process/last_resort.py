@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from ..problem import Finding, make_finding
+from ..vrrp import track
 from ..vrrp.reasons import Reason
 
 if TYPE_CHECKING:
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-_TRACKED_REASONS = (Reason.FAILS_OPEN,)
+_TRACKED_REASONS = (Reason.TRACKED_FAILS, Reason.FAILS_OPEN)
 
 
 class LastResort:
@@ -48,6 +49,8 @@ class LastResort:
         if self._impairments:
             texts[Reason.IMPAIRED] = f"the director is impaired ({'; '.join(self._impairments.values())})"
         for each in self._routers[name].plan.tracked:
+            if each.yields and track.is_failing(each, self._tracking.verdicts.get((each.kind, each.name))):
+                texts[Reason.TRACKED_FAILS] = f"{each.kind} {each.name} fails"
             if each.kind == "check" and each.name in self._tracking.failing_open and not each.reverse:
                 texts[Reason.FAILS_OPEN] = f"check {each.name} has its quorum only because floor keeps failed servers"
         for reason, text in texts.items():

@@ -218,7 +218,7 @@ class Tracking:
             "weight": each.weight,
             "reverse": each.reverse,
             "priority_change": change or 0,
-            "fault": change is None,
+            "fault": change is None and (verdict is None or not each.yields),
             "last": self._last(each.kind, each.name).get("last", ""),
             "output": self._outputs.get(each.name, "") if each.kind == "script" else "",
             "unchecked": self._is_unchecked(each),

@@ -61,7 +61,7 @@ CODES = (
         "last-resort",
         ERROR,
         Source.AGENT,
-        "The director cannot forward or check, or an instance fails open, so it has priority 1 and yields.",
+        "The director cannot forward or check, or what an instance tracks fails, so it has priority 1 and yields.",
         "repair the cause that the message names",
         no_outage=REDUNDANT,
         no_revert="its cause is judged under a code of its own",

@@ -31,6 +31,9 @@ class VrrpScript(Declared):
     fall: int | None = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
     user: UserGroup | None = key(UserLine(), "user and group that it runs as")
     init_fail: bool | None = key(Flag(), "failed until it has succeeded once")
+    yield_on_failure: bool | None = key(
+        Flag(), "a failure gives priority 1 instead of FAULT, and moves the VIP also with nopreempt", agent=True
+    )
 
 
 @declared
@@ -52,6 +55,9 @@ class VrrpTrackCheck(Declared):
     rise: int | None = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
     fall: int | None = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
     init_fail: bool | None = key(Flag(), "failed until it has succeeded `rise` times")
+    yield_on_failure: bool | None = key(
+        Flag(), "a failure gives priority 1 instead of FAULT, and moves the VIP also with nopreempt"
+    )
     no_row_is_standby: bool | None = key(
         Flag(), "a database whose query gives no row is a standby: its FAULT is no problem while there is a master"
     )
