@@ -87,7 +87,7 @@ def render(status: Status, *, colour: bool) -> str:
         rows += [_group(name, group, mastership_requests) for name, group in (vrrp.get("groups") or {}).items()]
         lines += ["", screen.paint("VRRP", "head"), *screen.table(rows)]
         for name, each in vrrp["instances"].items():
-            if each.get("why"):  # an earlier agent does not say
+            if each.get("why") and each["state"] != "FAULT":  # the problems above explain a FAULT
                 lines.append(screen.paint(printable(f"  {name} is {each['state']}, because {each['why']}"), "quiet"))
         tracked = status_tracking.list_rows(vrrp["instances"])
         lines += ["", screen.paint("Tracked", "head"), *screen.table(tracked)] if tracked else []

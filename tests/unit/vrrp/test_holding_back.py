@@ -8,7 +8,9 @@ Also each pair of the reasons for another priority, on the same router.
 from __future__ import annotations
 
 import itertools
+import re
 from collections.abc import Hashable
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, Callable
 
@@ -247,6 +249,11 @@ def test_a_linked_director_preempts_make_before_break(linked, priorities, first,
 def test_every_reason_has_a_rule_and_the_table_is_complete() -> None:
     assert list(RULES) == list(Reason)
     assert set(arbiter.TABLE) == set(itertools.product(arbiter.Phase, arbiter.Aim))
+
+
+def test_the_manual_has_the_reasons_in_their_order() -> None:
+    page = (Path(__file__).parents[3] / "docs" / "master.md").read_text()
+    assert re.findall(r"^\| `([a-z-]+)` \|", page, re.MULTILINE) == [reason.value for reason in RULES]
 
 
 def switch(host, reason, *, is_on) -> None:
