@@ -10,7 +10,6 @@ from .cluster import guarantees, schedule
 from .cluster.defects import DEFECTS
 from .cluster.regressions import REGRESSIONS
 from .cluster.schedule import Fault, Schedule
-from .cluster.world import simulated_sockets
 
 SEEDS = range(300)
 
@@ -23,8 +22,14 @@ REVEALED_BY = {
     "idle-third-is-waited-for": one_fault("power_cut", count=3),
     "no-fallback": one_fault("dead_peers", shared=True),
     "no-fetch-after-partition": one_fault("partition", keeps_connections=True),
-    "no-fetch-from-backups": REGRESSIONS["the new master has missed a sync packet that another backup got"],
-    "no-partition-guard": one_fault("partition", duration=11.6, keeps_connections=True, advert_int=0.5),
+    "no-fetch-from-backups": REGRESSIONS["the same after a power cut, which hands nothing over"],
+    "no-partition-guard": Schedule(
+        1,
+        2,
+        (Fault(8.0, 11.6, "partition", "d1"), Fault(8.0, 12.1, "link_cut", "d1")),
+        advert_int=0.5,
+        keeps_connections=True,
+    ),
     "unlinked-claims-are-ignored": one_fault("other_key", shared=True),
     "backup-without-link-takes-all": one_fault("power_cut", count=3, shared=True, advert_int=2.0),
     "keyless-director-serves-nobody": one_fault("missing_key", duration=80.0, shared=True),
@@ -61,10 +66,9 @@ def test_a_schedule_that_revealed_a_fault(name):
 @pytest.mark.parametrize("seed", range(10))
 def test_the_shortcuts_change_no_result(seed):
     def summarize(*, fast):
-        with simulated_sockets(fast=fast):
-            run = guarantees.run_simulated(schedule.draw(seed))
-        shares = [len(machine.kernel.accepted) for machine in run.world.machines.values()]
-        return run.longest_outage, run.world.random.random(), run.world.routers, shares
+        run = guarantees.run(schedule.draw(seed), fast=fast)
+        shares = [len(machine.accepted) for machine in run.world.directors]
+        return run.longest_outage, run.world.random.random(), repr(run.world.adverts), shares
 
     assert summarize(fast=True) == summarize(fast=False)
 

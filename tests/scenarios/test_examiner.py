@@ -17,8 +17,7 @@ from lvs_agent.ipc import messages
 from lvs_agent.peers.ability import Health
 from lvs_agent.plan import checks as plan_checks
 
-from .cluster.network import Process
-from .segment import World
+from .directors.processes import make_loop
 
 NAME = "[192.0.2.80]:tcp:80"
 TCP, TWO_URLS = "TCP_CHECK {\n}", "HTTP_GET {\nurl {\npath /a\n}\nurl {\npath /b\n}\n}"
@@ -61,9 +60,8 @@ class Checker:
     """One server, whose first check has ended."""
 
     def __init__(self, check=TCP, lines="", failing_steps=()):
-        self.world, self.sent, self.attempts = World(), [], 0
+        self.loop, self.sent, self.attempts = make_loop(), [], 0
         self.failing_steps, self.duration, self.blocked = failing_steps, 0.01, frozenset()
-        self.loop = Process(self.world)
         self.loop.checker = self
         self.document = conf.read(FILE.format(check=check, lines=lines), "x").document
         self.plan = plan_checks.plan(self.document)
@@ -77,7 +75,7 @@ class Checker:
         self.wait(2.0)
 
     def wait(self, seconds):
-        self.world.run(self.world.now + seconds)
+        self.loop.advance(seconds)
 
     def examine(self, *, restart=False):
         """Return what passes within half a second; None if there is no answer."""

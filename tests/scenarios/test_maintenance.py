@@ -6,46 +6,38 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.vrrp.router import State
-
 from .cluster import faults
-from .cluster.world import STEP, Cluster, simulated_sockets
+from .cluster.site import SERVERS
+from .cluster.world import STEP, World
 
 
 def run(world, seconds):
     until = world.now + seconds
     while world.now < until:
-        world.run(world.now + STEP)
+        world.run(STEP)
         world.use_connections()
-
-
-def list_masters(world):
-    return [name for name in world.machines if world.routers[name].state is State.MASTER]
 
 
 @pytest.fixture
 def world():
-    with simulated_sockets():
-        world = Cluster(1, 2)
-        for name in world.nodes:
-            world.boot(name)
+    with World(1, 2) as world:
         run(world, 10)
         yield world
 
 
 def test_a_rebooted_director_stays_in_standby_and_serves_if_it_is_the_last(world):
-    before = world.machines["d1"]
+    before = world.machines["d1"].kernel
     faults.maintenance(world, "d1", "d2")
     run(world, 90)
-    assert world.machines["d1"] is not before
-    assert list_masters(world) == ["d2"]
-    assert world.machines["d1"].mastership.status() == {"d1": {"asked": "standby", "seconds_left": None}}
+    assert world.machines["d1"].kernel is not before
+    assert world.list_masters() == ["d2"]
+    assert world.machines["d1"].peek("vrrp")["mastership"] == {"V": {"asked": "standby", "seconds_left": None}}
     boot = faults.stop(world, "d2", "d1")
     run(world, 5)
-    assert list_masters(world) == ["d1"]
+    assert world.list_masters() == ["d1"]
     boot()
     run(world, 15)
-    assert list_masters(world) == ["d2"]
+    assert world.list_masters() == ["d2"]
     assert not world.lost
 
 
@@ -59,13 +51,16 @@ def test_a_rebooted_director_fetches_the_connections_during_its_standby(world):
 
 def test_the_end_of_a_standby_waits_for_the_checks(world):
     end = faults.maintenance(world, "d1", "d2")
-    world.run(world.now + faults.REBOOT_DELAY + 0.01)
-    world.machines["d1"].settled_at = world.now + 20
+    world.run(faults.REBOOT_DELAY - 0.1)
+    d1 = world.nodes["d1"]
+    d1.edit_file(check="TCP_CHECK {\nconnect_timeout 20\nwarmup 0\n}")
+    d1.lost_servers.add(SERVERS[0])
     run(world, 5)
     end()
     run(world, 10)
-    assert list_masters(world) == ["d2"]
-    assert world.machines["d1"].peers.handover.waits == ("the first results of all checks",)
+    assert world.list_masters() == ["d2"]
+    assert d1.peek("peers")["waits_for"] == ["the first results of all checks"]
+    d1.lost_servers.clear()
     run(world, 10)
-    assert list_masters(world) == ["d1"]
+    assert world.list_masters() == ["d1"]
     assert not world.lost

@@ -4,84 +4,101 @@
 
 from __future__ import annotations
 
-import itertools
-
 import pytest
 
-from lvs_agent.vrrp.router import State
 from lvs_agent.vrrp_process.refresh import INTERVAL
 
 from .cluster import faults
-from .cluster.world import Cluster, simulated_sockets
+from .cluster.world import World
+from .directors import sockets
+from .directors.files import VIP, block
 
 
 @pytest.fixture
 def world():
-    with simulated_sockets():
-        cluster = Cluster(1, 2, linked=False)
-        for name in cluster.nodes:
-            cluster.boot(name)
+    with World(1, 2, linked=False) as cluster:
         cluster.run(20)
         yield cluster
+
+
+def mislead_gateway(world):
+    world.neighbours[VIP] = world.nodes["d2"].macs["eth0"]
+
+
+def drop_adverts(world):
+    for director in world.directors:
+        director.dropped.add("adverts")
 
 
 def watch_neighbour(world, seconds):
     seen = set()
     for _step in range(4 * seconds):
-        world.run(world.now + 0.25)
+        world.run(0.25)
         seen.add(world.neighbour)
     return seen
 
 
 def test_a_wrong_entry_is_corrected(world):
-    world.neighbour = "d2"
-    world.run(world.now + INTERVAL)
+    mislead_gateway(world)
+    world.run(INTERVAL)
     assert world.neighbour == "d1"
 
 
 def test_of_two_masters_behind_a_firewall_the_later_one_keeps_the_clients(world):
-    world._parse = lambda _name, _datagram: None
-    world.run(world.now + 10)
-    assert {router.state for router in world.routers.values()} == {State.MASTER}
+    drop_adverts(world)
+    world.run(10)
+    assert world.list_masters() == ["d1", "d2"]
     assert watch_neighbour(world, 120) == {"d2"}
     faults.power_cut(world, "d2", "")
-    world.run(world.now + 8)
+    world.run(8)
     assert world.neighbour == "d1"
+
+
+class MostProbes(set):
+    """Four of five probes are dropped too."""
+
+    count = -1
+
+    def __contains__(self, kind):
+        self.count += kind == "probes"
+        return self.count % 5 > 0 if kind == "probes" else super().__contains__(kind)
 
 
 @pytest.mark.parametrize("loss", ["nothing", "announcements", "most probes"])
 def test_a_cut_off_master_leaves_the_clients_to_one_that_never_repeats(world, loss):
     """As keepalived, d2 announces only at its takeover."""
-    world.machines["d2"].plan.refreshes = False
-    world._parse = lambda _name, _datagram: None
+    d1, d2 = world.directors
+    d2.edit_file(instance_lines="garp_master_refresh 0\ngarp_master_delay 0")
+    drop_adverts(world)
     if loss == "announcements":
-        world.announce = lambda _name, mac, _repeat=1: setattr(world, "neighbour", mac)
+        d1.dropped.add("announcements")
     if loss == "most probes":
-        probe, numbers = world.probe, itertools.count()
-        world.probe = lambda name: next(numbers) % 5 or probe(name)
-    world.run(world.now + 5)
+        d2.dropped = MostProbes(d2.dropped)
+    world.run(5)
     assert watch_neighbour(world, 120) == {"d2"}
 
 
-def test_a_master_that_cannot_hear_announcements_does_not_repeat_its_own(world):
-    world.machines["d1"].listen = lambda _family, _on_announcement: False
-    world.neighbour = "d2"
+def test_a_master_that_cannot_hear_announcements_does_not_repeat_its_own(world, monkeypatch):
+    monkeypatch.setattr(sockets.ArpListener, "listen", lambda *_arguments: False)
+    mislead_gateway(world)
     assert watch_neighbour(world, 20) == {"d2"}
 
 
 def test_thousands_of_addresses_are_announced_less_often(world):
-    world.machines["d1"].announcements.macs.update(dict.fromkeys(range(2999), "d1"))
+    addresses = [f"198.18.{number // 250}.{number % 250 + 1}" for number in range(2998)]
+    world.nodes["d1"].edit_file(instance_lines=block("virtual_ipaddress_excluded", *addresses))
+    world.run(10)
     sent = []
-    world.announce = lambda _name, _mac: sent.append(world.now)
-    world.run(world.now + 90)
+    world.announce = lambda _sender, _interface, address, _mac: address == VIP and sent.append(world.now)
+    world.run(90)
     assert [round(later - earlier) for earlier, later in zip(sent, sent[1:])] == [30, 30]
 
 
 def test_a_second_master_that_receives_nothing_has_the_clients_only_for_moments(world):
     faults.one_way_loss(world, "d2", "")
-    world.run(world.now + 10)
+    world.run(10)
     entries = []
     for _step in range(3000):
-        world.run(world.now + 0.01)
+        world.run(0.01)
         entries.append(world.neighbour)
     assert 0 < entries.count("d2") <= 12

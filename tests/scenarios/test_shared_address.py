@@ -4,24 +4,19 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
-from lvs_agent.peers_process import status
 from lvs_agent.shares.agreement import CELLS
 
 from .cluster import faults
-from .cluster.machine import SHARED_MAC, VIP
-from .cluster.world import CLIENTS, Cluster, simulated_sockets
+from .cluster.site import DETECTION_TIME
+from .cluster.world import CLIENTS, SHARED_MAC, World
+from .directors.files import VIP, block, script
 
 
 @pytest.fixture
 def world():
-    with simulated_sockets():
-        cluster = Cluster(1, 3, shared=True)
-        for name in cluster.nodes:
-            cluster.boot(name)
+    with World(1, 3, shared=True) as cluster:
         cluster.run(15)
         yield cluster
 
@@ -33,8 +28,8 @@ def find_serving(world):
 
 
 def test_each_gets_a_third(world):
-    assert all(0.3 < one.peers.sharing.status()[VIP]["share"] < 0.37 for one in world.machines.values())
-    assert sum(len(one.kernel.accepted) for one in world.machines.values()) == CELLS
+    assert all(0.3 < one.peek("peers")["shares"][VIP]["share"] < 0.37 for one in world.machines.values())
+    assert sum(len(one.accepted) for one in world.machines.values()) == CELLS
 
 
 @pytest.mark.parametrize(
@@ -68,14 +63,14 @@ def test_each_gets_a_third(world):
 def test_who_serves_while_a_fault_lasts(world, fault, name, serving, mac, trouble):
     end = faults.BY_NAME[fault](world, name, "d3")
     for seconds in (10, 70 if fault == "missing_key" else 0):  # it outlasts peer_wait
-        world.run(world.now + seconds)
+        world.run(seconds)
         assert (find_serving(world), world.neighbour) == (set(serving.split()), mac)
-    assert bool(world.machines["d1"].shared.status()) is (mac == "d1") if "d1" in world.machines else True
+    assert bool(world.machines["d1"].peek("vrrp")["fallback"]) is (mac == "d1") if "d1" in world.machines else True
     if trouble is not None:
-        shown = world.machines[name].peers.sharing.status()[VIP]["trouble"]
+        shown = world.machines[name].peek("peers")["shares"][VIP]["trouble"]
         assert shown.startswith(trouble) if trouble else not shown
     (end or tuple)()
-    world.run(world.now + 15)
+    world.run(15)
     assert (find_serving(world), world.neighbour) == ({"d1", "d2", "d3"}, SHARED_MAC)
 
 
@@ -84,94 +79,98 @@ def test_without_nft(world, names, serving):
     for name in names:
         faults.no_nft(world, name, "")
         faults.flushed_rules(world, name, "")
-    world.run(world.now + 5)
+    world.run(5)
     assert find_serving(world) == serving
-    assert world.machines[names[0]].peers.sharing.status()[VIP]["trouble"].startswith("nft")
+    assert world.machines[names[0]].peek("peers")["shares"][VIP]["trouble"].startswith("nft")
 
 
 @pytest.mark.parametrize(
     ("fault", "name"), [("power_cut", "d1"), ("power_cut", "d2"), ("stop", "d1"), ("restart", "d1")]
 )
 def test_the_clients_of_the_others_notice_nothing(world, fault, name):
-    before = world.machines["d3"].kernel.accepted
+    before = world.machines["d3"].accepted
     faults.BY_NAME[fault](world, name, "")
     for _step in range(500):
-        world.run(world.now + 0.02)
+        world.run(0.02)
         assert world.neighbour == SHARED_MAC
-        assert before <= world.machines["d3"].kernel.accepted
+        assert before <= world.machines["d3"].accepted
 
 
 def test_a_director_that_cannot_forward_gets_clients_only_as_the_last_one(world):
     for name, serving in (("d2", {"d1", "d3"}), ("d1", {"d3"}), ("d3", {"d1"})):
-        world.machines[name].peers.sharing.on_impaired("no ip_vs")
-        world.run(world.now + 1)
+        world.machines[name].remove_ipvs()
+        world.run_until(lambda name=name: "last-resort" in world.nodes[name].list_codes("vrrp"), 15)
+        world.run(1)
         assert find_serving(world) == serving
 
 
 @pytest.mark.parametrize("seconds", [0.4, 0.7, 1.2, 3.5, 8.0])
 def test_all_share_although_nft_is_slow_everywhere(world, seconds):
     for name, one in world.machines.items():
-        one.kernel.nft_seconds = seconds
+        one.nft_seconds = seconds
         faults.flushed_rules(world, name, "")
-    world.run(world.now + 5 + 3 * seconds)
+    world.run(5 + 3 * seconds)
     assert (find_serving(world), world.neighbour) == ({"d1", "d2", "d3"}, SHARED_MAC)
 
 
 @pytest.mark.parametrize(("name", "serving"), [("d1", {"d1"}), ("d2", {"d1", "d3"})])
 def test_clients_do_not_wait_for_a_slow_nft(world, name, serving):
-    world.machines[name].kernel.nft_seconds = 8.0
+    world.machines[name].nft_seconds = 8.0
     faults.flushed_rules(world, name, "")
-    world.run(world.now + 3)
+    world.run(3)
     assert find_serving(world) == serving
 
 
 def test_a_stop_leaves_nothing(world):
     for one in world.machines.values():
         one.stop()
-        assert (one.kernel.has_address, one.kernel.cells, one.kernel.listener) == (False, None, None)
+        world.run_until(lambda one=one: not one.is_running, 5)
+        assert not one.holds(VIP)
+        assert one.kernel.share_table is None
+        assert not one.kernel.beacon_socket.is_open
 
 
 def test_the_clients_of_a_stopping_director_do_not_wait_although_its_last_beacon_overtakes_a_report(world):
     world.delay = 0.1
-    world.machines["d3"].peers._send_reports()
+    world.nodes["d3"].edit_file()  # a reload sends a report
+    world.run(0.001)
+    world.delay = 0.05
     faults.stop(world, "d3", "")
-    world.run(world.now + 1)
+    world.run(1)
     assert find_serving(world) == {"d1", "d2"}
 
 
-def reload_shares(world, name, change):
-    machine = world.machines[name]
-    plan = machine.peers.cluster.plan
-    machine.peers.configure(replace(plan, shared=change(*plan.shared)))
-    world.run(world.now + 5)
+def reload_shares(world, name, **changes):
+    world.nodes[name].edit_file(**changes)
+    world.run(5)
 
 
 def test_another_vrid_is_named(world):
-    reload_shares(world, "d2", lambda one: (replace(one, rules=replace(one.rules, vrid=52)),))
-    troubles = [world.machines[name].peers.sharing.status()[VIP]["trouble"] for name in ("d1", "d2")]
+    reload_shares(world, "d2", vrid=52)
+    troubles = [world.machines[name].peek("peers")["shares"][VIP]["trouble"] for name in ("d1", "d2")]
     assert troubles == [
-        "the director d2 has it with virtual_router_id 52, this one with 51",
-        "the director d1 has it with virtual_router_id 51, this one with 52",
+        "the director 192.0.2.2 has it with virtual_router_id 52, this one with 51",
+        "the director 192.0.2.1 has it with virtual_router_id 51, this one with 52",
     ]
 
 
 def test_a_director_without_active_active_is_reported_but_not_one_that_stops(world):
     def list_subjects():
-        return [problem.subject for problem in status.list_problems(world.machines["d1"].peers)]
+        return [problem.subject for problem in world.nodes["d1"].peek("peers", "problems")]
 
     faults.stop(world, "d3", "")
     for _step in range(50):
-        world.run(world.now + 0.1)
+        world.run(0.1)
         assert not list_subjects()
-    reload_shares(world, "d2", lambda _one: ())
-    assert list_subjects() == [f"d2 {VIP}"]
+    reload_shares(world, "d2", shared=False)
+    assert list_subjects() == [f"192.0.2.2 {VIP}"]
 
 
 def test_two_linked_masters_share_and_are_reported(world):
-    world._parse = lambda name, advert: None if name == "d2" else advert
-    world.run(world.now + 10)
+    world.nodes["d2"].dropped.add("adverts")
+    world.run(10)
     assert find_serving(world) == {"d1", "d2", "d3"}
-    assert [[each.code for each in status.list_problems(one.peers)] for one in world.machines.values()] == [
+    assert [one.list_codes("peers") for one in world.machines.values()] == [
         ["two-masters"],
         ["two-masters"],
         [],
@@ -182,13 +181,14 @@ def test_two_linked_masters_share_and_are_reported(world):
 @pytest.mark.parametrize("fault", ["power_cut", "missing_key", "standby"])
 def test_a_new_master_waits_for_directors_that_it_cannot_see(world, fault, delay):
     """At no moment would a client be answered twice if the switch flooded again."""
-    world.run(world.now + delay)
+    world.run(delay)
     faults.one_link_cut(world, "d2", "d3")
-    world.run(world.now + 3)
-    world.send_beacon = lambda _sender, _beacon: None
-    world.run(world.now + 2 * (fault == "standby"))
+    world.run(3)
+    for director in world.directors:
+        director.dropped.add("beacons")
+    world.run(2 * (fault == "standby"))
     faults.BY_NAME[fault](world, "d1", "")
-    world.run(world.now + 10)
+    world.run(10)
     assert find_serving(world)
 
 
@@ -196,18 +196,60 @@ def test_a_new_master_waits_for_directors_that_it_cannot_see(world, fault, delay
 @pytest.mark.parametrize("fault", ["link_cut", "other_key"])
 def test_the_leader_waits_for_the_last_lease_of_a_director_that_it_cannot_see(world, fault, delay):
     """At no moment would a client be answered twice if the switch flooded again."""
-    world.send_beacon = lambda _sender, _beacon: None
-    world.run(world.now + 2)
+    for director in world.directors:
+        director.dropped.add("beacons")
+    world.run(2)
     faults.BY_NAME[fault](world, "d1", "")
-    world.run(world.now + delay)
+    world.run(delay)
     faults.stuck_peers(world, "d2", "")
-    world.run(world.now + 6)
+    world.run(6)
     assert find_serving(world) == {"d1"}
 
 
 def test_a_return_is_not_logged_as_the_end_of_a_standby(world):
     boot = faults.power_cut(world, "d1", "")
-    world.run(world.now + 10)
+    world.run(10)
     boot()
-    world.run(world.now + 10)
-    assert world.routers["d1"].reason == "it no longer waits for the other directors"
+    world.run(10)
+    assert world.nodes["d1"].instance["reason"] == "it no longer waits for the other directors"
+
+
+@pytest.fixture
+def pair():
+    with World(1, 2, shared=True, services=True) as cluster:
+        cluster.run(20)
+        yield cluster
+
+
+def test_a_director_that_cannot_serve_hands_over(pair):
+    d1, d2 = pair.directors
+    faults.dead_back_end(pair, "d1", "")
+    pair.run(DETECTION_TIME + 2)
+    assert find_serving(pair) == {"d2"}
+    for _second in range(40):
+        pair.run(1)
+        assert pair.list_masters() == ["d2"]
+    (problem,) = d1.peek("peers", "problems")
+    assert "fail their checks from here" in problem.text
+    assert f"[{VIP}]:tcp:80" in problem.text
+    assert not d2.list_codes("peers")
+
+
+def test_standby_is_refused_if_the_other_director_is_in_standby(pair):
+    d1, d2 = pair.directors
+    assert d2.request("standby")["ok"]
+    pair.run(8)
+    assert "192.0.2.2 is in standby" in d1.request("standby")["error"]
+    pair.run(8)
+    assert pair.list_masters() == ["d1"]
+    assert find_serving(pair) == {"d1"}
+
+
+def test_a_tracked_weight_moves_no_clients_and_so_keeps_none(pair):
+    d2 = pair.nodes["d2"]
+    d2.reload(script("app") + d2.text.replace("priority", block("track_script", "app weight -10") + "priority"))
+    d2.failing_scripts.add("app")
+    pair.run_until(lambda: d2.instance["effective_priority"] == 130, 5)
+    faults.dead_back_end(pair, "d1", "")
+    pair.run(DETECTION_TIME + 2)
+    assert find_serving(pair) == {"d2"}

@@ -4,40 +4,45 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import random
-from unittest import mock
+from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger, ledger_io
 
-from lvs_agent.vrrp.router import State
-
-from .cluster.ledgers import SERVERS, LedgerCluster, unsynced_files
-from .cluster.world import simulated_sockets
+from .cluster import defects, faults
+from .cluster.site import SERVERS
+from .cluster.world import World
+from .directors.files import VIP
 
 ONE, TWO, _THREE = SERVERS
 DRAINED = {("drain", ONE): "uncut"}
 SETTLE = 8.0
 
 
-@pytest.fixture(autouse=True)
-def _simulation():
-    with simulated_sockets(), unsynced_files():
-        yield
+@pytest.fixture
+def start():
+    def start_cluster(count=2, seed=0, **options):
+        cluster = stack.enter_context(World(seed, count, **options))
+        wait(cluster)
+        return cluster
+
+    with contextlib.ExitStack() as stack:
+        yield start_cluster
 
 
-def start(folder, count=2, seed=0, **options):
-    cluster = LedgerCluster(seed, count, folder, **options)
-    for name in cluster.nodes:
-        cluster.boot(name)
-    wait(cluster)
-    return cluster
+def replace_checker(director, servers=SERVERS):
+    director.edit_file(servers=tuple(servers))
+    director.cluster.run(0.1)
+    director.kill("checker")
+    director.cluster.run_until(lambda: director.peek("checker"), 5)
 
 
 def wait(cluster, seconds=SETTLE):
-    cluster.run(cluster.now + seconds)
+    cluster.run(seconds)
 
 
 def assert_all_have(cluster, settings):
@@ -45,83 +50,92 @@ def assert_all_have(cluster, settings):
     assert cluster.read_settings() == dict.fromkeys(cluster.machines, settings)
 
 
-def test_a_returning_director_takes_over_only_when_its_checker_has_applied_the_drains(tmp_path):
-    cluster = start(tmp_path)
-    cluster.kill("d1")
-    cluster.machines["d2"].command("drain", server=ONE)
+def test_a_returning_director_takes_over_only_when_its_checker_has_applied_the_drains(start):
+    cluster = start()
+    cluster.nodes["d1"].cut_power()
+    cluster.machines["d2"].request("drain", server=ONE)
     wait(cluster)
-    cluster.boot("d1")
-    d1 = cluster.machines["d1"]
-    d1.pools.loop.stopped = True
+    d1 = cluster.nodes["d1"]
+    restore_link = faults.link_cut(cluster, "d1", "")
+    d1.edit_file(check="TCP_CHECK {\nwarmup 0\n}")
+    d1.start()
+    wait(cluster, 0.9)
+    resume = d1.find_process("checker").hang()
+    restore_link()
     wait(cluster)
-    assert (d1.router.state, d1.peers.handover.waits) == (State.BACKUP, ("the drains and weights of d2",))
-    d1.start_checker()
-    wait(cluster)
-    assert (d1.router.state, d1.at_takeover) == (State.MASTER, DRAINED)
+    assert d1.state == "BACKUP"
+    assert "the drains and weights of 192.0.2.2" in d1.peek("peers")["waits_for"]
+    d1.kill("checker")
+    resume()
+    cluster.run_until(lambda: d1.holds(VIP), SETTLE, step=0.001)
+    assert d1.read_settings() == DRAINED
 
 
-def test_a_director_that_hears_nobody_serves_and_takes_commands(tmp_path):
-    cluster = LedgerCluster(0, 2, tmp_path)
-    cluster.boot("d1")
-    assert cluster.machines["d1"].command("drain", server=ONE)["ok"]
+def test_a_director_that_hears_nobody_serves_and_takes_commands(start):
+    cluster = start(started=False)
+    cluster.nodes["d2"].cut_power()
+    cluster.nodes["d1"].start()
+    wait(cluster, 0.2)
+    assert cluster.machines["d1"].request("drain", server=ONE)["ok"]
     assert_all_have(cluster, DRAINED)
-    assert cluster.routers["d1"].state is State.MASTER
+    assert cluster.list_masters() == ["d1"]
 
 
-def test_a_director_without_a_ledger_is_not_waited_for(tmp_path):
-    cluster = start(tmp_path)
-    cluster.machines["d2"].keeper.close()
-    cluster.reinstall("d1")
-    wait(cluster)
-    assert cluster.routers["d1"].state is State.MASTER
+def test_a_director_without_a_ledger_is_not_waited_for(start):
+    cluster = start()
+    with defects.send_no_ledger():
+        cluster.reinstall("d1")
+        wait(cluster)
+    assert cluster.list_masters() == ["d1"]
 
 
-def test_a_drain_reaches_a_director_through_a_third(tmp_path):
-    cluster = start(tmp_path, 3)
-    cluster.cut_links = {frozenset(("d1", "d3"))}
-    cluster.machines["d1"].command("drain", server=ONE)
+def test_a_drain_reaches_a_director_through_a_third(start):
+    cluster = start(3)
+    faults.one_link_cut(cluster, "d1", "d3")
+    cluster.machines["d1"].request("drain", server=ONE)
     assert_all_have(cluster, DRAINED)
 
 
-def test_a_server_that_leaves_the_file_and_returns_is_still_drained(tmp_path):
-    cluster = start(tmp_path)
+def test_a_server_that_leaves_the_file_and_returns_is_still_drained(start):
+    cluster = start()
     d1, d2 = cluster.machines.values()
-    d2.start_checker([TWO])
-    d1.command("drain", server=ONE)
+    replace_checker(d2, [TWO])
+    d1.request("drain", server=ONE)
     wait(cluster)
-    d2.start_checker()
+    replace_checker(d2)
     assert_all_have(cluster, DRAINED)
 
 
-def test_each_director_accepts_the_reset_of_a_server_that_has_left_the_file(tmp_path):
-    cluster = start(tmp_path)
-    cluster.machines["d1"].command("weight", server=ONE, weight=5)
+def test_each_director_accepts_the_reset_of_a_server_that_has_left_the_file(start):
+    cluster = start()
+    cluster.machines["d1"].request("weight", server=ONE, weight=5)
     for machine in cluster.machines.values():
-        machine.start_checker([TWO])
-        assert machine.command("weight", server=ONE, weight=None)["ok"]
+        replace_checker(machine, [TWO])
+        assert machine.request("weight", server=ONE, weight=None)["ok"]
         assert_all_have(cluster, {})
-    assert not machine.command("weight", server="10.9.9.9", weight=None)["ok"]
+    assert not machine.request("weight", server="10.9.9.9", weight=None)["ok"]
 
 
-def test_a_director_that_cannot_store_a_drain_applies_it_and_says_so(tmp_path):
-    cluster = start(tmp_path)
+def test_a_director_that_cannot_store_a_drain_applies_it_and_says_so(start):
+    cluster = start()
     d1, d2 = cluster.machines.values()
-    with mock.patch.object(ledger_io, "replace_file", side_effect=OSError(28, "No space left on device")):
-        d1.command("drain", server=ONE)
-        assert_all_have(cluster, DRAINED)
-        d2.start_checker()
-        assert_all_have(cluster, DRAINED)
-        assert [problem.code for problem in d2.keeper.list_problems()] == ["ledger-not-stored"]
+    d2.is_disk_read_only = True
+    d1.request("drain", server=ONE)
+    assert_all_have(cluster, DRAINED)
+    replace_checker(d2)
+    assert_all_have(cluster, DRAINED)
+    assert d2.list_codes("checker") == ["ledger-not-stored"]
+    d2.is_disk_read_only = False
     wait(cluster, 11)
-    assert not list(d2.keeper.list_problems())
-    assert ledger_io.read(str(tmp_path / "d2")) == d1.keeper.ledger
+    assert not d2.list_codes("checker")
+    assert ledger_io.read(d2.disk) == ledger_io.read(d1.disk)
 
 
-def test_a_ledger_of_several_parts_arrives_whole(tmp_path, monkeypatch):
+def test_a_ledger_of_several_parts_arrives_whole(start, monkeypatch):
     monkeypatch.setattr(ledger, "RECORDS_PER_PART", 2)
-    cluster = start(tmp_path)
+    cluster = start()
     for server in SERVERS:
-        cluster.machines["d2"].command("weight", server=server, weight=5)
+        cluster.machines["d2"].request("weight", server=server, weight=5)
     cluster.reinstall("d1")
     assert_all_have(cluster, {("weight", server): 5 for server in SERVERS})
 
@@ -132,11 +146,11 @@ def give_commands(rng, machine):
     for _command in range(rng.randint(1, 4)):
         kind, server, number = rng.choice(("drain", "weight")), rng.choice(SERVERS), rng.choice((None, None, 30, 60))
         if kind == "weight":
-            response = machine.command("weight", server=server, weight=number)
+            response = machine.request("weight", server=server, weight=number)
         elif rng.random() < 0.5:
-            response, number = machine.command("undrain", server=server), None
+            response, number = machine.request("undrain", server=server), None
         else:
-            response, number = machine.command("drain", server=server, deadline=number, floor=0), number or "uncut"
+            response, number = machine.request("drain", server=server, deadline=number, floor=0), number or "uncut"
         assert response["ok"], response
         given[kind, server] = number
     return given
@@ -147,38 +161,39 @@ def run_round(rng, cluster):
     name, other = rng.sample(list(cluster.nodes), 2)
     fault = rng.choice(("down", "reinstalled", "partition", "process", "play"))
     if fault == "down":
-        cluster.kill(name)
+        cluster.nodes[name].cut_power()
         sides = [give_commands(rng, cluster.machines[other])]
         wait(cluster)
-        cluster.boot(name)
+        cluster.nodes[name].start()
     elif fault == "reinstalled":
         older = give_commands(rng, cluster.machines[other])
-        cluster.cut_links = {frozenset((name, each)) for each in cluster.nodes}
+        faults.link_cut(cluster, name, "")
         cluster.reinstall(name)
         wait(cluster, rng.uniform(1, 5))
         sides = [{**older, **give_commands(rng, cluster.machines[name])}]
     elif fault == "partition":
-        cluster.cut_off, cluster.split_until = {name}, cluster.now + 2 * SETTLE
+        cluster.nodes[name].is_cut_off, cluster.split_until = True, cluster.now + 2 * SETTLE
         sides = [give_commands(rng, cluster.machines[each]) for each in (name, other)]
         wait(cluster, rng.uniform(0, 8))
     elif fault == "process":
         sides = [give_commands(rng, cluster.machines[other])]
         wait(cluster, rng.uniform(0, 0.005))
         machine = cluster.machines[rng.choice((name, other))]
-        rng.choice((machine.start_checker, machine.start_peers))()
+        machine.kill(rng.choice(("checker", "peers")))
     else:
         seed = rng.random()
         for machine in cluster.machines.values():
             sides = [give_commands(random.Random(seed), machine)]
             wait(cluster, rng.uniform(0, 0.005))
-    cluster.cut_off, cluster.cut_links = set(), set()
+    cluster.nodes[name].is_cut_off = False
+    cluster.restore_links()
     return sides
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("LVS_DRAIN_SEEDS", "6"))))
-def test_all_directors_end_with_the_latest_commands(tmp_path, seed):
+def test_all_directors_end_with_the_latest_commands(start, seed):
     rng = random.Random(seed)
-    cluster, before = start(tmp_path, 2 + seed % 2, seed, shared=seed % 3 == 0), {}
+    cluster, before = start(2 + seed % 2, seed, shared=seed % 3 == 0), {}
     for _round in range(6):
         sides = run_round(rng, cluster)
         wait(cluster)
@@ -189,14 +204,15 @@ def test_all_directors_end_with_the_latest_commands(tmp_path, seed):
         before = after
 
 
-def test_an_upgrade_does_not_spread_the_drains_of_an_earlier_version(tmp_path):
+def test_an_upgrade_does_not_spread_the_drains_of_an_earlier_version(start):
     """d2 has missed an undrain. Together the two drains could leave no server."""
-    for name, address in (("d1", ONE), ("d2", TWO)):
-        (tmp_path / name).mkdir()
+    cluster = start(started=False)
+    for director, address in zip(cluster.directors, (ONE, TWO)):
+        director.start()
         row = {"address": address, "port": None, "since": 1.0, "deadline": None}
-        (tmp_path / name / "drains.json").write_text(json.dumps([row]))
-    cluster = start(tmp_path)
+        Path(director.disk, "drains.json").write_text(json.dumps([row]))
+    wait(cluster)
     assert cluster.read_settings() == {"d1": DRAINED, "d2": {("drain", TWO): "uncut"}}
-    assert cluster.machines["d1"].command("undrain", server=TWO)["ok"]
-    assert cluster.machines["d1"].command("drain", server=ONE)["ok"]
+    assert cluster.machines["d1"].request("undrain", server=TWO)["ok"]
+    assert cluster.machines["d1"].request("drain", server=ONE)["ok"]
     assert_all_have(cluster, DRAINED)

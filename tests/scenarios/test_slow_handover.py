@@ -5,17 +5,14 @@
 from __future__ import annotations
 
 import itertools
-from types import SimpleNamespace
 
 import pytest
 
 from lvs_agent.peers import takeover
-from lvs_agent.peers.takeover_filter import LASTS, TakeoverFilter
-from lvs_agent.peers_process import status
-from lvs_agent.peers_process.handover import Handover
 
-from .cluster.machine import Filter, Transfer
-from .cluster.world import Cluster, simulated_sockets
+from .cluster import defects, faults
+from .cluster.world import World
+from .directors.files import VIP
 
 TICK = 0.1
 
@@ -23,49 +20,32 @@ TICK = 0.1
 class Busy:
     """Two directors, and clients whose connections are idle, so that only the link transfers them."""
 
-    def __init__(self, monkeypatch):
-        self.world = world = Cluster(1, 2)
-        self.answer_seconds, self.requests, self.opened, self.unprotected = 0.0, [], set(), []
-        self._numbers, self._set_at = itertools.count(), {}
-        give, set_filter = Transfer.give, Filter.set
-
-        def give_slowly(exchange, stream, syncid, *, whole):
-            self.requests.append(world.now)
-            parts = []
-            give(exchange, _Recorder(stream, parts), syncid, whole=whole)
-            exchange._loop.wake(object(), world.now + self.answer_seconds, lambda _now: list(map(stream.send, parts)))
-
-        def set_expiring(rules, wanted):
-            if isinstance(wanted, TakeoverFilter):  # nft may have set it as soon as it started
-                self._set_at[rules._kernel.name] = world.now - rules._kernel.nft_seconds
-            return set_filter(rules, wanted)
-
-        monkeypatch.setattr(Transfer, "give", give_slowly)
-        monkeypatch.setattr(Filter, "set", set_expiring)
-        for name in world.nodes:
-            world.boot(name)
+    def __init__(self, world):
+        self.world, self.opened, self.unprotected, self._numbers = world, set(), [], itertools.count()
         world.run(15)
 
+    @property
+    def requests(self):
+        return [when for director in self.world.directors for when in director.table_reads]
+
     def slow_down(self, answer_seconds, nft_seconds):
-        self.answer_seconds = answer_seconds
-        for machine in self.world.machines.values():
-            machine.kernel.nft_seconds = nft_seconds
+        for director in self.world.directors:
+            director.table_seconds, director.nft_seconds = answer_seconds, nft_seconds
 
     def ask(self, name, kind):
-        self.world.machines[name].standby.ask(1, kind, (), 3600.0)
+        self.world.nodes[name].send_request(kind, seconds=3600)
 
     def is_filtering(self, name):
-        is_set = TakeoverFilter in self.world.machines[name].kernel.filters
-        return is_set and self.world.now < self._set_at[name] + LASTS
+        return self.world.nodes[name].kernel.has_takeover_filter(VIP)
 
     def run(self, seconds, until=bool):
         """Open a connection at each tick, and note when the serving director would reset one."""
         for _tick in range(round(seconds / TICK)):
-            self.world.run(self.world.now + TICK)
+            self.world.run(TICK)
             kernel, number = self.world.machines[self.world.neighbour].kernel, next(self._numbers)
             kernel.connections.add(number)
             self.opened.add(number)
-            if self.opened - kernel.connections and not self.is_filtering(kernel.name):
+            if self.opened - kernel.connections and not self.is_filtering(self.world.neighbour):
                 self.unprotected.append(self.world.now)
             if until():
                 return
@@ -74,23 +54,10 @@ class Busy:
         return len(self.opened - self.world.machines[name].kernel.connections)
 
 
-class _Recorder(SimpleNamespace):
-    """Stands for a stream, also as a key."""
-
-    def __init__(self, stream, parts):
-        super().__init__(stream=stream, send=parts.append)
-
-    def __hash__(self):
-        return hash(self.stream)
-
-    def __eq__(self, other):
-        return self.stream is other.stream
-
-
 @pytest.fixture
-def busy(monkeypatch):
-    with simulated_sockets():
-        yield Busy(monkeypatch)
+def busy():
+    with World(1, 2) as world:
+        yield Busy(world)
 
 
 def return_slowly(busy, answer_seconds, nft_seconds):
@@ -124,7 +91,7 @@ def test_a_large_table_is_requested_once_more_and_does_not_keep_the_filter(busy)
 
 def test_the_filter_does_not_wait_for_a_director_that_has_failed(busy):
     return_slowly(busy, 8.0, 0.02)
-    busy.world.kill("d2")
+    busy.world.nodes["d2"].cut_power()
     busy.run(5)
     assert not busy.is_filtering("d1")
 
@@ -149,23 +116,23 @@ def test_a_standby_waits_for_the_filter_and_shows_until_when_its_table_is_needed
 
 
 def list_fetching(busy):
-    return status.report(busy.world.machines["d1"].peers)["handing_over_to"]
+    return busy.world.nodes["d1"].peek("peers")["handing_over_to"]
 
 
 def test_a_standby_between_idle_directors_takes_the_skew_time(busy):
     stand_by(busy, 0.7)
 
 
-def test_an_older_director_delays_a_standby_only_for_a_while(busy, monkeypatch):
-    monkeypatch.setattr(Handover, "fetch_from_stopping", lambda *_request: None)
-    stand_by(busy, takeover.STANDBY_FETCH_TIMEOUT + 1)
-    busy.run(takeover.MAX_SWITCH_DURATION + 1)
+def test_an_older_director_delays_a_standby_only_for_a_while(busy):
+    with defects.ignore_requests_to_fetch():
+        stand_by(busy, takeover.STANDBY_FETCH_TIMEOUT + 1)
+        busy.run(takeover.MAX_SWITCH_DURATION + 1)
     assert not list_fetching(busy)
 
 
 @pytest.mark.parametrize(("name", "seconds"), [("d1", takeover.STANDBY_FETCH_TIMEOUT + 1), ("d2", 1)])
 def test_a_standby_needs_no_peers_process(busy, name, seconds):
-    busy.world.machines[name].kill_peers()
+    faults.dead_peers(busy.world, name, "")
     stand_by(busy, seconds)
 
 
@@ -175,5 +142,5 @@ def test_the_end_of_a_delayed_standby_comes_after_it(busy):
     busy.run(1)
     busy.ask("d1", "end")
     busy.run(40)
-    assert not busy.world.machines["d1"].mastership.status()
+    assert not busy.world.machines["d1"].asked
     assert busy.world.neighbour == "d1"

@@ -11,7 +11,7 @@ import time
 
 from . import guarantees, schedule
 from .defects import DEFECTS
-from .world import BrokenGuaranteeError, simulated_sockets
+from .world import BrokenGuaranteeError
 
 PROGRESS_INTERVAL = 500
 
@@ -19,7 +19,9 @@ PROGRESS_INTERVAL = 500
 def main() -> int:
     parser = argparse.ArgumentParser(prog="tools/simulate", description=__doc__)
     parser.add_argument("--first", type=int, default=0, help="the first seed (0)")
-    parser.add_argument("--count", type=int, default=1000, help="the number of seeds (1000); 1 replays one")
+    parser.add_argument(
+        "--count", type=int, default=1000, help="the number of seeds (1000); 1 replays one, with its log"
+    )
     parser.add_argument("--defect", choices=sorted(DEFECTS), help="put this fault back into the agent")
     parser.add_argument(
         "--services", action="store_true", help="every seed has faults of the back end, not every third"
@@ -27,11 +29,11 @@ def main() -> int:
     parser.add_argument("--failures", type=int, default=1, help="stop after so many failing seeds (1)")
     options = parser.parse_args()
     began, longest, failures = time.process_time(), 0.0, 0
-    with simulated_sockets(), DEFECTS[options.defect]() if options.defect else contextlib.nullcontext():
+    with DEFECTS[options.defect]() if options.defect else contextlib.nullcontext():
         for done, seed in enumerate(range(options.first, options.first + options.count), 1):
             drawn = schedule.draw(seed, services=options.services)
             try:
-                longest = max(longest, guarantees.run_simulated(drawn).longest_outage)
+                longest = max(longest, guarantees.run(drawn, quiet=options.count > 1).longest_outage)
             except BrokenGuaranteeError as error:
                 small = _shrink(drawn, str(error).split()[0])
                 print(

@@ -9,19 +9,22 @@ from dataclasses import replace
 from unittest import mock
 
 from lvs_agent.checker_process.ledger_keeper import LedgerKeeper
-from lvs_agent.peers import returning, yielding
+from lvs_agent.peers import returning, trial
 from lvs_agent.peers_process.directors import Directors
 from lvs_agent.peers_process.handover import Handover
+from lvs_agent.peers_process.ledgers import Ledgers
 from lvs_agent.peers_process.share_rules import ShareRules
 from lvs_agent.peers_process.shared_address import SharedAddress
 from lvs_agent.shares import fallback, machine
 from lvs_agent.system import liveness
 from lvs_agent.vrrp import machine as vrrp_machine
 from lvs_agent.vrrp.events import ConfigChanged, SetAddresses
+from lvs_agent.vrrp.reasons import RULES, Offer, Reason
 from lvs_agent.vrrp.router import State
 from lvs_agent.vrrp_process.acquisitions import Acquisitions
+from lvs_agent.vrrp_process.instance import VirtualRouter
 from lvs_agent.vrrp_process.last_resort import LastResort
-from lvs_agent.vrrp_process.mastership import Mastership
+from lvs_agent.vrrp_process.link_reasons import LinkReasons
 from lvs_agent.vrrp_process.refresh import Refresh
 
 
@@ -51,7 +54,9 @@ def _serve_nobody_without_key():
     )
 
 
+@contextlib.contextmanager
 def _set_only_new_addresses():
+    """And no repair sets the route again."""
     configure = vrrp_machine.TABLE[State.MASTER, ConfigChanged]
 
     def wrong(router, event, now):
@@ -59,7 +64,9 @@ def _set_only_new_addresses():
         after, effects = configure(router, event, now)
         return after, tuple(added if isinstance(effect, SetAddresses) else effect for effect in effects)
 
-    return mock.patch.dict(vrrp_machine.TABLE, {(State.MASTER, ConfigChanged): wrong})
+    table = mock.patch.dict(vrrp_machine.TABLE, {(State.MASTER, ConfigChanged): wrong})
+    with table, _skip(VirtualRouter, "restore_routes"):
+        yield
 
 
 @contextlib.contextmanager
@@ -73,6 +80,20 @@ def _stay_silent_after_pause():
     )
     with silence, _skip(Refresh, "_check"):
         yield
+
+
+def _change_rule(reason, **changes):
+    return mock.patch.dict(RULES, {reason: replace(RULES[reason], **changes)})
+
+
+def ignore_requests_to_fetch():
+    """As an older agent does."""
+    return _skip(Handover, "fetch_from_stopping")
+
+
+def send_no_ledger():
+    """As an older agent does."""
+    return _skip(Ledgers, "send_own")
 
 
 def _skip(owner, name):
@@ -94,12 +115,12 @@ DEFECTS = {
     "stopped-vrrp-is-not-replaced": lambda: _skip(liveness, "diagnose"),
     "reload-loses-route": _set_only_new_addresses,
     "no-announcement-after-pause": _stay_silent_after_pause,
-    "no-comparison": lambda: _skip(LastResort, "follow"),
-    "reports-are-trusted": lambda: mock.patch.object(yielding, "CONFIRMATIONS", 0),
-    "standby-is-never-offered": lambda: _skip(Mastership, "_offer_briefly"),
+    "no-comparison": lambda: _skip(LinkReasons, "follow"),
+    "reports-are-trusted": lambda: mock.patch.object(trial, "CONFIRMATIONS", 0),
+    "standby-is-never-offered": lambda: _change_rule(Reason.STANDBY, offer=Offer.NONE),
     "no-acquire": lambda: _skip(Acquisitions, "on_moved"),
     "ledgers-are-not-merged": lambda: _skip(LedgerKeeper, "on_peer_ledger"),
-    "floor-is-ignored": lambda: _skip(LastResort, "set_failing_open"),
+    "floor-is-ignored": lambda: _change_rule(Reason.FAILS_OPEN, limit=254, offer=Offer.NONE),
     "no-refresh": lambda: _skip(Refresh, "_check"),
     "lone-master-keeps-shared-mac": lambda: _skip(ShareRules, "_select_mac"),
     "shared-mac-is-not-announced": lambda: _skip(SharedAddress, "_announce"),

@@ -4,275 +4,269 @@
 
 from __future__ import annotations
 
-import math
+import signal
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger, ledger_io
 
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.peers_process.directors import INTERRUPTION
-from lvs_agent.vrrp.events import FaultCleared, FaultRaised
-from lvs_agent.vrrp.router import State
 
-from .checker import POOLS, SERVERS
-from .machine import KEY, NFT_SECONDS
-from .world import BrokenGuaranteeError
+from ..directors.kernel import FRONT
+from .site import KEY, MISSING_KEY, OTHER_KEY, PING_NODES, POOLS, ROUTE_SOURCES, SERVERS
+from .world import NFT_SECONDS, WIRE_DELAY, BrokenGuaranteeError
 
 SPLIT_DURATION = 5.0
 """Seconds after a fault of the segment in which two masters, and two groups of directors, find each other."""
 RETRY_INTERVAL = 0.1
 REBOOT_DELAY = 1.8
+STOP_TIMEOUT = 5.0
+"""Seconds after which a host that shuts down no longer waits for the agent."""
+RELOAD_TIME = 0.0005
+
+
+def _when(world, condition, call):
+    if condition():
+        call()
+    else:
+        world.clock.call_later(RETRY_INTERVAL, _when, world, condition, call)
+
+
+def _join(*ends):
+    return lambda: [end() for end in ends]
+
+
+def _add(group, *members):
+    group.update(members)
+    return lambda: group.difference_update(members)
+
+
+def _set(owner, attribute, value, usual):
+    setattr(owner, attribute, value)
+    return lambda: setattr(owner, attribute, usual)
+
+
+def _allow_split(world):
+    return lambda: setattr(world, "split_until", world.now + SPLIT_DURATION)
+
+
+def _boot(machine):
+    if not machine.is_powered:
+        machine.start()
 
 
 def power_cut(world, name, _other):
-    world.kill(name)
-    return lambda: world.boot(name)
+    world.nodes[name].cut_power()
+    return lambda: _boot(world.nodes[name])
 
 
-def stop(world, name, other):
-    if not world.nodes[name].paused:
-        world.machines[name].stop()
-    return power_cut(world, name, other)
+def stop(world, name, _other):
+    """The host shuts down."""
+
+    def power_off():
+        if machine.kernel is kernel:
+            machine.cut_power()
+
+    machine = world.nodes[name]
+    kernel, parent, deadline = machine.kernel, machine.find_process("parent"), world.now + STOP_TIMEOUT
+    machine.stop()
+    _when(world, lambda: parent is None or not parent.is_alive or world.now > deadline, power_off)
+    return lambda: _when(world, lambda: machine.kernel is not kernel, lambda: _boot(machine))
 
 
 def restart(world, name, _other):
-    machine = world.machines[name]
-    machine.stop_peers()
-    machine.parent.wake("restart", world.now + 0.4, lambda _now: (machine.start_peers(), machine.start_vrrp()))
+    world.nodes[name].send_request("restart")
 
 
 def cable(world, name, _other):
-    def plug(*, up):
-        world.nodes[name].linked = up
-        if name in world.machines:
-            world.machines[name].vrrp.run(
-                lambda: world.give(name, (FaultCleared if up else FaultRaised)(Cause(CauseKind.INTERFACE_DOWN, "eth0")))
-            )
-
-    plug(up=False)
-    return lambda: plug(up=True)
-
-
-def _add(world, group, *members, splits=False):
-    def end():
-        group.difference_update(members)
-        if splits:
-            world.split_until = world.now + SPLIT_DURATION
-
-    group.update(members)
-    return end
+    world.nodes[name].unplug()
+    return world.nodes[name].plug
 
 
 def partition(world, name, _other):
-    def end():
-        heal()
-        if world.now - began < INTERRUPTION and name in world.machines:
-            lacking = world.connections.keys() - world.machines[name].kernel.connections
-            world.missed.update((name, number) for number in lacking)
+    def note_missed():
+        if world.now - began < INTERRUPTION and machine.is_powered:
+            world.missed.update((name, number) for number in world.connections.keys() - machine.kernel.connections)
 
-    began, heal = world.now, _add(world, world.cut_off, name, splits=True)
-    return end
+    began, machine = world.now, world.nodes[name]
+    return _join(_set(machine, "is_cut_off", True, False), _allow_split(world), note_missed)
 
 
 def one_way_loss(world, name, _other):
-    return _add(world, world.deaf, name, splits=True)
+    return _join(_add(world.nodes[name].deaf, FRONT), _allow_split(world))
 
 
-def no_flooding(world, _name, _other):
-    return _add(world, world.unflooded, *world.nodes)
+def no_flooding(world, _name, other):
+    return _join(*(no_flooding_to_one(world, name, other) for name in world.nodes))
 
 
 def no_flooding_to_one(world, name, _other):
-    return _add(world, world.unflooded, name)
+    return _set(world.nodes[name], "is_flooded", False, True)
 
 
 def link_cut(world, name, _other):
-    return _add(world, world.cut_links, *(frozenset((name, each)) for each in world.nodes))
+    return _join(*(one_link_cut(world, name, other) for other in world.nodes))
 
 
 def one_link_cut(world, name, other):
-    return _add(world, world.cut_links, frozenset((name, other)))
+    pair = world.nodes[name], world.nodes.get(other)
+    return _add(world.blocked_calls, pair, pair[::-1])
 
 
 def loss(world, _name, _other):
-    def end():
-        world.loss, world.split_until = 0.0, world.now + SPLIT_DURATION
-
-    world.loss = 0.3
-    return end
+    return _join(_set(world, "loss", 0.3, 0.0), _allow_split(world))
 
 
 def delay(world, _name, _other):
-    world.delay = 0.1
-    return lambda: setattr(world, "delay", 0.001)
+    return _set(world, "delay", 0.1, WIRE_DELAY)
 
 
-def _stop_process(process):
-    process.stopped = True
-    return process.resume
+def _hang(machine, *names):
+    return _join(*(each.hang() for each in machine.processes.values() if each.is_alive and each.name in names))
 
 
 def stuck_peers(world, name, _other):
-    return _stop_process(world.machines[name].peers.loop)
+    return _hang(world.nodes[name], "peers")
 
 
 def stuck_parent(world, name, _other):
-    return _stop_process(world.machines[name].parent)
+    return _hang(world.nodes[name], "parent")
 
 
 def stuck_vrrp(world, name, _other):
-    process = world.machines[name].vrrp
-    resume = _stop_process(process)
-    world.pause(name)
-    return lambda: process.alive and (world.resume(name), resume())
+    return _hang(world.nodes[name], "vrrp")
 
 
-def stopped_vrrp(world, name, other):
+def stopped_vrrp(world, name, _other):
     """Unlike `stuck_vrrp`, the parent can kill it."""
-    machine, end = world.machines[name], stuck_vrrp(world, name, other)
-    process = machine.vrrp
-    machine.parent.run(lambda: machine.watch_vrrp(process))
-    unwatch = _add(world, world.watched, process)
-    return lambda: (unwatch(), end())
+    process = world.nodes[name].find_process("vrrp")
+    world.nodes[name].kill("vrrp", signal.SIGSTOP)
+    return lambda: process and process.send_signal(signal.SIGCONT)
 
 
-def pause(world, name, other):
-    ends = [fault(world, name, other) for fault in (stuck_vrrp, stuck_parent, stuck_peers)]
-    return lambda: [end() for end in ends]
+def pause(world, name, _other):
+    return _hang(world.nodes[name], "parent", "vrrp", "checker", "peers", "tracker")
 
 
 def freeze(world, name, other):
     """A paused virtual machine: what arrives meanwhile is lost."""
-    ends = [fault(world, name, other) for fault in (partition, pause)]
-    return lambda: [end() for end in ends]
+    return _join(partition(world, name, other), pause(world, name, other))
 
 
 def no_ipvs(world, name, _other):
-    machine = world.machines[name]
-    machine.set_ipvs(present=False)
-    return lambda: machine.set_ipvs(present=True)
+    world.nodes[name].remove_ipvs()
+    return lambda: setattr(world.nodes[name], "has_ipvs", True)
 
 
 def reload(world, name, _other):
-    def apply():
-        if not machine.reload_vrrp():
+    """It replaces the address that the route needs. Guarantee 6: it moves nothing."""
+
+    def check():
+        if before not in (machine.state, "INIT"):
             raise BrokenGuaranteeError(f"reload: it changes the state of {name} at {world.now:.1f}")
 
-    machine = world.machines[name]
-    machine.parent.run(lambda: machine.vrrp.run(apply))
+    machine = world.nodes[name]
+    before = machine.state
+    machine.edit_file(route_source=next(each for each in ROUTE_SOURCES if each != machine.site.route_source))
+    world.clock.call_later(RELOAD_TIME, check)
 
 
 def killed_peers(world, name, _other):
-    world.machines[name].start_peers()
+    world.nodes[name].kill("peers")
 
 
 def dead_peers(world, name, _other):
-    machine = world.machines[name]
-    machine.kill_peers()
-    return lambda: machine.parent.alive and machine.start_peers()
+    machine = world.nodes[name]
+    machine.blocked_starts["peers"] = []
+    machine.kill("peers")
+    return lambda: [end() for end in machine.blocked_starts.pop("peers")]
 
 
 def killed_vrrp(world, name, _other):
-    world.machines[name].start_vrrp()
+    world.nodes[name].kill("vrrp")
+
+
+def killed_checker(world, name, _other):
+    world.nodes[name].kill("checker")
 
 
 def no_nft(world, name, _other):
-    kernel = world.machines[name].kernel
-    kernel.nft_error = "nft: No such file or directory"
-    return lambda: setattr(kernel, "nft_error", "")
+    return _set(world.nodes[name], "nft_error", "nft: No such file or directory", "")
 
 
 def slow_nft(world, name, _other):
-    kernel = world.machines[name].kernel
-    kernel.nft_seconds = 3.5
-    return lambda: setattr(kernel, "nft_seconds", NFT_SECONDS)
+    return _set(world.nodes[name], "nft_seconds", 3.5, NFT_SECONDS)
 
 
 def flushed_rules(world, name, _other):
-    world.machines[name].kernel.cells = None
+    world.nodes[name].kernel.share_table = None
 
 
-def _reload(world, name, values, value, usual):
-    def apply(value):
-        values[name] = value
-        if name in world.machines:
-            world.machines[name].reload()
-
-    apply(value)
-    return lambda: apply(usual)
+def _edit(machine, field, value, usual):
+    machine.edit_file(**{field: value})
+    return lambda: machine.edit_file(**{field: usual})
 
 
 def other_key(world, name, _other):
-    return _reload(world, name, world.keys, b"new key", KEY)
+    return _edit(world.nodes[name], "key", OTHER_KEY, KEY)
 
 
-def missing_key(world, name, _other):
-    world.kill(name)
-    end = _reload(world, name, world.keys, b"", KEY)
-    world.boot(name)
+def missing_key(world, name, other):
+    boot = power_cut(world, name, other)
+    end = _edit(world.nodes[name], "key", MISSING_KEY, KEY)
+    boot()
     return end
 
 
 def other_weight(world, name, _other):
-    return _reload(world, name, world.weights, 3, 1)
+    return _edit(world.nodes[name], "weight", 3, 1)
 
 
 def lost_ping_node(world, name, _other):
-    world.reached[name] = 1
-    return lambda: world.reached.update({name: 2})
+    return _add(world.nodes[name].lost_servers, PING_NODES[0])
 
 
 def dead_back_end(world, name, _other):
-    return _add(world, world.back_end.cut, *(("all", name, server) for server in SERVERS))
+    return _add(world.cut_paths, *(("all", name, server) for server in SERVERS))
 
 
 def unreachable_pool(world, name, other):
     port = sorted(POOLS)[other in ("d2", "d4")]
-    return _add(world, world.back_end.cut, *(("pool", name, server) for server in POOLS[port]))
+    return _add(world.cut_paths, *(("pool", name, server) for server in POOLS[port]))
 
 
 def no_forwarding(world, name, _other):
-    return _add(world, world.back_end.not_forwarding, name)
+    return _set(world.nodes[name], "forwards", False, True)
 
 
 def dead_servers(world, name, _other):
-    return _add(world, world.back_end.dead, *((("all", name), server) for server in SERVERS))
+    return _add(world.dead_servers.causes, *((("all", name), server) for server in SERVERS))
 
 
 def dead_server(world, name, _other):
-    return _add(world, world.back_end.dead, (("one", name), world.random.choice(SERVERS)))
+    return _add(world.dead_servers.causes, (("one", name), world.random.choice(SERVERS)))
 
 
 def flapping_server(world, _name, _other):
     """The only server of its service."""
-    world.back_end.flapping[SERVERS[-1]] = world.random.uniform(0.4, 6.0)
-    return world.back_end.flapping.clear
+    world.dead_servers.flapping[SERVERS[-1]] = world.random.uniform(0.4, 6.0)
+    return world.dead_servers.flapping.clear
+
+
+def _send(machine, command, on_end, **fields):
+    """on_end gets whether the command has succeeded."""
+    control, responses = machine.control, machine.send_request(command, **fields)
+    _when(
+        machine.cluster,
+        lambda: responses or machine.control is not control,
+        lambda: on_end(bool(responses) and responses[0]["ok"]),
+    )
 
 
 def _request(world, name, kind, seconds=3600):
     def end():
-        """If the VRRP process ends before the parent has its answer, the command fails (parent/relay.py) and is given
-        again.
-        """
-        machine = world.machines.get(name)
-        if machine is None:
-            world.at(world.now + RETRY_INTERVAL, end)
-            return
-        process, answers = machine.vrrp, []
+        """The operator repeats a command that fails."""
+        _send(world.nodes[name], "end", lambda is_ok: is_ok or world.clock.call_later(RETRY_INTERVAL, end))
 
-        def ask():
-            machine.standby.ask(2, "end", [name], 0)
-            machine.parent.soon(lambda: process.alive and answers.append("ok"))
-
-        process.run(ask)
-
-        def await_answer():
-            if not answers:
-                world.at(world.now + RETRY_INTERVAL, await_answer if process.alive else end)
-
-        await_answer()
-
-    machine = world.machines[name]
-    machine.vrrp.run(lambda: machine.standby.ask(1, kind, [name], seconds))
+    world.nodes[name].send_request(kind, seconds=seconds)
     return end
 
 
@@ -284,12 +278,12 @@ def maintenance(world, name, other):
     """A standby without a time limit, and a reboot if it lasts long enough."""
 
     def reboot():
-        if world.machines.get(name) is machine and world.standbys[name] and machine.router.state is State.BACKUP:
+        if machine.kernel is kernel and machine.asked == "standby" and machine.state == "BACKUP":
             stop(world, name, other)()
 
-    machine = world.machines[name]
-    world.at(world.now + REBOOT_DELAY, reboot)
-    return _request(world, name, "standby", math.inf)
+    machine, kernel = world.nodes[name], world.nodes[name].kernel
+    world.clock.call_later(REBOOT_DELAY, reboot)
+    return _request(world, name, "standby", None)
 
 
 def takeover(world, name, _other):
@@ -298,33 +292,32 @@ def takeover(world, name, _other):
 
 def refused_calls(world, name, _other):
     """The provider's API refuses this director."""
-    return _add(world, world.refused, name)
+    return _set(world.nodes[name], "is_refused", True, False)
 
 
-def _command(world, name, key, setting, **fields):
+def _command(world, name, key, setting, command, **fields):
+    """A command that has to wait for a stuck process comes in no known order."""
     machine = world.machines.get(name)
     if machine is not None:
-        ledgers = (ledger_io.read(str(world.folder / each)) for each in world.nodes)
-        own = machine.keeper.ledger
-        knows_all = all(ledger.join([own, other]).records == own.records for other in ledgers)
-        if machine.command(server=key[1], **fields)["ok"]:
-            world.commands.append((key, setting, knows_all))
+        own = ledger_io.read(machine.disk)
+        knows_all = all(
+            ledger.join([own, ledger_io.read(each.disk)]).records == own.records for each in world.directors
+        )
+        knows_all = knows_all and not machine.is_stuck("parent", "checker")
+        entry = key, setting, knows_all
+        _send(machine, command, lambda is_ok: is_ok and world.commands.append(entry), server=key[1], **fields)
 
 
 def drain(world, name, other):
     """The undrain is given on the other director."""
     key = ("drain", world.random.choice(SERVERS[:2]))
-    _command(world, name, key, "uncut", command="drain", floor=0)
-    return lambda: _command(world, other, key, None, command="undrain")
+    _command(world, name, key, "uncut", "drain", floor=0)
+    return lambda: _command(world, other, key, None, "undrain")
 
 
 def weight(world, name, _other):
     value = world.random.choice((None, 2, 5))
-    _command(world, name, ("weight", SERVERS[0]), value, command="weight", weight=value)
-
-
-def killed_checker(world, name, _other):
-    world.machines[name].start_checker()
+    _command(world, name, ("weight", SERVERS[0]), value, "weight", weight=value)
 
 
 RETURNS = (power_cut, stop, cable, partition, pause, standby, maintenance, takeover, restart)

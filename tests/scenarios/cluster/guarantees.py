@@ -5,24 +5,17 @@
 from __future__ import annotations
 
 import functools
-import tempfile
-from dataclasses import dataclass
-from pathlib import Path
-from unittest import mock
+import math
+from collections import Counter
+from dataclasses import dataclass, field
 
-from lvs_agent.peers.ability import Health
 from lvs_agent.peers.yielding import HOLD_DOWN
-from lvs_agent.peers_process import status
-from lvs_agent.vrrp import acquisition
-from lvs_agent.vrrp.planned import BRIEF, STANDBY, TAKEOVER
-from lvs_agent.vrrp.router import State
+from lvs_agent.vrrp.planned import STANDBY
 
+from ..directors.files import VIP
 from . import faults
-from .acquiring import SHORT_TIMES, Cloud
-from .checker import DELAY_LOOP, DETECTION_TIME, POOLS
-from .ledgers import LedgerCluster, unsynced_files
-from .machine import SHARED_MAC, VIP
-from .world import CLIENTS, STEP, BrokenGuaranteeError, Cluster, simulated_sockets
+from .site import DELAY_LOOP, DETECTION_TIME, MISSING_KEY, POOLS, TIMEOUT, find_priority
+from .world import SHARED_MAC, STEP, BrokenGuaranteeError, World
 
 SERVICE_BOUND = 10.0
 """Seconds after a fault began or ended in which all clients are served again, even if faults last."""
@@ -32,38 +25,31 @@ TRIAL_BOUND = 3.0
 """Seconds for the trial and the handover, once the better director no longer counts as flapping."""
 CONVERGENCE_BOUND = 15.0
 """Seconds after the last fault ended in which the cluster is as configured."""
+_SITE_FIELDS = ("shared", "preempt", "pings", "advert_int", "linked", "services", "feature")
 
 
 @dataclass
 class Run:
-    world: Cluster
+    world: World
     changed_at: float = 0.0
     longest_outage: float = 0.0
+    yielding: set = field(default_factory=set)
+    yield_counts: Counter = field(default_factory=Counter)
+    stuck_at: dict = field(default_factory=dict)
+    """By director: when the results of its checks last could not reach its peers process."""
+    had_two_holders: bool = False
+    """At the previous look."""
 
 
-def run(schedule) -> Run:
-    """Raises BrokenGuaranteeError."""
-    with simulated_sockets():
-        return run_simulated(schedule)
-
-
-def run_simulated(schedule) -> Run:
-    """As `run`, inside `simulated_sockets`."""
-    options = {
-        word: getattr(schedule, word) for word in ("shared", "preempt", "pings", "advert_int", "linked", "services")
-    }
-    if schedule.feature == "acquire":
-        with mock.patch.multiple(acquisition, **SHORT_TIMES):
-            state = _run_faults(Cloud(schedule.seed, schedule.directors, **options), schedule)
-        _check_provider(state.world)
-    elif schedule.feature == "ledger":
-        with tempfile.TemporaryDirectory() as folder, unsynced_files():
-            state = _run_faults(LedgerCluster(schedule.seed, schedule.directors, Path(folder), **options), schedule)
-        _check_ledgers(state.world)
-    else:
-        world = Cluster(schedule.seed, schedule.directors, **options)
-        world.floor = schedule.feature == "floor"
+def run(schedule, **options) -> Run:
+    """Raises BrokenGuaranteeError. The options are those of a World."""
+    site = {word: getattr(schedule, word) for word in _SITE_FIELDS}
+    with World(schedule.seed, schedule.directors, **site, **options) as world:
         state = _run_faults(world, schedule)
+        if schedule.feature == "acquire":
+            _check_provider(world)
+        if schedule.feature == "ledger":
+            _check_ledgers(world)
     return state
 
 
@@ -74,24 +60,26 @@ def _run_faults(world, schedule) -> Run:
         identity = (fault.kind, fault.director)
         if fault.director in world.machines and identity not in active:
             active.add(identity)
+            world.note(f"{identity} begins")
             state.changed_at = world.now
             undo = faults.BY_NAME[fault.kind](world, fault.director, fault.other) or tuple
             world.at(world.now + fault.duration, lambda: end(identity, undo))
 
     def end(identity, undo):
         active.remove(identity)
+        world.note(f"{identity} ends")
         state.changed_at = world.now
         undo()
         world.check_answers()
 
-    for name in world.nodes:
-        world.boot(name)
     for fault in schedule.faults:
         world.at(fault.at, functools.partial(begin, fault))
     until = max((fault.at + fault.duration for fault in schedule.faults), default=0.0) + CONVERGENCE_BOUND
-    while world.now < until + _find_hold_down(world):
-        world.run(world.now + STEP)
+    while world.now < until + _find_hold_down(state):
+        world.run(STEP)
         world.check_answers()
+        if schedule.services:
+            _check_yields(state)
         _check_service(state)
         if schedule.keeps_connections:
             world.use_connections()
@@ -100,15 +88,15 @@ def _run_faults(world, schedule) -> Run:
     return state
 
 
-def _find_hold_down(world):
+def _find_hold_down(state):
     """The seconds that a director may still yield after its back end is repaired."""
-    count = max(map(len, world.back_end.yielded_at.values()))
+    count = max(state.yield_counts.values(), default=0)
     return count and DELAY_LOOP + HOLD_DOWN * 2 ** (count - 1)
 
 
 def find_violation(schedule) -> str:
     try:
-        run(schedule)
+        run(schedule, quiet=True)
     except BrokenGuaranteeError as error:
         return str(error)
     return ""
@@ -121,35 +109,51 @@ def _require(condition, message):
 
 def _find_unserved(world):
     """The MAC addresses that the gateway has or may get by ARP, and with which a client is not answered."""
-    holders = [
-        each.kernel for name, each in world.machines.items() if world.is_reachable(name) and each.kernel.has_address
-    ]
-    macs = {world.neighbour} | {kernel.mac for kernel in holders}
+    macs = {world.neighbour} | {each.mac for each in world.list_reachable() if each.holds(VIP)}
     return sorted(str(mac) for mac in macs if not world.are_all_answered(mac))
+
+
+def _check_yields(state):
+    """A failure of the servers, whenever each director notices it, is no reason to yield."""
+    world = state.world
+    for machine in world.directors:
+        if not (machine.forwards and machine.has_ipvs):
+            machine.troubled_at = world.now
+        if machine.is_stuck("parent", "checker"):
+            state.stuck_at[machine] = world.now
+        if machine.peek("peers", "problems") is None:
+            continue
+        yields = "serves-less" in machine.list_codes("peers")
+        if yields and machine not in state.yielding:
+            state.yielding.add(machine)
+            state.yield_counts[machine] += 1
+            excused_at = max(machine.troubled_at + TIMEOUT, state.stuck_at.get(machine, -math.inf))
+            is_needed = world.now - STEP <= excused_at + 1.0
+            _require(is_needed, f"needless: {machine} yields at {world.now:.1f} without a fault of its own")
+        elif not yields and machine in state.yielding:
+            state.yielding.remove(machine)
+            state.changed_at = world.now  # for the clients, that is the end of its fault
+
+
+def _is_vrrp_lost(machine):
+    process = machine.find_process("vrrp")
+    return (process and process.hangs) or (machine.is_stuck("vrrp") and machine.is_stuck("parent"))
 
 
 def _check_service(state):
     """Wherever plain VRRP would serve, and where the parent can replace a stopped VRRP process."""
     world = state.world
-    for name, machine in world.machines.items():
-        report = machine.peers.comparison.report
-        if report is not None and Health.FLAPPING in report.services.values():
-            world.back_end.flapped_at[name] = world.now
-    stuck = any(
-        world.nodes[name].paused and (machine.parent.stopped or machine.vrrp not in world.watched)
-        for name, machine in world.machines.items()
-    )
-    if world.loss or world.deaf or stuck or not any(map(world.is_reachable, world.machines)):
+    if world.is_lossy or any(map(_is_vrrp_lost, world.machines.values())) or not world.list_reachable():
         state.changed_at = world.now
         return
-    elapsed = world.now - max(state.changed_at, world.back_end.released_at)
+    elapsed = world.now - state.changed_at
     if elapsed > state.longest_outage and (unserved := _find_unserved(world)):
         state.longest_outage = elapsed
         _require(elapsed < SERVICE_BOUND, f"service: clients of {unserved} are not answered at {world.now:.1f}")
     if elapsed >= SERVICE_BOUND:
-        _check_holders(world)
+        _check_holders(state)
         _check_status(world)
-    if world.services and elapsed >= DETECTION_TIME + SERVICE_BOUND:
+    if world.site.services and elapsed >= DETECTION_TIME + SERVICE_BOUND:
         _check_comparison(world)
     if elapsed >= YIELD_BOUND:
         _check_ability(world)
@@ -157,98 +161,106 @@ def _check_service(state):
         _check_floor(world)
 
 
-def _check_holders(world):
+def _check_holders(state):
     """One director has the address, and each master its route. A planned switch has two holders for a moment."""
-    kernels = {name: each.kernel for name, each in world.machines.items() if world.is_reachable(name)}
-    holders = [name for name, kernel in kernels.items() if kernel.has_address]
-    settled = [name for name in holders if world.now >= (world.routers[name].settle_at or 0.0)]
-    settled = [name for name in settled if world.routers[name].farewells != BRIEF]
-    _require(world.shared or (holders and len(settled) <= 1), f"holders: {holders} at {world.now:.1f}")
-    for name, kernel in kernels.items():
-        is_master = world.routers[name].state is State.MASTER
-        _require(kernel.has_route is is_master, f"kernel: the route of {name} is wrong at {world.now:.1f}")
+    world = state.world
+    holders = [each for each in world.list_reachable() if each.holds(VIP)]
+    has_one = len(holders) == 1 or (holders and not state.had_two_holders)
+    _require(has_one or world.site.shared, f"holders: {holders} at {world.now:.1f}")
+    state.had_two_holders = len(holders) > 1
+    for each in world.list_reachable():
+        is_right = bool(each.kernel.routes) is (each.state == "MASTER")
+        _require(is_right, f"kernel: the route of {each} is wrong at {world.now:.1f}")
+
+
+def _has_takeover(machines):
+    return any(each.asked == "takeover" for each in machines)
 
 
 def _check_ability(world):
     """No client goes to a director without ip_vs while another could serve it, unless the operator wants that."""
-    machines = [each for name, each in world.machines.items() if world.is_reachable(name)]
-    unable = {each.name for each in machines if not (each.kernel.has_ipvs or each.parent.stopped)}
-    if not unable or not any(each.kernel.has_ipvs and not each.is_requested(each.name) for each in machines):
-        return
-    if not any(each.router.planned == TAKEOVER for each in machines):
-        answering = {name for cell in CLIENTS for name in world.find_answering(cell, world.neighbour)}
-        _require(not answering & unable, f"ability: {sorted(answering & unable)} cannot forward at {world.now:.1f}")
+    machines = world.list_reachable()
+    unable = {each.name for each in machines if not (each.has_ipvs or each.is_stuck("parent"))}
+    if unable and any(each.has_ipvs and not each.asked for each in machines) and not _has_takeover(machines):
+        wrong = sorted(world.find_serving() & unable)
+        _require(not wrong, f"ability: {wrong} cannot forward at {world.now:.1f}")
+
+
+def _has_priority(machine):
+    return machine.instance["effective_priority"] > STANDBY
 
 
 def _check_standby(world):
-    """A director in standby is not master while a backup has a higher priority, also with nopreempt."""
-    routers = {name: world.routers[name] for name in world.machines if world.is_reachable(name)}
-    able = [name for name, router in routers.items() if router.state is State.BACKUP and router.priority > STANDBY]
-    for name, router in routers.items():
-        if able and world.standbys[name] and not world.machines[name].parent.stopped:
-            _require(router.state is not State.MASTER, f"standby: {name} is master at {world.now:.1f}")
+    """A director in standby is not master while a backup that could serve has a higher priority, also with nopreempt."""
+    machines = world.list_reachable()
+    for machine in machines:
+        if machine.asked == "standby" and machine.state == "MASTER" and not machine.is_stuck("parent"):
+            backups = [each for each in machines if each.state == "BACKUP" and _has_priority(each)]
+            able = [each for each in backups if "serves-less" not in each.list_codes("peers") or each.list_servable()]
+            _require(not able, f"standby: {machine} is master at {world.now:.1f}")
 
 
 def _check_floor(world):
     """Without the link too, a master that reaches no server of its tracked service yields to a backup that does."""
-    machines = [each for name, each in world.machines.items() if world.is_reachable(name)]
-    if not world.floor or any(each.parent.stopped or each.router.planned == TAKEOVER for each in machines):
+    machines = world.list_reachable()
+    if world.site.feature != "floor" or any(each.is_stuck("parent") for each in machines) or _has_takeover(machines):
         return
-    back_end = world.back_end
-    able = any(80 in back_end.list_served(each.name) and each.router.priority > STANDBY for each in machines)
+    able = any(80 in each.list_servable() and _has_priority(each) for each in machines)
     for each in machines:
-        is_cut = all(back_end.is_cut(each.name, server) for server in POOLS[80])
-        is_wrong = able and is_cut and each.router.state is State.MASTER
-        _require(not is_wrong, f"floor: {each.name} is master at {world.now:.1f}")
+        is_wrong = able and not any(map(each.reaches, POOLS[80])) and each.state == "MASTER"
+        _require(not is_wrong, f"floor: {each} is master at {world.now:.1f}")
 
 
 def _check_comparison(world):
     """No client goes to a director while a linked one could serve more, and a director that yields says so."""
-    machines = [each for name, each in world.machines.items() if world.is_reachable(name)]
-    stuck = any(each.parent.stopped or each.peers.loop.stopped or not each.peers.loop.alive for each in machines)
-    if stuck or world.back_end.flapping or any(each.router.planned == TAKEOVER for each in machines):
+    machines = world.list_reachable()
+    if (
+        any(each.is_stuck("parent", "peers") for each in machines)
+        or world.dead_servers.flapping
+        or _has_takeover(machines)
+    ):
         return
-    answering = {name for cell in CLIENTS for name in world.find_answering(cell, world.neighbour)}
+    serving = world.find_serving()
     for machine in machines:
-        is_silent = machine.last_resort.decision.instances and not list(machine.peers.comparison.list_problems())
-        _require(not is_silent, f"status: {machine.name} yields and is clean at {world.now:.1f}")
-        if machine.name in answering:
-            better = [each.name for each in machines if _is_better(world, each, machine.name)]
-            _require(not better, f"comparison: {machine.name} has clients, not {better}, at {world.now:.1f}")
+        if {"yields", "serves-less"}.intersection(machine.instance["priority_reasons"]):
+            is_shown = "serves-less" in machine.list_codes("peers")
+            _require(is_shown, f"status: {machine} yields and is clean at {world.now:.1f}")
+        if machine.name in serving:
+            better = [each for each in machines if _is_better(world, each, machine)]
+            _require(not better, f"comparison: {machine} has clients, not {better}, at {world.now:.1f}")
 
 
-def _is_better(world, machine, name):
-    is_linked = world.linked and world.is_link_open(name, machine.name) and world.keys[name] == world.keys[machine.name]
-    serves_more = world.back_end.list_served(name) < world.back_end.list_served(machine.name)
-    if not (is_linked and world.keys[name] and serves_more):
+def _is_better(world, machine, other):
+    is_linked = world.is_link_open(other, machine) and machine.site.key != MISSING_KEY
+    if not (is_linked and other.list_servable() < machine.list_servable()):
         return False
-    is_ready = machine.kernel.has_ipvs and not machine.is_requested(machine.name) and not machine.peers.reach.gives_way
-    return is_ready and world.now - world.back_end.flapped_at[machine.name] > TRIAL_BOUND
+    is_ready = machine.has_ipvs and not machine.asked and not machine.peek("peers")["gives_way"]
+    return is_ready and world.now - machine.flapped_at > TRIAL_BOUND
 
 
 def _check_status(world):
     """A director that does not take its part, or lacks a link, says so."""
-    for name, machine in world.machines.items():
-        loop = machine.peers.loop
-        if not loop.alive or loop.stopped or machine.router.state is State.FAULT or machine.parent.stopped:
+    for machine in world.machines.values():
+        report = machine.peek("peers")
+        if report is None or machine.is_stuck("parent", "peers") or machine.unplugged:
             continue
-        report = status.report(machine.peers)
-        for other, director in report["directors"].items():
-            linked = world.is_link_open(name, other) and world.keys[name] == world.keys[other]
-            _require(linked or director["trouble"], f"status: {name} is silent about {other} at {world.now:.1f}")
-        if world.shared and not machine.kernel.accepted:
+        for other in world.directors:
+            if other is not machine and not world.is_link_open(machine, other):
+                trouble = report["directors"][other.addresses["eth0"]]["trouble"]
+                _require(trouble, f"status: {machine} is silent about {other} at {world.now:.1f}")
+        if world.site.shared and not machine.accepted and machine.state != "FAULT":
             share = report["shares"][VIP]
-            shown = share["trouble"] or share["drained"] or machine.shared.status() or report["waits_for"]
-            shown = shown or machine.last_resort.list_problems() or list(machine.peers.comparison.list_problems())
+            shown = share["trouble"] or share["drained"] or machine.peek("vrrp")["fallback"] or report["waits_for"]
+            shown = shown or "last-resort" in machine.list_codes("vrrp") or "serves-less" in machine.list_codes("peers")
             silent = any(director["trouble"] for director in report["directors"].values())
-            _require(shown or silent, f"status: {name} accepts nobody and is clean at {world.now:.1f}")
+            _require(shown or silent, f"status: {machine} accepts nobody and is clean at {world.now:.1f}")
 
 
 def _check_provider(world):
     """In the end the provider sends to the master, and no director reports a problem."""
-    masters = [name for name, router in world.routers.items() if router.state is State.MASTER]
+    masters = world.list_masters()
     _require(masters == [world.target], f"provider: it sends to {world.target}, not to {masters}")
-    codes = [problem.code for each in world.machines.values() for problem in each.acquisitions.list_problems()]
+    codes = [code for each in world.directors for code in each.list_codes("vrrp")]
     _require(not codes, f"provider: {codes} remain")
 
 
@@ -261,18 +273,16 @@ def _check_ledgers(world):
 
 
 def _check_convergence(world):
-    states = {name: (router.state.value, router.priority) for name, router in world.routers.items()}
-    masters = [name for name, (state, _priority) in states.items() if state == "MASTER"]
-    _require(masters == ["d1"] if world.preempt else len(masters) == 1, f"convergence: {states}")
-    _require(
-        all(states[name][1] == node.settings.priority for name, node in world.nodes.items()), f"convergence: {states}"
-    )
-    _require(world.neighbour == (SHARED_MAC if world.shared else masters[0]), f"convergence: ARP has {world.neighbour}")
+    states = {each: (each.state, each.instance["effective_priority"]) for each in world.directors}
+    masters, site = world.list_masters(), world.site
+    _require(masters == ["d1"] if site.preempt else len(masters) == 1, f"convergence: {states}")
+    _require(all(states[each][1] == find_priority(each.number) for each in states), f"convergence: {states}")
+    _require(world.neighbour == (SHARED_MAC if site.shared else masters[0]), f"convergence: ARP has {world.neighbour}")
     _require(not _find_unserved(world), "convergence: clients are not answered")
-    for name, machine in world.machines.items():
-        kernel = machine.kernel
-        right = (
-            kernel.accepted and not machine.shared.status() if world.shared else kernel.has_address is (name in masters)
-        )
-        _require(right, f"convergence: {name} does not have its part")
-        _require(not kernel.filters, f"convergence: {name} keeps a packet filter")
+    for name, machine in world.nodes.items():
+        if site.shared:
+            has_part = machine.accepted and not machine.peek("vrrp")["fallback"]
+        else:
+            has_part = machine.holds(VIP) is (name in masters)
+        _require(has_part, f"convergence: {name} does not have its part")
+        _require(not machine.kernel.filters, f"convergence: {name} keeps a packet filter")

@@ -173,6 +173,9 @@ REGRESSIONS = {
     "the new master has missed a sync packet that another backup got": Schedule(
         24523, 3, (Fault(8.0, 0.43, "partition", "d2"), Fault(20.43, 11.43, "stop", "d1")), keeps_connections=True
     ),
+    "the same after a power cut, which hands nothing over": Schedule(
+        24523, 3, (Fault(8.0, 0.43, "partition", "d2"), Fault(20.43, 11.43, "power_cut", "d1")), keeps_connections=True
+    ),
     "a takeover is ended during a restart": Schedule(
         23262,
         2,

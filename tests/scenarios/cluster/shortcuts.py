@@ -4,18 +4,22 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import functools
 from unittest import mock
 
-from lvs_agent.peers import hold, reach
-from lvs_agent.peers_process import directors, handover, shared_address, sharing
+from lvs_agent.parent.watchdog import PING_INTERVAL, Watchdog
+from lvs_agent.peers_process import wire
 from lvs_agent.shares import agreement
 from lvs_agent.shares import machine as share_machine
-from lvs_agent.vrrp import machine, planned, transitions
+from lvs_agent.system.liveness import Silence
+from lvs_agent.vrrp import acquisition
 
-_COPYING = (hold, reach, directors, handover, shared_address, sharing, share_machine, machine, planned, transitions)
-_divide = agreement._divide
+from ..directors.boundary import replace_everywhere
+from ..directors.processes import running
+
+_divide, _check_child, _NO_SILENCE = agreement._divide, Watchdog._check, Silence()
 
 
 class Cells:
@@ -60,7 +64,7 @@ def _divide_as_bits(weights):
     return {name: _make_cells(sum(1 << cell for cell in cells)) for name, cells in _divide(weights).items()}
 
 
-def _replace(value, **changes):
+def _replace(value, /, **changes):
     """As dataclasses.replace, which looks up the fields at each call."""
     try:
         copy = _copiers[value.__class__]
@@ -70,7 +74,7 @@ def _replace(value, **changes):
 
 
 def _compile_copier(kind):
-    names = [field.name for field in dataclasses.fields(kind)]
+    names = [field.name for field in dataclasses.fields(kind) if field.init]
     parameters = ", ".join(f"{name}=..." for name in names)
     values = ", ".join(f"_old.{name} if {name} is ... else {name}" for name in names)
     return eval(f"lambda _old, {parameters}: _kind({values})", {"_kind": kind})
@@ -86,10 +90,42 @@ def _digest_weights(weights):
 _copiers, _digests = {}, {}
 
 
-def list_patches():
+def _check_without_ping(dog, child, watch, now):
+    """In virtual time, a child that runs responds at once."""
+    process = running.process.director.processes[child.pid]
+    if (
+        process.is_stopped
+        or not (child.ready and child.channel and child.channel.alive)
+        or watch.silence != _NO_SILENCE
+    ):
+        _check_child(dog, child, watch, now)
+    elif now >= watch.next_ping:
+        watch.next_ping = now + PING_INTERVAL
+
+
+def _send_values():
+    """The link carries the numbers of messages: tests/unit/peers/test_wire.py has their encoding."""
+    sent = [None]
+
+    def encode(message):
+        sent.append(message)
+        return b"%d" % (len(sent) - 1)
+
+    return mock.patch.multiple(wire, encode=encode, decode=lambda body: sent[int(body)], GREETING=b"0")
+
+
+@contextlib.contextmanager
+def take_shortcuts():
     """They change names in the agent's modules only."""
-    return [
-        *(mock.patch.object(module, "replace", _replace) for module in _COPYING),
-        mock.patch.object(agreement, "_divide", _divide_as_bits),
-        mock.patch.object(share_machine, "digest_weights", _digest_weights),
-    ]
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(replace_everywhere([(dataclasses.replace, _replace)]))
+        stack.enter_context(mock.patch.object(agreement, "_divide", _divide_as_bits))
+        stack.enter_context(mock.patch.object(share_machine, "digest_weights", _digest_weights))
+        stack.enter_context(_send_values())
+        stack.enter_context(mock.patch.object(Watchdog, "_check", _check_without_ping))
+        yield
+
+
+def shorten_demotions():
+    """No equivalent: with these times, a demotion after `acquire` has failed ends within the bound for convergence."""
+    return mock.patch.multiple(acquisition, RETRY_DELAY=(0.5, 1.0), TENURE=(2.0, 2.0), DEMOTION=(3.0, 3.0))

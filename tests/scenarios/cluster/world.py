@@ -4,31 +4,31 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
-import logging
 import math
+import shutil
+import signal
 from dataclasses import replace
 from unittest import mock
 
-from lvs_agent.checks import runner_io
-from lvs_agent.checks.protocols.tcp import TcpCheck
-from lvs_agent.ipc import messages
+from lvs_agent.peers.ability import Health
 from lvs_agent.peers.partition_guard import DELAY, PartitionGuard
-from lvs_agent.peers.takeover_filter import TakeoverFilter
-from lvs_agent.peers_process import streams, wire
-from lvs_agent.vrrp.events import AdvertReceived, Announce, RemoveAddresses, SetAddresses, TimerExpired
-from lvs_agent.vrrp.router import Settings, State
+from lvs_agent.peers_process import wire
 
-from ..segment import World, packed
-from . import checker, network, shortcuts
-from .machine import KEY, NFT_SECONDS, ROUTE, ROUTE_SOURCES, SHARED_MAC, VIP, Machine
+from ..directors.cluster import SYNC_DELAY, Cluster
+from ..directors.director import Director
+from ..directors.files import VIP
+from ..directors.kernel import FRONT
+from ..directors.processes import START, running
+from . import shortcuts
+from .site import POOLS, SERVERS, Site, write_file
 
+SHARED_MAC = "shared"
+NFT_SECONDS, CALL_TIME, WIRE_DELAY = 0.02, 0.2, 0.001
 CLIENTS = range(0, 8192, 331)
 """The cells of the clients that are watched."""
 STEP = 0.5
 """Seconds between two looks of the clients."""
-SYNC_DELAY = 1.0
 
 
 @functools.lru_cache(maxsize=4096)
@@ -40,189 +40,233 @@ class BrokenGuaranteeError(AssertionError):
     """The first word names the guarantee."""
 
 
-@contextlib.contextmanager
-def simulated_sockets(*, fast=True):
-    """Messages travel as values: tests/unit/peers/test_wire.py has their encoding."""
-    with contextlib.ExitStack() as stack:
-        stack.enter_context(mock.patch.multiple(streams, Caller=network.Caller, Listener=network.Listener))
-        stack.enter_context(mock.patch.multiple(wire, encode=lambda one: one, decode=lambda one: one, GREETING=()))
-        stack.enter_context(mock.patch.dict(runner_io.TASKS, {TcpCheck: checker.Attempts}))
-        for patch in shortcuts.list_patches() if fast else ():
-            stack.enter_context(patch)
-        stack.callback(logging.disable, logging.root.manager.disable)
-        logging.disable(logging.CRITICAL)
-        yield
+class Machine(Director):
+    """A director with the one instance of its site. Its wall clock is wrong by up to a day."""
+
+    def __init__(self, world, number, text):
+        super().__init__(world, number, text)
+        self.number, self.site = number, world.site
+        self.epoch += self.random.uniform(-86400, 86400)
+        self.is_refused = False
+        """By the provider's API."""
+        self.troubled_at = -math.inf
+        """When a fault of its own last made a check fail, or kept it from forwarding."""
+        self.flapped_at = -math.inf
+        """When it last reported a service as flapping."""
+        self.surprised_at = -math.inf
+        """When it last set the VIP that no other director had."""
+
+    def edit_file(self, **changes):
+        self.site = replace(self.site, **changes)
+        self.text = write_file(self.site, self.number)
+        if self.is_running:
+            self.kill("parent", signal.SIGHUP)
+
+    def reaches(self, server):
+        cuts = self.cluster.cut_paths
+        return (
+            self.is_reachable() and super().reaches(server) and not any(cut[1:] == (self.name, server) for cut in cuts)
+        )
+
+    def can_check(self, server):
+        if server in SERVERS and not self.reaches(server):
+            self.troubled_at = self.cluster.now
+        return self.reaches(server)
+
+    def run_script(self, job):
+        """A call of the provider's API takes effect even if it is cancelled."""
+        if job.keyword not in ("acquire", "verify"):
+            return super().run_script(job)
+        assert self.holds(VIP), "only a master runs a command"
+        if self.is_refused:
+            return CALL_TIME, 2, ""
+        if job.keyword == "verify":
+            return CALL_TIME, int(self.cluster.target != self.name), ""
+        self.cluster.clock.call_later(CALL_TIME, setattr, self.cluster, "target", self.name)
+        return CALL_TIME, 0, ""
+
+    def is_stuck(self, *names):
+        return any(process is None or process.is_stopped for process in map(self.find_process, names))
+
+    @property
+    def accepted(self):
+        """The cells whose frames to the shared MAC address are answered."""
+        table, listener = self.kernel.share_table, self.kernel.beacon_socket
+        if table and listener and listener.is_open and self.holds(VIP) and table.expires_at > self.cluster.clock.now:
+            return table.cells
+        return frozenset()
+
+    @property
+    def mac(self):
+        """What its ARP replies name."""
+        table = self.kernel.share_table
+        return self.name if table is None or table.has_own_mac else SHARED_MAC
+
+    def list_servable(self):
+        """Return the ports whose clients it could serve."""
+        if not (self.forwards or self.site.shared):
+            return set()
+        usable = {server for server in SERVERS if server not in self.cluster.dead_servers and self.reaches(server)}
+        usable -= {server for kind, server in self.read_settings() if kind == "drain"}
+        return {port for port, servers in POOLS.items() if usable.intersection(servers)}
+
+    # the status
+
+    @property
+    def instance(self):
+        absent = {"state": "INIT", "effective_priority": 0, "priority_reasons": []}
+        return (self.peek("vrrp") or {}).get("instances", {}).get("V", absent)
+
+    @property
+    def state(self):
+        return self.instance["state"]
+
+    @property
+    def asked(self):
+        """The operator's request: standby, takeover or None."""
+        return (self.peek("vrrp") or {}).get("mastership", {}).get("V", {}).get("asked")
+
+    def list_codes(self, child):
+        return [problem.code for problem in self.peek(child, "problems") or ()]
+
+    def read_settings(self):
+        """Return what is in force: by ("drain", server) the seconds until its cut, by ("weight", server) the weight."""
+        status = self.peek("checker") or {}
+        settings = {("weight", row["server"]): row["weight"] for row in status.get("weights", ())}
+        for row in status.get("drains", ()):
+            settings["drain", row["server"]] = round(row["deadline"] - row["since"]) if row["deadline"] else "uncut"
+        return settings
 
 
-class Cluster(World):
-    """Directors d1, d2, ... with falling priorities, all off."""
+class DeadServers:
+    """Those that fail for every director."""
 
-    machine_type = Machine
-    floor = False
-    """Whether the instance tracks the quorum of the service on port 80, which has a floor."""
+    def __init__(self, clock):
+        self._clock = clock
+        self.causes = set()
+        """(the fault's identity, server)."""
+        self.flapping = {}
+        """By server: the seconds for which it is up and down in turn."""
 
-    def __init__(
-        self, seed, count, *, shared=False, preempt=True, pings=False, advert_int=1.0, linked=True, services=False
-    ):
-        super().__init__(seed)
-        self.shared, self.preempt, self.pings, self.linked = shared, preempt, pings, linked
-        for number in range(1, count + 1):
-            own = {"name": f"d{number}", "priority": 220 - 40 * number, "source": packed(f"192.0.2.{number}")}
-            addresses = (VIP, ROUTE_SOURCES[0], ROUTE)
-            common = {"version": 3, "vrid": 51, "addresses": addresses, "linked": linked, "preempt": preempt}
-            self.add(own["name"], Settings(advert_int=advert_int, **own, **common))
-        self.keys, self.weights, self.reached = (dict.fromkeys(self.nodes, value) for value in (KEY, 1, 2))
-        self.machines, self.listeners = {}, {}
-        self.standbys = {name: {} for name in self.nodes}
-        """The requests that each director has on its disk."""
-        self.services, self.back_end = services, checker.BackEnd(self)
-        self.watched = set()
-        """The stopped VRRP processes that their parent can replace."""
-        self.cut_off, self.deaf, self.unflooded, self.cut_links = set(), set(), set(), set()
-        """Directors in another partition than the gateway; that receive nothing; that get no frames to the shared MAC
-        address; pairs without a link."""
-        self.neighbour = None
-        """The gateway's entry for the address: a director's name, or SHARED_MAC."""
+    def __contains__(self, server):
+        period = self.flapping.get(server)
+        return any(each == server for _fault, each in self.causes) or bool(period and self._clock.now // period % 2)
+
+
+class World(Cluster):
+    """Directors d1, d2, ... with falling priorities. The options are the fields of a Site."""
+
+    director_type = Machine
+
+    def __init__(self, seed, count, *, fast=True, started=True, quiet=False, **options):
+        self.site, self._is_fast = Site(count, **options), fast
+        texts = [write_file(self.site, number) for number in range(1, count + 1)]
+        super().__init__(*texts, seed=seed, started=started, quiet=quiet)
+        self.nodes = {director.name: director for director in self.directors}
+        self.delay, self.dead_servers = WIRE_DELAY, DeadServers(self.clock)
+        self._names = {director.macs[FRONT]: director.name for director in self.directors}
+        self.cut_paths = set()
+        """(the fault's identity, director, server)."""
+        self.target = ""
+        """The director to which the provider sends the VIP."""
+        self.commands = []
+        """The operator's drains and weights: the key, the setting, and whether that director knew all earlier ones."""
         self.split_until = -math.inf
         """Until then VRRP itself may have two masters."""
         self.connections, self.lost, self._count_opened, self._delayed = {}, [], 0, {}
         self.missed = set()
         """Directors and the connections that they lack after a partition that was too short to be noticed."""
 
-    def boot(self, name):
-        self.machines[name] = machine = self.machine_type(self, name)
-        machine.start_peers()
-        machine.start_vrrp()
+    def __enter__(self):
+        super().__enter__()
+        self._stack.enter_context(shortcuts.shorten_demotions())
+        if self._is_fast:
+            self._stack.enter_context(shortcuts.take_shortcuts())
+        self._stack.enter_context(mock.patch.object(wire, "encode", functools.partial(self._tap_link, wire.encode)))
+        return self
 
-    def kill(self, name):
-        machine = self.machines.pop(name)
-        machine.parent.alive = machine.vrrp.alive = machine.peers.loop.alive = False
-        super().kill(name)
+    def _tap_link(self, encode, message):
+        if (
+            isinstance(message, wire.Report)
+            and message.ability
+            and Health.FLAPPING in message.ability.services.values()
+        ):
+            running.process.director.flapped_at = self.now
+        return encode(message)
 
-    # the VRRP process, as vrrp_process/routers.py joins its parts
+    def at(self, when, call):
+        self.clock.call_at(START + when, call)
 
-    def give(self, name, event):
-        machine = self.machines[name]
-        if isinstance(event, AdvertReceived) and not event.priority:
-            machine.mastership.on_resignation(name)
-            event = replace(event, priority=machine.last_resort.interpret(machine.router, event.priority))
-        if isinstance(event, (AdvertReceived, TimerExpired)):
-            machine.returning.check_pause(name, self.now)
-        before = self.routers[name].state
-        super().give(name, event)
-        if isinstance(event, AdvertReceived):
-            machine.counters["advert_received"] += 1
-            if event.priority < machine.router.priority:
-                machine.returning.heard_lower(name)
-        if machine.router.state is not before:
-            machine.returning.moved({name: before})
-            machine.shared.request_update()
-            machine.send(messages.VrrpStates({name: machine.router.state.value}))
+    @property
+    def machines(self):
+        """Those with power."""
+        return {name: each for name, each in self.nodes.items() if each.is_powered}
 
-    def advertise(self, name):
-        router = self.routers[name]
-        if router.state is State.MASTER and not (router.farewells or router.settle_at):
-            self._send(name, self.nodes[name], router.priority)
+    def list_reachable(self):
+        """From the gateway."""
+        return [each for each in self.directors if each.is_reachable()]
 
-    def _execute(self, name, effect):
-        if not isinstance(effect, (SetAddresses, RemoveAddresses, Announce)):
-            super()._execute(name, effect)
-        elif isinstance(effect, Announce):
-            if not self.shared and VIP in effect.addresses:
-                self.announce(name, name, effect.repeat)
-        else:
-            kernel, sets = self.machines[name].kernel, isinstance(effect, SetAddresses)
-            kernel.has_route = sets and (kernel.has_route or ROUTE in effect.addresses)
-            if not self.shared and VIP in effect.addresses:
-                kernel.has_address = sets
+    def list_masters(self):
+        return [each.name for each in self.directors if each.state == "MASTER"]
 
-    def _encode(self, name, priority):
-        """Adverts travel as values: test_scenarios.py has their bytes."""
-        settings = self.routers[name].settings
-        return AdvertReceived(priority, settings.advert_int, settings.source)
+    def reinstall(self, name):
+        self.nodes[name].cut_power()
+        shutil.rmtree(self.nodes[name].disk)
+        self.nodes[name].start()
 
-    def _parse(self, _name, datagram):
-        return datagram
-
-    def _measure(self, until):
-        """guarantees.py judges instead."""
-
-    def on_yield(self, name):
-        """A failure of the servers, whenever each director notices it, is no reason to yield."""
-        self.back_end.yielded_at[name].append(self.now)
-        is_outdated = self.machines[name].parent.stopped or self.now < self.machines[name].parent.resumed_at + 1.0
-        if self.now - self.back_end.troubled_at[name] > checker.TIMEOUT + 1.0 and not is_outdated:
-            raise BrokenGuaranteeError(f"needless: {name} yields at {self.now:.1f} without a fault of its own")
+    def read_settings(self):
+        return {name: machine.read_settings() for name, machine in self.machines.items()}
 
     # the network
 
-    def _hears(self, one, other):
-        cabled = self.nodes[one].linked and self.nodes[other].linked
-        return cabled and other not in self.deaf and (one in self.cut_off) is (other in self.cut_off)
+    @property
+    def neighbour(self):
+        """The gateway's entry for the address: a director's name, SHARED_MAC or None."""
+        mac = self.neighbours.get(VIP)
+        return mac and self._names.get(mac, SHARED_MAC)
+
+    @property
+    def is_lossy(self):
+        return self.loss or any(each.deaf for each in self.directors)
 
     def is_link_open(self, one, other):
-        powered = one in self.machines and other in self.machines
-        return (
-            powered
-            and self._hears(one, other)
-            and self._hears(other, one)
-            and not (self.cut_links and frozenset((one, other)) in self.cut_links)
-        )
+        return self.can_connect(one, other, FRONT) and one.site.key == other.site.key
 
-    def is_reachable(self, name):
-        """From the gateway."""
-        return name in self.machines and self.nodes[name].linked and name not in self.cut_off
-
-    def announce(self, name, mac, repeat=1):
-        if self.is_reachable(name) and self.random.random() >= self.loss**repeat:
-            self.neighbour = mac
-        for other, machine in self.machines.items():
-            hears = other != name and machine.on_announcement and self._hears(name, other)
-            if hears and self.random.random() >= self.loss**repeat:
-                machine.vrrp.soon(functools.partial(machine.on_announcement, VIP, mac))
-
-    def probe(self, name):
-        """The kernel of each other host with the VIP replies."""
-        asking = self.machines[name]
-        for other, machine in self.machines.items():
-            replies = other != name and machine.kernel.has_address
-            if replies and self._hears(name, other) and self._hears(other, name) and self.random.random() >= self.loss:
-                asking.vrrp.soon(functools.partial(asking.on_announcement, VIP, other))
-        return True
-
-    def send_beacon(self, sender, beacon):
-        for name, machine in self.machines.items():
-            arrives = name != sender and name not in self.unflooded and self._hears(sender, name)
-            if arrives and machine.kernel.listener and self.random.random() >= self.loss:
-                loop, on_beacon = machine.kernel.listener
-                self.at(self.now + self.delay, lambda a=loop, b=on_beacon: a.run(lambda: b(sender.encode(), beacon)))
+    def record_arrival(self, director, address):
+        super().record_arrival(director, address)
+        if address == VIP and [each for each in self.list_reachable() if each.holds(VIP)] == [director]:
+            director.surprised_at = self.now
 
     # the clients
+
+    def _list_flooded(self):
+        return [each for each in self.directors if each.is_flooded and each.is_reachable()]
 
     def find_answering(self, cell, mac):
         """The directors that answer a client's frame to this MAC address."""
         if mac != SHARED_MAC:
-            return [mac] if self.is_reachable(mac) and self.machines[mac].kernel.has_address else []
-        flooded = (name for name in self.machines if self.is_reachable(name) and name not in self.unflooded)
-        return [name for name in flooded if cell in self.machines[name].kernel.accepted]
+            return [mac] if mac and self.nodes[mac].is_reachable() and self.nodes[mac].holds(VIP) else []
+        return [each.name for each in self._list_flooded() if cell in each.accepted]
+
+    def find_serving(self):
+        return {name for cell in CLIENTS for name in self.find_answering(cell, self.neighbour)}
 
     def are_all_answered(self, mac):
         if mac != SHARED_MAC:
             return bool(self.find_answering(0, mac))
-        flooded = (name for name in self.machines if self.is_reachable(name) and name not in self.unflooded)
-        return _cover_clients(*(self.machines[name].kernel.accepted for name in flooded))
+        return _cover_clients(*(each.accepted for each in self._list_flooded()))
 
     def check_answers(self):
         """No client is answered twice, unless plain VRRP could have two masters too."""
-        if not self.shared or self.loss or self.deaf or self.now < self.split_until:
+        if not self.site.shared or self.is_lossy or self.now < self.split_until:
             return
         taken = {}
-        for name, machine in self.machines.items():
-            if self.is_reachable(name) and name not in self.unflooded:
-                for other, cells in taken.items():
-                    if cells & machine.kernel.accepted:
-                        raise BrokenGuaranteeError(f"twice: {name} and {other} answer a client at {self.now:.3f}")
-                taken[name] = machine.kernel.accepted
+        for machine in self._list_flooded():
+            accepted = machine.accepted
+            for other, cells in taken.items():
+                if cells & accepted:
+                    raise BrokenGuaranteeError(f"twice: {machine} and {other} answer a client at {self.now:.3f}")
+            taken[machine] = accepted
 
     def use_connections(self):
         """Open one more connection, and send a packet on each. `lost` gets those that are reset although another
@@ -233,7 +277,7 @@ class Cluster(World):
         for name in self.find_answering(cell, self.neighbour)[:1]:
             self.connections[opened], kernel = cell, self.machines[name].kernel
             kernel.connections.add(opened)
-            self.at(self.now + SYNC_DELAY, lambda kernel=kernel: self._sync(kernel, opened))
+            self.clock.call_later(SYNC_DELAY, self._sync_or_forget, kernel, opened)
         self.connections.pop(opened - 60, None)
         self._forget_unavailable()
         for number, cell in list(self.connections.items()):
@@ -254,7 +298,7 @@ class Cluster(World):
         """A limit in docs/guarantees.md: nobody knows that these were missed, so a director with them must stay."""
         for name, number in self.missed:
             having = (each for each in self.machines.values() if number in each.kernel.connections)
-            if not any(self.is_link_open(name, each.name) and not each.peers.loop.stopped for each in having):
+            if not any(self.is_link_open(self.nodes[name], each) and not each.is_stuck("peers") for each in having):
                 self.connections.pop(number, None)
 
     def _is_unprotected(self, name, number):
@@ -262,17 +306,15 @@ class Cluster(World):
         is_young = (self._count_opened - number) * STEP <= SYNC_DELAY
         return is_young and self.now - self.machines[name].surprised_at < NFT_SECONDS + 0.002
 
-    def _sync(self, kernel, number):
-        if not self.is_reachable(kernel.name) or self.machines[kernel.name].kernel is not kernel:
-            self.connections.pop(number, None)  # too young to be kept
+    def _sync_or_forget(self, kernel, number):
+        if kernel.director.is_reachable() and kernel.director.kernel is kernel:
+            self._sync(kernel, {number})
         else:
-            for name, machine in self.machines.items():
-                if self._hears(kernel.name, name):
-                    machine.kernel.connections.add(number)
+            self.connections.pop(number, None)  # too young to be kept
 
     def _is_reset(self, name, number):
         kernel = self.machines[name].kernel
-        if number in kernel.connections or TakeoverFilter in kernel.filters:
+        if number in kernel.connections or kernel.has_takeover_filter(VIP):
             return False
         return (
             PartitionGuard not in kernel.filters

@@ -28,7 +28,7 @@ from lvs_agent import loop, realtime
 from lvs_agent.checks import runner_io
 from lvs_agent.control import recent, unix
 from lvs_agent.dns_pool import helper_io
-from lvs_agent.ipc import channel
+from lvs_agent.ipc import channel, child_loop
 from lvs_agent.ipvs import netlink_io as ipvs_io
 from lvs_agent.ipvs import sync_interface_io
 from lvs_agent.link import netlink_io
@@ -40,7 +40,7 @@ from lvs_agent.shares import lease_io
 from lvs_agent.system import liveness, open_files_io, process_start_io, processes_io, title_io
 from lvs_agent.vrrp import listener_io, socket_io
 
-from . import kernel, processes, servers, sockets
+from . import kernel, processes, servers, sharing, sockets
 from .processes import running
 
 EPOCH = 1_800_000_000.0
@@ -107,6 +107,11 @@ class _Child(child.Child):
         self.pid, self.states, self.served, self._unconfirmed = process.pid, states, document, []
 
 
+def _follow_parent(follow, line, event_loop, reload, status=None, *, problems=tuple, **options):
+    running.process.reporters = {"status": status, "problems": lambda: list(problems())}
+    follow(line, event_loop, reload, status, problems=problems, **options)
+
+
 def _find_process(pid):
     process = running.process.director.processes.get(pid)
     return process if process is not None and process.is_alive else None
@@ -129,6 +134,8 @@ def _wait_for_end(pid, timeout):
 
 
 def _sample(pid):
+    if running.process.director.processes[pid].hangs:
+        return liveness.Sample("D", 0.0)
     return liveness.Sample("T" if running.process.director.processes[pid].is_stopped else "R", 0.0)
 
 
@@ -233,6 +240,7 @@ def _list_models():
         # processes
         (loop.Loop, processes.Loop),
         (child.Child, _Child),
+        (child_loop.follow_parent, functools.partial(_follow_parent, child_loop.follow_parent)),
         (unix.Server, _ControlSocket),
         (process_start_io.start_time, lambda pid: pid if _find_process(pid) else 0),
         (processes_io.sample, _sample),
@@ -253,7 +261,9 @@ def _list_models():
         (sync_interface_io.is_deaf, lambda _daemon: False),
         (exchange.Exchange, kernel.Exchange),
         (takeover_filter_io.Rules, kernel.Rules),
-        (sharing_io.Kernel, kernel.SharingKernel),
+        (sharing_io.Kernel, sharing.SharingKernel),
+        (sharing_io.receive_too, sharing.BeaconSocket),
+        (lease_io.delete_tables, sharing.delete_tables),
         (lease_io.lacks_rules, lambda _family, table, _count: table in running.process.director.lost_tables),
         (forwarding_io.list_blocked, _list_blocked),
         (forwarding_io.is_remote, lambda _address: True),

@@ -52,11 +52,13 @@ class _Log(logging.Handler):
 class Cluster:
     """A director for each text of a keepalived.conf. Use it in `with`, which starts them; an exception prints the log."""
 
+    director_type = Director
+
     def __init__(self, *texts, seed=0, started=True, quiet=False):
         self._stack, self._is_started, self._is_quiet = contextlib.ExitStack(), started, quiet
         self.seed, self.random, self.clock = seed, random.Random(seed), Clock()
         self.folder = self._stack.enter_context(tempfile.TemporaryDirectory(prefix="lvs-directors-"))
-        self.directors = [Director(self, number, text) for number, text in enumerate(texts, 1)]
+        self.directors = [self.director_type(self, number, text) for number, text in enumerate(texts, 1)]
         self.descriptors, self._connection_numbers = [], itertools.count()
         self.log, self.arrivals, self.adverts = [], [], []
         self.delay, self.loss = 0.0005, 0.0
@@ -125,7 +127,9 @@ class Cluster:
         return self.loss and self.random.random() < self.loss
 
     def can_send(self, sender, receiver, interface):
-        return sender.is_reachable(interface) and receiver.is_reachable(interface) and interface not in receiver.deaf
+        if sender.is_cut_off is not receiver.is_cut_off or interface in receiver.deaf:
+            return False
+        return sender.is_attached(interface) and receiver.is_attached(interface)
 
     def can_connect(self, caller, called, interface):
         has_path = self.can_send(caller, called, interface) and self.can_send(called, caller, interface)
@@ -134,6 +138,13 @@ class Cluster:
     def list_receivers(self, sender, interface):
         others = (each for each in self.directors if each is not sender)
         return [each for each in others if self.can_send(sender, each, interface) and not self.loses_packet()]
+
+    def announce(self, sender, interface, address, mac):
+        if sender.is_reachable(interface) and not self.loses_packet():
+            self.neighbours[address] = mac
+
+    def check_answers(self):
+        """Called when a director accepts other clients of a shared address."""
 
     def record_advert(self, director, datagram):
         self.adverts.append(Advert(self.now, director, datagram.payload[1], datagram.payload[2]))

@@ -57,6 +57,16 @@ class Director:
         """Interfaces that have a carrier, but pass nothing."""
         self.deaf = set()
         """Interfaces that receive nothing from other directors."""
+        self.dropped = set()
+        """What it does not receive: adverts, announcements, probes, beacons."""
+        self.is_cut_off = False
+        """It is in another partition than clients and servers, with all others that are cut off."""
+        self.is_flooded = True
+        """It gets the frames to the shared MAC address of active_active."""
+        self.blocked_starts = {}
+        """New processes with these names hang. Each adds what ends that to the list."""
+        self.table_seconds, self.table_reads = 0.0, []
+        """How long it reads its connections for another director, and when it began to."""
         self.host_files = {}
         """The text of files in /proc, /sys and /etc, by path."""
         self.forwards, self.is_disk_read_only = True, False
@@ -129,6 +139,16 @@ class Director:
         """Return the codes."""
         return [problem["code"] for problem in self.read_status()["problems"]]
 
+    def peek(self, child, part="status"):
+        """Return a child's own "status" or "problems" at once, even if it or the parent is stuck; None without one."""
+        process = self.find_process(child)
+        if process is None or not process.reporters:
+            return None
+        before, running.process = running.process, process
+        report = process.reporters[part]()
+        running.process = before
+        return json.loads(report) if isinstance(report, str) else report
+
     def _run_parent(self):
         options = Options(FILE).at(self.disk, os.path.join(self._run_folder, "control.sock"))
         for _exec in range(1000):
@@ -198,7 +218,10 @@ class Director:
     def find_service(self, service):
         return next((key for key in self.kernel.services if f"{key.address}:{key.port}" == service), None)
 
-    def is_reachable(self, interface):
+    def is_reachable(self, interface=FRONT):
+        return not self.is_cut_off and self.is_attached(interface)
+
+    def is_attached(self, interface):
         is_cut = interface in self.unplugged or interface in self.isolated
         return self.is_powered and not self.is_paused and not is_cut
 

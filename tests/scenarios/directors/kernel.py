@@ -15,7 +15,7 @@ from lvs_agent.ipvs.table import Entry
 from lvs_agent.link import state as link
 from lvs_agent.link.netlink_io import ALREADY_ABSENT, Failure
 from lvs_agent.peers import takeover_filter
-from lvs_agent.peers_process import exchange, sharing_io, wire
+from lvs_agent.peers_process import exchange, wire
 
 from .processes import Descriptor, running
 
@@ -42,6 +42,7 @@ class Kernel:
         self.filters = {}
         """By class: the rules, and when they were set."""
         self.listeners, self.advert_sockets, self.arp_listeners, self.monitors = {}, [], [], []
+        self.share_table = self.beacon_socket = None
 
     def has_takeover_filter(self, address):
         rules, since = self.filters.get(takeover_filter.TakeoverFilter, (None, -math.inf))
@@ -74,12 +75,18 @@ class Kernel:
         return 0
 
     def remove(self, thing):
-        """A route goes with its source address."""
+        """A route goes with its source address, and with the address by which it reaches its gateway."""
         if not isinstance(thing, link.Address):
             self.routes.discard(thing)
         elif self.addresses.pop(socket.inet_ntoa(thing.address), None):
-            self.routes = {route for route in self.routes if getattr(route, "source", None) != thing.address}
+            self.routes = {route for route in self.routes if not _needs(route, thing.address)}
             self.notify(link.AddressGone(INDEXES[thing.interface], thing.address, thing.prefixlen))
+
+
+def _needs(route, address):
+    networks = [hop.gateway[:3] for hop in getattr(route, "hops", ()) if hop.gateway]
+    is_foreign = not socket.inet_ntoa(address).startswith(tuple(NETWORKS.values()))
+    return getattr(route, "source", None) == address or (is_foreign and address[:3] in networks)
 
 
 def _describe_address(address, flags):
@@ -221,7 +228,8 @@ class Rules:
         if self._process.director.nft_error:
             return False
         self._kind = type(wanted)
-        self._process.kernel.filters[self._kind] = wanted, self._process.clock.now
+        began = self._process.clock.now - self._process.director.nft_seconds  # its timeout may run from then
+        self._process.kernel.filters[self._kind] = wanted, began
         return True
 
     def remove(self):
@@ -231,13 +239,6 @@ class Rules:
     def remove_leftovers(self, *kinds):
         for kind in kinds:
             self._process.kernel.filters.pop(type(kind), None)
-
-
-class SharingKernel(sharing_io.Kernel):
-    """It has no packet sockets, so active_active uses its fallback."""
-
-    def find_name(self, peers):
-        return running.process.director.addresses[find_interface(min(peers, default=""))]
 
 
 class Exchange(exchange.Exchange):
@@ -273,6 +274,11 @@ class Exchange(exchange.Exchange):
             return
         new = sorted(self._kernel.connections - self.givers.get(stream, set()))
         self.givers[stream] = set(self._kernel.connections)
+        director = self._kernel.director
+        director.table_reads.append(director.cluster.now)
+        self._loop.wake(object(), self._loop.now() + director.table_seconds, lambda _now: self._send_table(stream, new))
+
+    def _send_table(self, stream, new):
         if new:
             stream.send(wire.encode(wire.Datagram(json.dumps(new).encode())))
         stream.send(wire.encode(wire.EndOfConnections(len(new))))

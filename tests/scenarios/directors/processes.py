@@ -64,6 +64,9 @@ class Process:
         director.processes[self.pid] = self
         self.is_alive, self.is_stopped = True, False
         self.loop, self.descriptors, self.handlers = None, [], {}
+        self.reporters = {}
+        """A child's functions for its part of the status."""
+        self.hangs, self._is_killed = 0, False
         self.ended_children = []
         """(pid, status) as waitpid(2) gives them."""
         self._deferred, self._is_awake, self._is_sleeping = [], lambda: True, False
@@ -71,6 +74,8 @@ class Process:
         self._thread = threading.Thread(target=self._run, args=(main,), daemon=True)
         self._thread.start()
         self.clock.call_later(delay, self.call, tuple)
+        if name in director.blocked_starts:
+            director.blocked_starts[name].append(self.hang())
 
     def call(self, function, *arguments):
         """Run a callback in this process, as soon as it can run."""
@@ -97,8 +102,21 @@ class Process:
         self.clock.call_later(seconds, self._end_sleep)
         self.wait(lambda: True)
 
+    def hang(self):
+        """Block in the kernel, where even SIGKILL has to wait. Return what ends that."""
+
+        def end():
+            self.hangs -= 1
+            self.send_signal(signal.SIGKILL if self._is_killed else signal.SIGCONT)
+
+        self.hangs += 1
+        self.is_stopped = True
+        return end
+
     def send_signal(self, number):
-        if number == signal.SIGSTOP:
+        if self.hangs and number in (signal.SIGKILL, signal.SIGCONT):
+            self._is_killed |= number == signal.SIGKILL
+        elif number == signal.SIGSTOP:
             self.is_stopped = True
         elif number == signal.SIGCONT:
             self.is_stopped = False
@@ -273,3 +291,15 @@ class Loop:
 
     def close(self):
         self._timers.clear()
+
+    def advance(self, seconds):
+        """For a test: let time pass."""
+        self._clock.advance(seconds)
+
+
+def make_loop(now=START):
+    """Return a loop with a clock of its own, for the test of a single class."""
+    clock = Clock()
+    clock.now = now
+    running.process = SimpleNamespace(clock=clock, call=lambda function, *arguments: function(*arguments))
+    return Loop()

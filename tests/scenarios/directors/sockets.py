@@ -170,6 +170,8 @@ class AdvertSocket(Descriptor):
         datagram, sender = packet.datagram4(payload, self._protocol), self.process.director
         self.cluster.record_advert(sender, datagram)
         for director in self.cluster.list_receivers(sender, self.interface):
+            if "adverts" in director.dropped:
+                continue
             is_addressed = socket.inet_ntoa(destination) == director.addresses[self.interface]
             for other in director.kernel.advert_sockets:
                 if (
@@ -197,9 +199,11 @@ class Announcer:
         sender, cluster = self._director, self._cluster
         for frame in getattr(frames, "frames", frames):
             mac, source, target = frame[22:28], frame[28:32], frame[38:42]
-            if source == target and sender.is_reachable(interface) and not cluster.loses_packet():
-                cluster.neighbours[socket.inet_ntoa(target)] = mac
+            if source == target:
+                cluster.announce(sender, interface, socket.inet_ntoa(target), mac)
             for other in cluster.list_receivers(sender, interface):
+                if ("announcements" if source == target else "probes") in other.dropped:
+                    continue
                 if source == target:
                     other.kernel.receive_arp(target, mac)
                 elif other.holds(socket.inet_ntoa(target)) and cluster.can_send(other, sender, interface):
