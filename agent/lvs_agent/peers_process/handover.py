@@ -122,7 +122,7 @@ class Handover:
                 cluster.peers[name] = replace(peer, refused="this director cannot connect to it")
             elif returning.needs_connections(cluster.here, peer, now):
                 self._ask(name)
-            elif awaits_silent and not returning.is_alive(peer, now) and self._streams.is_stalled(name):
+            elif awaits_silent and not returning.is_alive(peer, now) and self._is_stalled(name, now):
                 cluster.peers[name] = replace(peer, has_stalled=True)
         waits = returning.takeover_blockers(
             cluster.here,
@@ -153,6 +153,12 @@ class Handover:
         elif effect is gate.Effect.PERMIT:
             self._permit(serving)
         self._extend(now)
+
+    def _is_stalled(self, name: str, now: float) -> bool:
+        """Whether a silent director's host still responds. A connection to one that does not is closed by now."""
+        is_overdue = now - self._cluster.peers[name].heard_at >= returning.SILENT_MASTER_TIMEOUT
+        is_open = self._cluster.peers[name].state.master and self._streams.find_stream(name) is not None
+        return (is_overdue and is_open) or self._streams.is_stalled(name)
 
     def _step_gate(self, event: gate.Event) -> gate.Effect | None:
         self.gate, effect = gate.step(self.gate, event, self._loop.now())

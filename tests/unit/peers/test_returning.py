@@ -82,14 +82,15 @@ def test_a_sync_daemon_that_does_not_run_yet() -> None:
 @pytest.mark.parametrize(
     ("peers", "expected"),
     [
-        ({"d2": Peer(SERVES, 1.0)}, ("a response from d2",)),
-        ({"d2": Peer(SERVES, 1.0, has_sent_connections=True)}, ("a response from d2",)),
+        ({"d2": Peer(SERVES, 21.0)}, ("a response from d2",)),
+        ({"d2": Peer(SERVES, 19.0)}, ()),
+        ({"d2": Peer(SERVES, 21.0, has_sent_connections=True)}, ("a response from d2",)),
         ({"d2": Peer(has_stalled=True)}, ("a response from d2",)),
         ({"d2": Peer()}, ()),
         ({"d2": Peer(PeerState(), 1.0)}, ()),
         ({"d2": Peer(SERVES, 1.0), "d3": Peer(SERVES, 30.0, has_sent_connections=True)}, ()),
     ],
-    ids=["master", "newest connections", "never answered", "no agent", "backup", "replaced master"],
+    ids=["master", "out of reach", "newest connections", "never answered", "no agent", "backup", "replaced master"],
 )
 def test_a_master_whose_link_pauses_is_still_awaited(peers: dict[str, Peer], expected: tuple[str, ...]) -> None:
     assert takeover_blockers(HERE, peers, 0.0, 30.0, awaits_silent=True) == expected
