@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, InvalidValue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.blocks import PathFinding, join
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.path_findings import mask_stray_secrets
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import wheels
 
@@ -110,7 +111,7 @@ def validate(rule: object, item: object, path: str) -> tuple[Any, list[PathFindi
         # Missing keys come in the order of a set.
         missing = sorted((error for error in refusal.errors if isinstance(error, vol.RequiredFieldInvalid)), key=str)
         others = [error for error in refusal.errors if error not in missing]
-        return None, [_to_finding(error, path) for error in (*others, *missing)]
+        return None, mask_stray_secrets(item, [_to_finding(error, path) for error in (*others, *missing)])
 
 
 def _to_finding(error: vol.Invalid, path: str) -> PathFinding:

@@ -129,6 +129,7 @@ def check_cluster(directors: Sequence[str], inventory: Inventory, skipped: Colle
             continue
         name = "director_config" if "director_config" in inventory.variables(host) else "lvs_cluster"
         rendered[host] = render.of_host(description, host, inventory, name)
+        rendered[host].notes.extend(inventory_findings.warn_of_stray_keys(host, name, description, inventory))
         engines[host] = str(inventory.variables(host).get("director_engine", "agent"))
     out = check(rendered, engines)
     out.errors[:0] = missing

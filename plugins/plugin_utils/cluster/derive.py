@@ -36,6 +36,7 @@ from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING, mapping, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors, habits
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.empty_keys import drop_empty_keys
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import (
     CHECKS,
     give_checks_to_pool,
@@ -100,6 +101,9 @@ class _Deriving:
         self.groups: dict[str, Block] = {}
 
     def derive_config(self, description: Block, path: str) -> Block:
+        description = drop_empty_keys(description, model.Document, path, self.findings)
+        if habits.truth(description.get("global_defs")) is False:
+            del description["global_defs"]
         config, findings = peer_link.expand(description, self.host, path)
         self.findings.extend(findings)
         self.groups = summarize_groups(description)
@@ -170,10 +174,7 @@ class _Deriving:
             message = f"{self.host} is not in the group {group}: its state and priority follow from the order there"
             self._report_error("unknown-director", message, f"name the directors' group in {DIRECTORS_GROUP}", path)
         for word, value in directors.router_defaults(router, order.index(self.host)).items():
-            if word in router and router[word] is None:
-                self._report_empty(f"{path}.{word}")
-            if router.get(word) is None:
-                router[word] = value
+            router.setdefault(word, value)
         if habits.as_list(router.get("unicast_peer")) == ["directors"]:
             family = _router_family(router)
             others = [self._address(one, family, f"{path}.unicast_peer") for one in order if one != self.host]
@@ -276,7 +277,7 @@ class _Deriving:
         """The keywords that a host sets for itself in its variable lvs_real_server."""
         own = plain(self.inventory.variables(host).get(OWN)) or {}
         if isinstance(own, dict):
-            return own
+            return dict(drop_empty_keys(own, model.RealServer, f"{host}: {OWN}", self.findings))
         message, help_text = f"{shape_of(own)} does not belong here", "a mapping of keywords, as weight: 2"
         self.findings.append(mapping.PathFinding(ERROR, "bad-value", message, help_text, f"{host}: {OWN}"))
         return {}

@@ -13,10 +13,11 @@ import ipaddress
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import spec
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import real_server_plan
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
@@ -50,6 +51,19 @@ def warnings(document: model.Document, inventory: Inventory) -> Iterator[str]:
                 f" answers there, unless it is set up elsewhere\n  help: the instances have {', '.join(sorted(held))}"
             )
     yield from _outside(document, inventory)
+
+
+def warn_of_stray_keys(host: str, name: str, description: object, inventory: Inventory) -> Iterator[str]:
+    """Warn of keys of a cluster configuration that have lost their indentation. name: the configuration's variable."""
+    if not isinstance(description, dict) or "content" in description:
+        return
+    keys = [keyword.attribute for keyword in spec(model.Document).keywords if "_" in keyword.attribute]
+    for key in ("peer_link", "announce", *keys):
+        if key in inventory.variables(host) and not {key, key.removesuffix("s")} & set(description):
+            yield (
+                f"{key}: warning[misplaced-keyword]: it is a variable of its own, and has no effect on the cluster\n"
+                f"  help: indent it, so that it stands in {name}"
+            )
 
 
 def _servers(document: model.Document, inventory: Inventory) -> list[str]:

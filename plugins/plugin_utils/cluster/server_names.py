@@ -22,8 +22,6 @@ def name_after_host(server: dict[str, Any], host: str, engine: str | None) -> di
 
     keepalived gets no such names: it shows them only in SNMP, and would be reloaded for each renamed host.
     """
-    if server.get("name") is False:
-        return {key: value for key, value in server.items() if key != "name"}
     if "name" in server or "snmp_name" in server or engine == "keepalived" or not _is_usable(host):
         return server
     return {**server, "snmp_name": host}

@@ -7,67 +7,28 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Any
 
-from ...text import octets, printable, printable_lines
+from ...text import octets
 from ..findings import ERROR, NOTE, WARNING, InvalidValue, SuspectValue
 from ..kinds.blocks import Block, Checks
 from ..kinds.fields import Keyword, head_names
 from ..kinds.items import MemberLines
-from ..kinds.scalars import Flag, HexBytes, Kind, OnOff, OptionalWord
+from ..kinds.scalars import HexBytes, Kind, OnOff, OptionalWord
 from ..model.spec import GONE, Entry, home, homes, spec
 from ..syntax.words import quoted
 from . import habits
 from .help_texts import convert_value_help
-from .values import InvalidPart, key_of, shape_of, text_of, unknown_key, value_of
+from .keys import find_keys
+from .path_findings import PathFinding, mask_secret, mask_stray_secrets
+from .values import InvalidPart, key_of, mask_key, shape_of, text_of, unknown_key, value_of
+
+__all__ = ["MappingReader", "PathFinding", "join"]
 
 _MEMBERS = MemberLines()
 _TEXT_PARTS = ("name", "value", "label", "dev")
 _MAY_BE_EMPTY = (OptionalWord, HexBytes)
-
-
-@dataclass(frozen=True)
-class PathFinding:
-    """One mistake in a mapping. Like findings.Finding, but with a path instead of a line."""
-
-    level: str
-    code: str
-    message: str
-    help: str
-    path: str
-
-    def render(self) -> str:
-        """`path: level[code]: message` and a line with help. No newline at the end."""
-        text = printable(f"{self.path or 'the whole'}: {self.level}[{self.code}]: {self.message}")
-        return f"{text}\n  help: {printable_lines(self.help)}" if self.help else text
-
-
-class _Keys:
-    """The possible keys of a block: the values of its first line, its keywords, and the names of health checks."""
-
-    def __init__(self, block: type) -> None:
-        self.heads = {key_of(name): name for name in head_names(block)}
-        self.by_name: dict[str, tuple[Keyword, Entry | None, bool]] = {}
-        of = spec(block)
-        by_attribute = {keyword.attribute: keyword for keyword in of.keywords}
-        for word, entry in of.words.items():
-            keyword = by_attribute[entry.attribute]
-            key_entry = (keyword, entry if isinstance(keyword.kind, Checks) else None, word in keyword.legacy)
-            self.by_name[word] = key_entry
-            self.by_name[word.replace("-", "_")] = key_entry
-        for keyword in of.keywords:
-            for name in filter(None, (key_of(keyword.attribute), keyword.short)):
-                self.by_name[name] = (keyword, None, False)
-        flags = [keyword.word for keyword in of.keywords if isinstance(keyword.kind, Flag)]
-        self.opposites = {word: other for word in flags for other in (f"no{word}", f"no_{word}") if other in flags}
-        self.display_names = (*self.heads, *(key_of(keyword.attribute) for keyword in of.keywords))
-
-
-@cache
-def _keys(block: type) -> _Keys:
-    return _Keys(block)
 
 
 class MappingReader:
@@ -93,19 +54,23 @@ class MappingReader:
         if "address" in kind.head and isinstance(item, str):
             item = {"address": item}
         if block is None or not isinstance(item, dict):
-            help_text = "a mapping of keywords" + (f", such as {_keys(block).display_names[0]}" if block else "")
+            help_text = "a mapping of keywords" + (f", such as {find_keys(block).display_names[0]}" if block else "")
             self._report_invalid(InvalidValue(f"{shape_of(item)} does not belong here", help_text), path)
             return None
-        keys = _keys(block)
+        keys = find_keys(block)
         heads: dict[str, object] = {}
         values: dict[str, Any] = {}
         keys_used: dict[str, str] = {}
+        secret_key = ""
         for key, part in item.items():
             name = str(key)
             if name in keys.heads:
                 heads[keys.heads[name]] = part
             elif name in keys.by_name:
                 self._keyword(keys.by_name[name], name, part, join(path, name), values, keys_used)
+                secret_key = name if keys.by_name[name][0].secret else ""
+            elif secret_key and part is None:  # in {auth_pass: a,b}, YAML takes the end of the secret for a key
+                self._report_invalid(_describe_cut_secret(), join(path, secret_key))
             else:
                 self._unknown(name, block, join(path, name))
         for word, opposite in keys.opposites.items():
@@ -192,6 +157,8 @@ class MappingReader:
             self._report_invalid(habits.empty_value(keyword.kind, guard=keyword.guard), path)
         if item is None or (habits.switch(keyword.kind, item) is False and not isinstance(keyword.kind, OnOff)):
             return
+        if item is False and keyword.short == "name":
+            return
         if attribute in keys_used and not isinstance(keyword.kind, Checks):
             duplicate = InvalidValue(
                 f"there is {keys_used[attribute]} already", "keep one of them", code="duplicate-keyword"
@@ -218,7 +185,9 @@ class MappingReader:
             return self._values[key][1]
         value = self.value(keyword, item, path)
         if keyword.secret:
-            self.findings[before:] = [_without(item, finding) for finding in self.findings[before:]]
+            self.findings[before:] = [mask_secret(item, finding) for finding in self.findings[before:]]
+        if len(self.findings) > before and (keyword.secret or isinstance(item, str)):
+            self.findings[before:] = mask_stray_secrets(item, self.findings[before:], is_secret=keyword.secret)
         if not self.origins and len(self.findings) == before:
             self._values[key] = item, value
         return value
@@ -342,8 +311,8 @@ class MappingReader:
             bad = InvalidValue(f"'{name}' does not belong here", f"it stands {title}", code="misplaced-keyword")
             self._report_invalid(bad, path)
             return
-        bad = unknown_key(name, _keys(block).display_names)
-        help_text = bad.help if bad.help.startswith("did") else ""
+        bad = unknown_key(name, find_keys(block).display_names)
+        help_text = bad.help if bad.help.startswith(("did", "write")) else ""
         self._report_invalid(InvalidValue(bad.message, help_text, code="unknown-keyword"), path)
 
     def _report_invalid(self, bad: InvalidValue, path: str, help_text: str = "") -> None:
@@ -353,6 +322,11 @@ class MappingReader:
     def failed(self) -> bool:
         """Whether there is an error."""
         return any(finding.level == ERROR for finding in self.findings)
+
+
+def _describe_cut_secret() -> InvalidValue:
+    help_text = "put a secret with a comma in quotes"
+    return InvalidValue("an unknown key without a value follows this secret", help_text, code="unknown-keyword")
 
 
 def _accepts(keyword: Keyword, item: object) -> bool:
@@ -369,25 +343,6 @@ def _writable(name: str) -> str:
         raise InvalidValue(str(wrong), "keepalived.conf has no way to say this") from None
 
 
-def _without(secret: object, finding: PathFinding) -> PathFinding:
-    """The finding with the secret masked. The description of the mistake stays."""
-    from ..masking import MASK, without  # noqa: PLC0415 - only a mistake needs it
-
-    message, secrets = finding.message, _texts(secret)
-    for text in secrets:
-        message = message.replace(repr(text), f"'{MASK}'").replace(f"'{text}'", f"'{MASK}'")
-    return replace(finding, message=without(message, secrets))
-
-
-def _texts(item: object) -> list[str]:
-    """All texts in a value, the longest first."""
-    parts = item.values() if isinstance(item, dict) else item if isinstance(item, (list, tuple)) else None
-    if parts is not None:
-        return sorted({text for part in parts for text in _texts(part)}, key=len, reverse=True)
-    words = {str(item), *str(item).split()}
-    return sorted(filter(None, words), key=len, reverse=True)
-
-
 @cache
 def _checks() -> dict[str, Entry]:
     from ..model import RealServer  # noqa: PLC0415 - asked for here only
@@ -397,4 +352,5 @@ def _checks() -> dict[str, Entry]:
 
 def join(path: str, key: str) -> str:
     """The path of a key in a mapping."""
+    key = mask_key(key)
     return f"{path}.{key}" if path else key

@@ -12,10 +12,12 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .. import model
 from . import directors, from_mapping, habits
+from .empty_keys import drop_empty_keys
 
 if TYPE_CHECKING:
     from .blocks import PathFinding
@@ -44,6 +46,9 @@ def expand_without_inventory(description: Block, director: str | None, path: str
     config, findings, places = directors.select(description, director or "", path)
     if not isinstance(config, dict):
         return Expansion(config, findings, places)
+    empty: list[PathFinding] = []
+    config = drop_empty_keys(config, model.Document, path, empty)
+    findings += [replace(finding, path=place(finding.path, places)) for finding in empty]
     for key in ("announce", "content", "includes"):
         if key in config:
             raise NeedsPlayError(f"{path}.{key} is resolved by the roles")

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 from collections.abc import Iterable
 from dataclasses import MISSING
 from functools import cache
@@ -113,8 +114,22 @@ def key_of(attribute: str) -> str:
     return attribute.rstrip("_")
 
 
+def mask_key(key: str) -> str:
+    """Return a key for a message. YAML reads `{auth_pass=X}` and `{auth_pass:X}` as a key that contains the secret."""
+    if key.isidentifier():
+        return key
+    from ..masking import masked  # noqa: PLC0415 - only a mistake needs it
+
+    return masked(key)
+
+
 def unknown_key(key: str, valid_keys: Iterable[str]) -> InvalidValue:
     """The error for an unknown key."""
+    key = mask_key(key)
+    word = re.split(r"[\s:=]", key)[0]
+    if word != key and word in valid_keys:
+        help_text = f"write a colon and a blank between key and value: '{word}: VALUE'"
+        return InvalidValue(f"there is no '{key}' here", help_text, code="unknown-option")
     suggestion = nearest(key, tuple(valid_keys))
     help_text = f"did you mean '{suggestion}'?" if suggestion else f"one of {', '.join(valid_keys)}"
     return InvalidValue(f"there is no '{key}' here", help_text, code="unknown-option")
@@ -280,7 +295,7 @@ def _build_value(value_class: type, item: dict[Any, Any]) -> tuple[Any, list[str
     for key, part in item.items():
         field = fields.get(str(key))
         if field is None:
-            raise InvalidPart(f".{key}", unknown_key(str(key), fields))
+            raise InvalidPart(f".{mask_key(str(key))}", unknown_key(str(key), fields))
         if part is None:
             continue
         try:
