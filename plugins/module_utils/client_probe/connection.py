@@ -42,9 +42,10 @@ class UdpConnection:
 
 
 class TcpConnection:
-    """One connection. Each method returns the segments to send."""
+    """One connection. Each method returns the segments to send. max_size: of the server's segments."""
 
-    def __init__(self, dialogue: Dialogue, initial_sequence: int) -> None:
+    def __init__(self, dialogue: Dialogue, initial_sequence: int, max_size: int = SEGMENT_SIZE) -> None:
+        self._max_size = max_size
         self.dialogue = dialogue
         self._oldest = initial_sequence  # the number of the first byte or flag that is not acknowledged
         self._unacknowledged = b""
@@ -53,7 +54,7 @@ class TcpConnection:
     def transmit(self) -> list[Segment]:
         """Send what is not acknowledged, for the first time or again."""
         if not self.dialogue.is_connected:
-            return [Segment(flags=SYN, sequence=self._oldest)]
+            return [Segment(flags=SYN, sequence=self._oldest, max_size=self._max_size)]
         segments = [self._make_segment(ACK, 0)]
         if self.dialogue.closes_at_once:
             segments.append(self._make_segment(FIN | ACK, 0))
@@ -69,7 +70,7 @@ class TcpConnection:
             if self.dialogue.is_connected and not segment.flags & ACK:
                 self.dialogue.on_rejected()
             else:
-                self.dialogue.on_closed()
+                self.dialogue.on_closed(is_reset=True)
             return []
         if self.dialogue.is_connected:
             return self._receive_data(segment, advance)

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What one request of the client probe says, and how it judges the response. No clock, no socket.
 
-The response is judged less strictly than by a health check. A server may refuse the check's URL to other hosts, or have
-another virtual host on the VIP, and still serve its clients.
+The response to a check's request is judged less strictly than by the check. A server may refuse that URL to other
+hosts, or have another virtual host on the VIP, and still serve its clients. A page that a service names has no excuse.
 """
 
 from __future__ import annotations
@@ -13,13 +13,15 @@ import os
 import re
 from typing import TYPE_CHECKING
 
-from .records import BAD_RESPONSE, CALL_ID, HALF_OPEN, HANDSHAKE, HTTP, REFUSED, SERVED, TIMEOUT, Outcome
+from .page import PageError, PageReader
+from .records import BAD_RESPONSE, CALL_ID, HALF_OPEN, HANDSHAKE, HTTP, PAGE, REFUSED, SERVED, TIMEOUT, Outcome
 
 if TYPE_CHECKING:
     from .records import Request
 
 MAX_HEAD_SIZE = 65536
 _FINAL_STATUS = re.compile(rb"(?:\A|\n\r?\n)HTTP/\d\.\d +([2-9]\d\d)")
+_CAUSES_OF_STALL = "a slow server, or a wrong MTU"
 _ACCESS_DENIED = (401, 403)
 
 
@@ -34,6 +36,7 @@ class Dialogue:
         self.outcome: Outcome | None = None
         self.is_connected = False
         self._response = b""
+        self._page = PageReader()
 
     @property
     def closes_at_once(self) -> bool:
@@ -54,6 +57,9 @@ class Dialogue:
 
     def on_data(self, data: bytes) -> bytes:
         """Take bytes of the response, and return bytes to send."""
+        if self.request["kind"] == PAGE:
+            self._read_page(data)
+            return b""
         if self.request["kind"] != HTTP:
             self.finish(SERVED)
             return b""
@@ -65,12 +71,14 @@ class Dialogue:
             self.finish(BAD_RESPONSE, "the response is not HTTP")
         return b""
 
-    def on_closed(self) -> None:
+    def on_closed(self, *, is_reset: bool = False) -> None:
         """The server has closed or reset the connection, or acknowledged our FIN."""
         if not self.is_connected:
             self.finish(REFUSED, "connection refused")
-        elif self.closes_at_once:
+        elif self.closes_at_once or (self._page.ends_at_close and not is_reset):
             self.finish(SERVED)
+        elif self._page.size:
+            self.finish(BAD_RESPONSE, f"the response was cut off after {self._page.size} bytes")
         else:
             self.finish(BAD_RESPONSE, "closed without a response")
 
@@ -80,11 +88,28 @@ class Dialogue:
 
     def on_timeout(self, protocol: str) -> None:
         """The time limit is over."""
+        if self._page.size:
+            self.finish(TIMEOUT, f"the response stalled after {self._page.size} bytes: {_CAUSES_OF_STALL}")
+        elif self.is_connected and self.request["kind"] == PAGE:
+            self.finish(TIMEOUT, f"no response after the handshake: {_CAUSES_OF_STALL}")
         is_stalled = protocol == "TCP" and self.is_connected
         self.finish(TIMEOUT, "no response after the handshake" if is_stalled else "no response")
 
+    def _read_page(self, data: bytes) -> None:
+        try:
+            self._page.feed(data)
+        except PageError as error:
+            self.finish(BAD_RESPONSE, str(error))
+        if self._page.status and not self._is_expected(self._page.status):
+            self.finish(BAD_RESPONSE, f"HTTP status {self._page.status}")
+        elif self._page.is_complete:
+            self.finish(SERVED)
+
+    def _is_expected(self, status: int) -> bool:
+        return any(low <= status <= high for low, high in self.request["statuses"])
+
     def _judge_status(self, status: int) -> None:
-        if status in _ACCESS_DENIED or any(low <= status <= high for low, high in self.request["statuses"]):
+        if status in _ACCESS_DENIED or self._is_expected(status):
             self.finish(SERVED)
         else:
             self.finish(BAD_RESPONSE if status >= 500 else SERVED, f"HTTP status {status}")

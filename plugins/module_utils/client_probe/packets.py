@@ -45,6 +45,8 @@ class Segment(NamedTuple):
     flags: int = 0
     sequence: int = 0
     acknowledged: int = 0
+    max_size: int = SEGMENT_SIZE
+    """The MSS option of a SYN that is sent."""
 
 
 class Packet(NamedTuple):
@@ -61,7 +63,7 @@ def encode(flow: Flow, segment: Segment) -> bytes:
         body += struct.pack("!H", 8 + len(segment.data))
         tail = segment.data
     else:
-        options = struct.pack("!BBH", 2, 4, SEGMENT_SIZE) if segment.flags & SYN else b""
+        options = struct.pack("!BBH", 2, 4, segment.max_size) if segment.flags & SYN else b""
         offset = (20 + len(options)) << 2
         body += struct.pack("!IIBBH", segment.sequence, segment.acknowledged, offset, segment.flags, _WINDOW)
         tail = bytes(2) + options + segment.data

@@ -13,6 +13,8 @@ HALF_OPEN, HANDSHAKE, EXCHANGE, HTTP = "half-open", "handshake", "exchange", "ht
 
 A handshake alone would not do: a firewall that drops invalid packets lets the SYN of DR through, and nothing after it.
 """
+PAGE = "page"
+"""The kind of request that a service names in `probe`. It ends with the last byte of the response."""
 SERVED, REFUSED, TIMEOUT, BAD_RESPONSE, NO_MASTER = "served", "refused", "timeout", "bad-response", "no-master"
 NOT_MEASURED = "not-measured"
 """The result of a request that failed for a reason on the sending host."""
@@ -59,10 +61,14 @@ class Target(TypedDict):
 
 
 class Outcome(NamedTuple):
-    """The end of one request. detail: the reason of a failure, or what was unusual about a success."""
+    """The end of one request. detail: the reason of a failure, or what was unusual about a success.
+
+    is_handshake: the server has ended TLS before it got the request.
+    """
 
     result: str
     detail: str = ""
+    is_handshake: bool = False
 
 
 class Measurement(TypedDict):
@@ -70,6 +76,7 @@ class Measurement(TypedDict):
 
     source: the address from which they were sent, with its prefix length.
     result, detail: those of the first request that was not served, if there is one.
+    is_handshake: `served` counts connections, and says nothing about responses.
     """
 
     cluster: str
@@ -81,6 +88,7 @@ class Measurement(TypedDict):
     served: int
     result: str
     detail: str
+    is_handshake: bool
 
 
 def make_request(kind: str = HANDSHAKE) -> Request:
@@ -101,6 +109,7 @@ def summarize(target: Target, source: str, outcomes: Sequence[Outcome]) -> Measu
         "served": sum(outcome.result == SERVED for outcome in outcomes),
         "result": worst.result,
         "detail": worst.detail,
+        "is_handshake": target["request"]["kind"] in (HALF_OPEN, HANDSHAKE) or worst.is_handshake,
     }
 
 

@@ -167,7 +167,7 @@ class _Attempt:
         if number in _CLOSED_BY_SERVER and self._fin_due is not None:
             self._dialogue.on_rejected()
         elif number in _CLOSED_BY_SERVER:
-            self._dialogue.on_closed()
+            self._dialogue.on_closed(is_reset=True)
         elif number in _LOCAL_ERRORS:
             self._dialogue.finish(NOT_MEASURED, f"cannot send requests: {reason}")
         else:

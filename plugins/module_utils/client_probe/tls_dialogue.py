@@ -9,7 +9,7 @@ import ssl
 from typing import TYPE_CHECKING
 
 from .dialogue import Dialogue
-from .records import BAD_RESPONSE, SERVED
+from .records import BAD_RESPONSE, PAGE, SERVED, Outcome
 
 if TYPE_CHECKING:
     from .records import Request
@@ -57,8 +57,10 @@ class TlsDialogue(Dialogue):
         except ssl.SSLWantReadError:
             pass
         except ssl.SSLError as error:
-            if self._first_byte in _RECORD_TYPES:  # the server may want a client certificate, or other ciphers
-                self.finish(SERVED, f"TLS error {error.reason}")
-            else:
+            if self._first_byte not in _RECORD_TYPES:
                 self.finish(BAD_RESPONSE, "the response is not TLS")
+            elif self.request["kind"] == PAGE:
+                self.finish(BAD_RESPONSE, f"TLS error {error.reason}")
+            elif self.outcome is None:  # the server may want a client certificate, or other ciphers
+                self.outcome = Outcome(SERVED, f"TLS error {error.reason}", is_handshake=True)
         return self._outgoing.read()

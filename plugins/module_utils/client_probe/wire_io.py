@@ -10,11 +10,13 @@ and forwards them itself. A packet socket also bypasses the backup's routes and 
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import ipaddress
 import itertools
 import os
 import select
 import socket
+import struct
 import time
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING
@@ -23,7 +25,7 @@ from ..segment import frames, socket_io
 from . import packets
 from .connection import TcpConnection, UdpConnection
 from .position import PositionError, find_position
-from .records import NO_MASTER, NOT_MEASURED, REFUSED
+from .records import NO_MASTER, NOT_MEASURED, PAGE, REFUSED
 
 if TYPE_CHECKING:
     from ..health.records import Link
@@ -34,6 +36,11 @@ if TYPE_CHECKING:
 ARP_INTERVAL, RIVAL_TIME = 0.25, 0.05
 """Seconds between ARP requests, and for further hosts to reply after the first."""
 MAX_PACKETS_AT_ONCE = 4096
+_CLIENT_MTU = 1500
+_HEADER_SIZES = {4: 40, 16: 60}
+"""Of IP and TCP together, by the size of an address."""
+_SIOCGIFMTU = 0x8921
+_IFREQ = struct.Struct("16si20x")
 _OWN_FIREWALL = "has a firewall that resets the probe's connections"
 _LOAD_WORD, _JUMP_IF_EQUAL, _RETURN = 0x20, 0x15, 0x06
 _DROP = (_RETURN, 0, 0, 0)
@@ -123,7 +130,10 @@ class _Attempt:
         self._has_sent_icmp_error = False
         self._connection: TcpConnection | UdpConnection
         if flow.protocol == packets.TCP:
-            self._connection = TcpConnection(dialogue, int.from_bytes(os.urandom(4), "big"))
+            size = packets.SEGMENT_SIZE
+            if dialogue.request["kind"] == PAGE:  # small segments would pass a wrong MTU
+                size = min(_read_mtu(wire, str(next_hop[0])), _CLIENT_MTU) - _HEADER_SIZES[len(flow.source)]
+            self._connection = TcpConnection(dialogue, int.from_bytes(os.urandom(4), "big"), size)
         else:
             self._connection = UdpConnection(dialogue)
 
@@ -155,6 +165,10 @@ class _Attempt:
                 self._wire.sendto(packets.encode(self._flow, segment), self._next_hop)
         except OSError as error:
             self._dialogue.finish(NOT_MEASURED, f"cannot send requests: {error}")
+
+
+def _read_mtu(sock: socket.socket, interface: str) -> int:
+    return int(_IFREQ.unpack(fcntl.ioctl(sock, _SIOCGIFMTU, _IFREQ.pack(os.fsencode(interface), 0)))[1])
 
 
 def _reserve_port(address: str, protocol: int) -> socket.socket:

@@ -14,7 +14,7 @@ from ..conf import model
 from ..conf.model import effective
 
 if TYPE_CHECKING:
-    from .records import ClientCheck
+    from .records import ClientCheck, Page
 
 _GREETING_CHECKS = (model.FtpCheck, model.ImapCheck, model.PopCheck, model.NntpCheck)
 
@@ -33,6 +33,18 @@ def choose_check(document: model.Document, server: model.VirtualServer, port: in
         if not common:
             return None
     return common[0] if common else None
+
+
+def describe_page(server: model.VirtualServer, probe: model.Probe) -> Page:
+    """Return the request that a service names in place of its check's."""
+    return {
+        "path": probe.path or "/",
+        "host": probe.virtualhost or server.virtualhost or "",
+        "statuses": list(probe.status_code or [(200, 299)]),
+        "tls": probe.tls,
+        "port": probe.port or 0,
+        "timeout": probe.timeout or 0.0,
+    }
 
 
 def _checks_client_port(server: model.VirtualServer, real: model.RealServer, check: model.Check, port: int) -> bool:

@@ -119,6 +119,8 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
         }
         if server.dns_pool is not None:
             service["dns_pool"] = _derive_pool(server, server.dns_pool, port or 0, first_key)
+        if server.probe is not None:
+            service["page"] = client_checks.describe_page(server, server.probe)
         yield service
 
 

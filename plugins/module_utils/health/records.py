@@ -91,11 +91,23 @@ class DnsPool(TypedDict):
     checks_own_port: bool
 
 
-class _WithDnsPool(TypedDict, total=False):
+class Page(TypedDict):
+    """The request that a service names in `probe`. tls None: the port decides. port 0: all ports."""
+
+    path: str
+    host: str
+    statuses: list[tuple[int, int]]
+    tls: bool | None
+    port: int
+    timeout: float
+
+
+class _ServiceOptions(TypedDict, total=False):
     dns_pool: DnsPool
+    page: Page
 
 
-class Service(_WithDnsPool):
+class Service(_ServiceOptions):
     """A virtual service, named as in the kernel's table. A firewall mark has no port, and an address and a protocol
     only with ports: the first and last of each range. suspended: with ha_suspend, only the holder runs its checks.
     snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's.

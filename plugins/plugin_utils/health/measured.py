@@ -56,7 +56,8 @@ class Evidence(NamedTuple):
                 endpoint = format_endpoint(measurement["address"], measurement["port"])
                 target = "" if measurement["service"].endswith(endpoint) else f" to {endpoint}"
                 failed = f"{measurement['sent'] - measurement['served']} of {measurement['sent']}"
-                parts.append(f"{failed} requests from {host}{target} failed ({measurement['detail']})")
+                kind = "handshakes" if measurement.get("is_handshake") else "requests"
+                parts.append(f"{failed} {kind} from {host}{target} failed ({measurement['detail']})")
         return join_names(parts)
 
 
@@ -120,9 +121,7 @@ def summarize(evidence: Mapping[str, Evidence]) -> list[str]:
     lines = []
     if counted:
         hosts = join_names(list(dict.fromkeys(host for host, _measurement in counted)))
-        served = sum(measurement["served"] for _host, measurement in counted)
-        sent = sum(measurement["sent"] for _host, measurement in counted)
-        lines.append(f"measured from {hosts}: {served} of {sent} requests served")
+        lines.append(f"measured from {hosts}: {_count_results([measurement for _host, measurement in counted])}")
     by_reason: dict[str, list[str]] = {}
     for name, service in evidence.items():
         if not service.counted:
@@ -130,6 +129,23 @@ def summarize(evidence: Mapping[str, Evidence]) -> list[str]:
     for reason, names in by_reason.items():
         lines.append(f"not measured, only inferred: {join_names(names)} ({reason})")
     return lines
+
+
+def _count_results(measurements: Sequence[Measurement]) -> str:
+    """Count requests and handshakes apart: the kernel completes a handshake for a frozen server too."""
+    requests = [measurement for measurement in measurements if not measurement.get("is_handshake")]
+    handshakes = [measurement for measurement in measurements if measurement.get("is_handshake")]
+    parts = []
+    if requests:
+        parts.append(f"{_format_share(requests)} requests served")
+    if handshakes:
+        names = join_names(list(dict.fromkeys(measurement["service"] for measurement in handshakes)))
+        parts.append(f"{_format_share(handshakes)} handshakes completed, but no response tested, for {names}")
+    return "; ".join(parts)
+
+
+def _format_share(measurements: Sequence[Measurement]) -> str:
+    return f"{sum(one['served'] for one in measurements)} of {sum(one['sent'] for one in measurements)}"
 
 
 def _grade(measurements: Sequence[Measurement]) -> int:

@@ -15,6 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
     EXCHANGE,
     HALF_OPEN,
     HTTP,
+    PAGE,
     make_request,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host
@@ -24,7 +25,12 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Request, Target
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ClientCheck, Description, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+        ClientCheck,
+        Description,
+        Page,
+        Service,
+    )
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
 
 MIN_REQUESTS, MAX_REQUESTS, MAX_PARALLEL = 2, 64, 8
@@ -34,6 +40,9 @@ REQUESTS_PER_TURN = 3
 MAX_PORTS = 4
 """For each address of a service with a firewall mark."""
 MAX_ELECTION_TIME = 15.0
+_PADDING = f"X-Padding: {'x' * 1500}\r\n"
+"""Fills a whole packet, because a wrong MTU on the way to a server, as in a tunnel, lets small ones pass."""
+_HTTPS_PORT = 443
 _MYSQL_PORT = 3306
 _FTP_DATA_PORT = 20
 """FTP servers connect from it, and nothing listens on it."""
@@ -55,6 +64,9 @@ def plan_targets(cluster: str, description: Description, ports: Sequence[int], m
         for protocol, address, port in _list_endpoints(service, marks):
             balanced.add(address)
             request = _plan_request(protocol, address, port, service["client_check"])
+            page = service.get("page")
+            if page and protocol == "TCP" and page["port"] in (0, port):
+                request = _plan_page_request(address, port, page)
             if request is not None:
                 targets.append(
                     _make_target(cluster, ServiceKey.for_endpoint(protocol, address, port), request, service)
@@ -100,16 +112,23 @@ def _is_reachable(address: str) -> bool:
 
 def _list_endpoints(service: Service, marks: Sequence[Mark]) -> list[tuple[str, str, int]]:
     """Return (protocol, address, port). Ranges are left out, because their ports are opened on demand."""
+    named = service["page"]["port"] if "page" in service and not service["port"] else 0
     if service["address"]:
         ports = [service["port"]] if service["port"] else [first for first, last in service["ports"] if first == last]
-        return [(service["protocol"], service["address"], port) for port in ports[:MAX_PORTS]]
+        return [(service["protocol"], service["address"], port) for port in _select_ports(ports, named)]
     endpoints = []
     for mark in marks:
         ports = [int(port) for port in mark.ports if port.isdigit()]
         for address in mark.addresses:
             if mark.fwmark == service["fwmark"] and ipaddress.ip_address(address).version == service["family"]:
-                endpoints += [(mark.protocol.upper(), address, port) for port in ports[:MAX_PORTS]]
+                endpoints += [(mark.protocol.upper(), address, port) for port in _select_ports(ports, named)]
     return endpoints
+
+
+def _select_ports(ports: list[int], named: int) -> list[int]:
+    """named: the port of the service's `probe`, or 0."""
+    first = ports[:MAX_PORTS]
+    return [*first, named] if named and named not in first else first
 
 
 def _make_target(cluster: str, key: ServiceKey, request: Request, service: Service | None) -> Target:
@@ -162,16 +181,30 @@ def _plan_request(protocol: str, address: str, port: int, check: ClientCheck | N
 def _plan_tcp_request(address: str, port: int, check: ClientCheck) -> Request:
     protocol = check.get("protocol")
     if protocol == "http":
-        head = (
-            f"{check['verb']} {check['name']} HTTP/1.1\r\nHost: {check['host'] or format_host(address)}\r\n"
-            "User-Agent: lvs-cluster-probe\r\nConnection: close\r\n\r\n"
-        )
-        return _make_checked_request(HTTP, octets(head), check)
+        head = _format_head(check["verb"], check["name"], check["host"] or format_host(address))
+        return _make_checked_request(HTTP, head, check)
     if protocol == "greeting":
         return _make_checked_request(EXCHANGE, b"", check)
     if protocol == "mysql" or port == _MYSQL_PORT:
         return make_request(HALF_OPEN)  # MySQL blocks a host after max_connect_errors connections without a login
     return make_request()
+
+
+def _plan_page_request(address: str, port: int, page: Page) -> Request:
+    is_tls = port == _HTTPS_PORT if page["tls"] is None else page["tls"]
+    name = "" if page["host"].startswith("[") else page["host"].partition(":")[0]
+    return {
+        "kind": PAGE,
+        "payload": _format_head("GET", page["path"], page["host"] or format_host(address), _PADDING).hex(),
+        "tls_name": name if is_tls else None,
+        "statuses": page["statuses"],
+        "timeout": page["timeout"],
+    }
+
+
+def _format_head(method: str, path: str, host: str, more: str = "") -> bytes:
+    fields = f"Host: {host}\r\nUser-Agent: lvs-cluster-probe\r\nConnection: close\r\n{more}"
+    return octets(f"{method} {path} HTTP/1.1\r\n{fields}\r\n")
 
 
 def _make_checked_request(kind: str, payload: bytes, check: ClientCheck) -> Request:

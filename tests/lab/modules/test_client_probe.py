@@ -24,6 +24,7 @@ VIPS = ("10.8.0.80", "fd00:8::80")
 WEB, TLS, BUSY, MISSING, SILENT, CLOSED, DROPPED, REJECTED, ONLY_SYN, LOSSY, HALF, DATABASE, ECHO = range(8001, 8014)
 RESET_AFTER_SYN, ABORTING = 8014, 8015
 GET = {**make_request("http"), "payload": b"GET / HTTP/1.1\r\n\r\n".hex(), "statuses": [(200, 299)]}
+PAGE = {**GET, "kind": "page"}
 PING = {**make_request("exchange"), "payload": b"ping".hex()}
 RULES = f"""table inet t {{ chain in {{ type filter hook input priority 0;
     th dport {DROPPED} drop; tcp dport {REJECTED} reject; tcp dport {ONLY_SYN} tcp flags != syn drop;
@@ -45,6 +46,9 @@ CASES = {
     "https": ("TCP", TLS, {**GET, "tls_name": "example.org"}, "served", ""),
     "lost segments": ("TCP", LOSSY, GET, "served", ""),
     "another virtual host": ("TCP", MISSING, GET, "served", "HTTP status 404"),
+    "page": ("TCP", WEB, PAGE, "served", ""),
+    "page with tls": ("TCP", TLS, {**PAGE, "tls_name": "example.org"}, "served", ""),
+    "missing page": ("TCP", MISSING, PAGE, "bad-response", "HTTP status 404"),
     "udp": ("UDP", ECHO, PING, "served", ""),
     "server error": ("TCP", BUSY, GET, "bad-response", "HTTP status 503"),
     "no tls": ("TCP", WEB, {**GET, "tls_name": ""}, "bad-response", "the response is not TLS"),
@@ -177,6 +181,32 @@ def test_icmp_errors_of_the_backup_cause_no_false_alarm(lan):
     finally:
         backup.run("nft", "flush ruleset")
     assert [row["result"] for row in rows] == ["not-measured"] * 2
+
+
+def send_long_pages(listener):
+    for _turn in range(100):
+        with contextlib.suppress(OSError), listener.accept()[0] as connection:
+            connection.recv(4096)
+            connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 20000\r\n\r\n")
+            connection.sendall(bytes(20000))
+
+
+@pytest.mark.parametrize(("mtu", "result"), [(1500, "served"), (1480, "timeout")])
+@pytest.mark.parametrize("send", [from_director, from_probe_host])
+def test_only_a_page_finds_a_path_that_drops_full_packets(lan, send, mtu, result):
+    master, backup = lan
+    master.batch("link set eth0 gso_max_segs 1")
+    master.run(
+        "nft", f"table inet mtu {{ chain o {{ type filter hook output priority 0; meta length > {mtu} drop; }}; }}"
+    )
+    with master:
+        listener = socket.create_server(("", 0), family=socket.AF_INET6, dualstack_ipv6=True)
+    with listener:
+        threading.Thread(target=send_long_pages, args=(listener,), daemon=True).start()
+        port = listener.getsockname()[1]
+        rows = send(backup, [make_target(vip, port, request) for vip in VIPS for request in (GET, PAGE)])
+    master.run("nft", "delete table inet mtu")
+    assert [row["result"] for row in rows] == ["served", result] * 2
 
 
 def abort_connections(listener):

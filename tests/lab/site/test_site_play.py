@@ -148,7 +148,7 @@ def test_the_second_play_changes_nothing(cluster):
     modules = re.findall(r"Using module file \S+/(\w+)\.py", play.output)
     assert Counter(modules) == {"real_server_health_info": 2}
     assert f"{VIP}: master: d1; backup: d2" in play.output, "the verdict uses the reports of the preflight"
-    assert re.search(r"measured from d2: (\d+) of \1 requests served", play.output)
+    assert re.search(r"measured from d2: (\d+) of \1 handshakes completed", play.output)
 
 
 def test_a_mistake_keeps_the_cluster_as_it_is(cluster):

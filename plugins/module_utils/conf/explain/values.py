@@ -42,7 +42,7 @@ A block has only one name. If there are more words after it, keepalived skips th
 + }
 
 @ bad-request
-The request of an HTTP or gRPC check would be invalid, or could never get the response that the check expects.
+The request of an HTTP or gRPC check or of a probe would be invalid, or could never get the expected response.
 - virtual_server 10.0.0.1 80 {
 -     real_server 10.1.0.1 80 {
 -         HTTP_GET {

@@ -59,7 +59,7 @@ from .check import (
 )
 from .document import Document
 from .global_defs import GlobalDefs
-from .lvs import SCHEDULERS, DnsPool, RealServer, VirtualServer, VirtualServerGroup
+from .lvs import SCHEDULERS, DnsPool, Probe, RealServer, VirtualServer, VirtualServerGroup
 from .own_check import (
     OWN_CHECKS,
     FtpCheck,
@@ -127,6 +127,7 @@ __all__ = [
     "PgsqlCheck",
     "PingCheck",
     "PopCheck",
+    "Probe",
     "RadiusCheck",
     "RealServer",
     "Route",

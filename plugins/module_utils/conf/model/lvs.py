@@ -13,7 +13,19 @@ from ..kinds.blocks import Block, Blocks, Checks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.ipvs_lines import Scheduler
 from ..kinds.lines import AddressPortLine, ForwardingLine, NetworkLine, ScriptLine
-from ..kinds.scalars import Address, Choice, Flag, GranularityLine, Int, IntOrPercent, OnOff, Ports, Seconds, Word
+from ..kinds.scalars import (
+    Address,
+    Choice,
+    Flag,
+    GranularityLine,
+    Int,
+    IntOrPercent,
+    OnOff,
+    Ports,
+    Seconds,
+    StatusCodes,
+    Word,
+)
 from ..kinds.values import AddressPort, Forwarding, GroupMember, Script
 from .check import Check
 
@@ -107,6 +119,20 @@ class DnsPool(RealServer):
 
 
 @declared
+class Probe(Declared):
+    """probe { ... }: a page that plays request through the VIP, as a client does."""
+
+    path: str | None = key(Word(), "path to request, with its query; plays show it", default="/")
+    virtualhost: str | None = key(Word(), "Host header and TLS name (default: the service's, or the VIP)", short="host")
+    status_code: tuple[tuple[int, int], ...] | None = key(
+        StatusCodes(), "accepted codes or ranges (default: 200-299)", short="status"
+    )
+    tls: bool | None = key(OnOff(), "use HTTPS (default: on port 443)")
+    port: int | None = key(Int(1, 65535), "the one port to ask, of a service that has several")
+    timeout: float | None = key(Seconds(4, 15), "time for the whole response", default=4.0)
+
+
+@declared
 class VirtualServer(Declared):
     """virtual_server ADDRESS [PORT] | fwmark MARK | group NAME { ... }: exactly one of the three is set."""
 
@@ -166,6 +192,7 @@ class VirtualServer(Declared):
     )
     ports_address: str | None = key(Address(), "address of these ports", agent=True)
     ports_protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "protocol of these ports", agent=True)
+    probe: Probe | None = key(Block(Probe), "request with which plays test the service, for both engines", agent=True)
     slow_start: float | None = key(
         Seconds(0, 86400),
         "time in which a returning server reaches its full weight",
@@ -253,4 +280,4 @@ class VirtualServerGroup(Declared):
     members: tuple[GroupMember, ...] = ()
 
 
-__all__ = ["SCHEDULERS", "Check", "DnsPool", "RealServer", "VirtualServer", "VirtualServerGroup"]
+__all__ = ["SCHEDULERS", "Check", "DnsPool", "Probe", "RealServer", "VirtualServer", "VirtualServerGroup"]

@@ -13,7 +13,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Callable
 
-from . import active_active, announce, global_defs, host, lvs, names, packet_rules, scripts, track_checks, traps, vrrp
+from . import (
+    active_active,
+    announce,
+    global_defs,
+    host,
+    lvs,
+    names,
+    packet_rules,
+    requests,
+    scripts,
+    track_checks,
+    traps,
+    vrrp,
+)
 
 if TYPE_CHECKING:
     from .context import RuleContext
@@ -27,6 +40,7 @@ RULES: tuple[Callable[[RuleContext], None], ...] = (
     *active_active.RULES,
     *lvs.RULES,
     *packet_rules.RULES,
+    requests.probes_are_valid,
     *announce.RULES,
     *traps.RULES,
     *host.RULES,

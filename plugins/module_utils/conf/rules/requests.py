@@ -1,12 +1,14 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rules for what HTTP and gRPC checks send: a request must be valid, and mean what its lines say."""
+"""Rules for what HTTP and gRPC checks and the probe send: a request must be valid, and mean what its lines say."""
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from .. import model
+from ..model import effective
 
 if TYPE_CHECKING:
     from .context import RuleContext
@@ -36,6 +38,36 @@ def requests_are_valid(context: RuleContext, _server: model.VirtualServer, real:
             if url.method == "HEAD" and (url.digest or url.regex):
                 message = "the response to HEAD has no body for digest or regex"
                 context.error("bad-request", message, url, "method", help_text="use GET, or test only status_code")
+
+
+def probes_are_valid(context: RuleContext) -> None:
+    """Report a probe that would never be sent, or that no server could accept."""
+    for server in context.document.virtual_servers:
+        probe = server.probe
+        if probe is None:
+            continue
+        protocol = server.ports_protocol if server.fwmark else effective.protocol(server)
+        if protocol not in (None, "TCP") and (server.group is None or server.protocol):
+            message = f"probe sends HTTP, and this service has the protocol {protocol}"
+            context.error("bad-request", message, server, "probe", help_text="remove it, or put it into a TCP service")
+        if probe.path is not None and not re.fullmatch(r"/[!-~]*", probe.path):
+            help_text = "begin it with /, and write blanks and other characters as in a URL: %20"
+            context.error("bad-request", "this is no path of a URL", probe, "path", help_text=help_text)
+        if probe.virtualhost is not None and not re.fullmatch(r"[\w\[][\w.:\]-]*", probe.virtualhost, re.ASCII):
+            help_text = "write a name in ASCII, such as www.example.com"
+            context.error("bad-request", "this is no host name", probe, "virtualhost", help_text=help_text)
+        ranges = _list_port_ranges(context.document, server)
+        if probe.port and not any(first <= probe.port <= last for first, last in ranges):
+            message = f"the service has no port {probe.port}"
+            context.error("bad-request", message, probe, "port", help_text="name a port to which clients connect")
+
+
+def _list_port_ranges(document: model.Document, server: model.VirtualServer) -> list[tuple[int, int]]:
+    ports = [server.port]
+    for group in document.virtual_server_groups:
+        if group.name == server.group:
+            ports = [member.port for member in group.members]
+    return server.list_port_ranges() or [(port or 1, port or 65535) for port in ports]
 
 
 def _report_reserved(context: RuleContext, block: model.HttpUrl | model.GrpcCheck, reserved: dict[str, str]) -> None:
