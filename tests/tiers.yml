@@ -175,6 +175,7 @@ tiers:
   tests/scenarios/test_cluster_acquire.py: ci
   tests/scenarios/test_directors.py: {"*": ci, test_a_failback_*: quick}
   tests/scenarios/test_dns_pools.py: {test_no_property_is_broken: ci}
+  tests/scenarios/test_many_routers.py: ci
   tests/scenarios/test_linked_directors.py: {test_random_faults: ci}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
   tests/scenarios/test_pools.py: {test_no_property_is_broken: ci}

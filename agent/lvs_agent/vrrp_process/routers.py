@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import functools
 import logging
+import math
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -144,6 +145,7 @@ class Routers:
         self.reloads = 0
         self._resumed: Mapping[str, str] = {}
         self._routes_audit_at = 0.0
+        self._masters_due_at = math.inf  # when `_serve_masters` has work again
         self._is_report_due = False
         self._refused: set[str] = set()  # the masters of which the kernel has refused something
         self._standings: messages.Standings | None = None
@@ -499,13 +501,15 @@ class Routers:
             self.overheard[name] = overheard.Overheard(event, now)
         if not advert.priority:
             self.mastership.on_resignation(name)
-        preempt_at = router.router.preempt_at
+        state, preempt_at = router.router.state, router.router.preempt_at
         self._deliver(name, event, now)
         if router.router.preempt_at != preempt_at:
             self.continuity.save_soon()
         self.returning.on_advert(name, advert.priority)
         if router.router.state is State.MASTER:
             self.acquisitions.on_rival(name)
+        if router.router.state is not state:
+            self._serve_masters()
 
     def _check_sending(self, router: VirtualRouter, heard: packet.ValidAdvert) -> None:
         """Another master is heard after our last advert failed: try again, and be in FAULT while that fails."""
@@ -540,7 +544,31 @@ class Routers:
             # after a stall the master's adverts wait in the socket: read them before treating it as gone
             self.sockets.read(router)
             group.rehearse({each: self.routers[each].router for each in self.members[name]}, name, self.loop.now())
+        was_backup = router.router.state is State.BACKUP
         self._deliver(name, _EXPIRED)
+        if was_backup:
+            self._serve_masters()
+
+    def _serve_masters(self) -> None:
+        """Run the masters' timers that are due, ahead of the other routers' changes of state.
+
+        The loop works in the order of arrival. Hundreds of takeovers take seconds together, so the first new masters
+        would be silent until the last one is done, and their backups would take over too.
+        """
+        now = self.loop.now()
+        if now < self._masters_due_at or len(self.routers) < MANY:
+            return
+        self._masters_due_at = math.inf
+        for name, router in self.routers.items():
+            if router.router.state is State.MASTER:
+                when, ahead = next_wake(router.router, now, len(self.routers))
+                if when is not None and when <= now:
+                    self._due(name, ahead, self.loop.now())
+                elif when is not None:
+                    self._masters_due_at = min(self._masters_due_at, when)
+        # Leave half of the time to the takeovers, or they would hardly advance on an overloaded host.
+        end = self.loop.now()
+        self._masters_due_at = max(self._masters_due_at, end + (end - now))
 
     def _deliver(self, name: str, event: Event | group.Regrouped, now: float | None = None) -> None:
         """Deliver one event to one router, with all consequences for its sync group."""
@@ -606,7 +634,10 @@ class Routers:
         return {each.name: each.members for each in self.plan.groups}
 
     def _wake(self, name: str) -> None:
-        when, ahead = next_wake(self.routers[name].router, self.loop.now(), len(self.routers))
+        router = self.routers[name].router
+        when, ahead = next_wake(router, self.loop.now(), len(self.routers))
+        if when is not None and when < self._masters_due_at and router.state is State.MASTER:
+            self._masters_due_at = when
         self.loop.wake(("vrrp", name), when, functools.partial(self._due, name, ahead))
 
     def _report_soon(self) -> None:

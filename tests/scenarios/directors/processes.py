@@ -45,7 +45,8 @@ class Clock:
             if not queue or queue[0][0] > end:
                 self.now = end
                 return
-            self.now, _number, call, arguments = heappop(queue)
+            when, _number, call, arguments = heappop(queue)
+            self.now = max(self.now, when)  # a slow call may have used up time
             call(*arguments)
         raise AssertionError(f"a process never rests, at {self.now:.3f}: {arguments}")
 
