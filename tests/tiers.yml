@@ -158,28 +158,36 @@ tiers:
   tests/unit/test_laws.py: {test_no_*_in_a_circle: ci}
 
   tests/scenarios: quick
-  tests/scenarios/test_acquire.py: {test_if_all_fail_*: ci, test_a_broken_director_*: ci, test_after_random_faults_*: ci}
+  tests/scenarios/test_acquire.py:
+    "*": ci
+    test_a_reload_*: quick
+    test_a_new_process_*: quick
+    test_if_all_fail_*: all
+    test_a_broken_director_*: all
+    test_after_random_faults_*: all
+    test_after_random_faults_*[?]: ci
   tests/scenarios/test_able_master.py: {"*": ci, test_it_fails_back_*: quick}
   tests/scenarios/test_degraded.py: ci
   tests/scenarios/test_yield_on_failure.py: {"*": ci, test_a_failing_backup_*: quick}
   tests/scenarios/test_lease.py: {"*": ci, test_the_status_says_why: quick, test_a_lease_does_not_outlast_*: quick}
   tests/scenarios/test_cluster.py:
-    "*": ci
-    test_a_schedule_that_revealed_a_fault: quick
-    test_no_guarantee_is_broken: all
-    test_no_guarantee_is_broken[?]: quick
-    test_no_guarantee_is_broken[1?]: ci
-    test_no_guarantee_is_broken[2?]: ci
-    test_no_guarantee_is_broken[3?]: ci
-    test_the_shortcuts_change_no_result: all
-  tests/scenarios/test_cluster_acquire.py: ci
+    "*": all
+    test_a_schedule_that_revealed_a_fault: ci
+    test_no_guarantee_is_broken[?]: ci
+    test_no_guarantee_is_broken[0]: quick
+    test_no_guarantee_is_broken[2]: quick
+  tests/scenarios/test_cluster_acquire.py: {"*": all, "*[0]": ci, "*[1]": ci}
   tests/scenarios/test_directors.py: {"*": ci, test_a_failback_*: quick}
-  tests/scenarios/test_dns_pools.py: {test_no_property_is_broken: ci}
+  tests/scenarios/test_dns_pools.py: {test_no_property_*: all, "test_no_property_*[*0]": ci, test_no_damaged_*: all, "test_no_damaged_*[None]": ci}
+  tests/scenarios/test_linked_directors.py: {test_random_faults: all, "test_random_faults[0]": ci}
   tests/scenarios/test_many_routers.py: ci
-  tests/scenarios/test_linked_directors.py: {test_random_faults: ci}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
-  tests/scenarios/test_pools.py: {test_no_property_is_broken: ci}
+  tests/scenarios/test_pools.py: {test_no_property_*: all, "test_no_property_*[*0]": ci, test_no_damaged_*: all, "test_no_damaged_*[None]": ci}
   tests/scenarios/test_random_faults.py: ci
+  tests/scenarios/test_refresh.py: {test_thousands_*: all}
+  tests/scenarios/test_shared_address.py: {"*": ci, test_each_gets_*: quick, test_a_stop_*: quick, "*_that_it_cannot_see": all}
+  tests/scenarios/test_shared_drains.py: {test_all_directors_*: all, "test_all_directors_*[0]": ci}
+  tests/scenarios/test_slow_handover.py: {test_a_return_*: ci, test_a_standby_waits_*: ci}
   tests/scenarios/test_reported_health.py: {"*": all, test_a_refused_service_*: ci, test_a_new_server_*: ci}
   tests/scenarios/test_requests_in_restart.py: {"*": all, test_a_restart_waits_*: ci, test_a_read_only_*: ci}
 

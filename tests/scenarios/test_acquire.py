@@ -14,26 +14,27 @@ from unittest import mock
 
 import pytest
 
-from lvs_agent.fault_cause import Cause, CauseKind
+from lvs_agent.peers.ability import Role
+from lvs_agent.peers_process import wire
 from lvs_agent.vrrp import acquisition
-from lvs_agent.vrrp_process import routers
+from lvs_agent.vrrp.reasons import RULES, Reason
 
-from .cloud import COMMANDS, FAULTS, LINK, Cloud, Router, write_instance
-from .pools.director import simulated_host
+from .cloud import COMMANDS, FAULTS, ONLY_ACQUIRE, SERVICE, Cloud, write_instance
+from .directors import files
+from .directors.instant import simulation
 
 NOPREEMPT = f"{COMMANDS}\nnopreempt"
-ONLY_ACQUIRE = "@lvs_agent acquire /acquire"
 GROUP = "vrrp_sync_group G {\ngroup {\nV\nW\n}\n}\n"
 
 
 @pytest.fixture(autouse=True)
 def _simulate():
-    with simulated_host(), mock.patch.object(routers, "VirtualRouter", Router):
+    with simulation():
         yield
 
 
-def start(lines=COMMANDS, faults=("", ""), before=""):
-    cloud = Cloud(*(before + write_instance(200 - 50 * index, lines) for index in range(len(faults))))
+def start(lines=COMMANDS, faults=("", ""), before="", *, linked=False):
+    cloud = Cloud(*(before + write_instance(200 - 50 * index, lines) for index in range(len(faults))), linked=linked)
     for director, fault in zip(cloud.directors, faults):
         director.fault = fault
     return (cloud, *cloud.directors)
@@ -82,21 +83,21 @@ def test_a_call_of_the_loser_that_takes_effect_late_is_undone():
 
 
 def test_a_rival_that_never_yields_causes_few_runs():
-    cloud, d1, d2 = start()
-    cloud.run(45)
-    for _advert in range(600):
-        cloud.send(d2, 80, 100)
-        cloud.run(0.1)
+    cloud = Cloud(write_instance(200, f"{COMMANDS}\nversion 3"), write_instance(100, "version 3\nadvert_int 0.1"))
+    d1, d2 = cloud.directors
+    cloud.run(42)
+    d2.dropped.add("adverts")
+    cloud.run(63)
     assert 10 <= len(d1.list_runs(since=45)) <= 13
 
 
 def test_a_failure_is_critical_and_tried_again_with_backoff_by_a_lone_master():
     cloud, d1 = start(faults=("lie",))
     cloud.run(4)
-    (problem,) = d1.vrrp.acquisitions.list_problems()
+    (problem,) = d1.find_problems("vrrp", "acquire")
     assert (problem.code, problem.level) == ("acquire-failed", "error")
     assert "verify exited with status 1" in problem.cause
-    assert "s3cret" not in problem.cause + d1.memory
+    assert "s3cret" not in problem.cause + d1.read_memory("vrrp")
     assert cloud.run(130) == ["d1"]
     times = [time for time, job in d1.jobs if job.keyword == "acquire"]
     assert [round(later - earlier) for earlier, later in zip(times, times[1:])] == [2, 4, 8, 16, 30, 30, 30]
@@ -111,18 +112,20 @@ def test_a_hanging_command_is_critical_at_its_timeout():
     assert d1.list_codes() == ["acquire-failed"]
 
 
-@pytest.mark.parametrize("before", ["", LINK], ids=["alone", "linked"])
+@pytest.mark.parametrize("linked", [False, True], ids=["alone", "linked"])
 @pytest.mark.parametrize("lines", [COMMANDS, NOPREEMPT, ONLY_ACQUIRE])
 @pytest.mark.parametrize(("fault", "seconds"), [("denied", 15), ("hang", 195), ("lost", 225)])
-def test_a_master_that_keeps_failing_yields_and_stays_away(lines, before, fault, seconds):
-    cloud, d1, d2 = start(lines, ("", ""), before)
+def test_a_master_that_keeps_failing_yields_and_stays_away(lines, linked, fault, seconds):
+    cloud, d1, d2 = start(lines, linked=linked)
     d2.cut_power()
     d1.fault = fault
     cloud.run(4)
     d2.start()
     assert cloud.serves(seconds) == "d2"
-    assert (d1.list_codes(), d2.list_codes()) == (["acquire-yielded"], [])
-    since = cloud.clock.now
+    code = "last-resort" if fault == "lost" else "acquire-yielded"  # an overdue script impairs the whole director
+    assert [problem.code for problem in d1.peek("vrrp", "problems")] == [code]
+    assert d2.list_codes() == []
+    since = cloud.now
     assert (cloud.serves(150), d1.list_runs(since), d1.list_priorities()) == ("d2", [], [1])
 
 
@@ -183,8 +186,8 @@ def test_an_outage_of_the_api_does_not_move_a_vip_that_works(fault):
 
 
 def test_an_impaired_backup_declines_the_offer():
-    cloud, _d1, d2 = start(faults=("denied", ""))
-    d2.vrrp.last_resort.report("checker", "no ip_vs")
+    cloud, _d1, d2 = start(faults=("denied", ""), before=SERVICE)
+    d2.set_ipvs(present=False)
     assert (cloud.run(100), len(cloud.takeovers)) == (["d1"], 1)
 
 
@@ -198,12 +201,13 @@ def test_a_command_is_terminated_when_the_mastership_is_lost_and_never_runs_twic
     cloud, d1, _d2 = start(faults=("hang", ""))
     cloud.run(5)
     d1.ask("standby")
-    assert (cloud.serves(2), d1.vrrp.scripts.running, d1.list_codes()) == ("d2", {}, [])
+    assert (cloud.serves(2), d1.list_running(), d1.list_codes()) == ("d2", [], [])
     d1.ask("takeover")
     cloud.run(1)
     d1.fault = ""
-    d1.vrrp._deliver("V", routers.FaultRaised(Cause(CauseKind.INTERFACE_DOWN, "eth0")))
-    d1.vrrp._deliver("V", routers.FaultCleared(Cause(CauseKind.INTERFACE_DOWN, "eth0")))
+    for change in (d1.unplug, d1.plug):
+        change()
+        cloud.run(0.001)
     d1.ask("takeover")
     assert (cloud.serves(1), d1.list_codes()) == ("d1", [])
 
@@ -213,13 +217,13 @@ def test_a_sync_group_yields_as_one():
     d1, d2 = cloud.directors
     d1.fault = "denied"
     assert cloud.serves(60) == "d2"
-    assert (d1.addresses, len(d2.addresses), d1.list_priorities()) == (set(), 2, [1, 1])
+    assert (d1.vips, len(d2.vips), d1.list_priorities()) == (set(), 2, [1, 1])
 
 
 def test_an_instance_outside_the_group_stays():
     cloud = Cloud(*(write_instance(each) + write_instance(each, "", "W", 81) for each in (200, 100)))
     cloud.directors[0].fault = "denied"
-    assert (cloud.serves(60), cloud.directors[0].addresses) == ("d2", {"192.0.2.81"})
+    assert (cloud.serves(60), cloud.directors[0].vips) == ("d2", {"192.0.2.81"})
 
 
 @pytest.mark.parametrize(
@@ -254,10 +258,12 @@ def test_a_reload_terminates_the_command_of_a_removed_instance():
     cloud, d1, _d2 = start(faults=("hang", ""))
     cloud.run(5)
     d1.reload(write_instance(200, "", "W", 81))
-    assert (cloud.serves(2), d1.vrrp.scripts.running) == ("d2", {})
+    assert (cloud.serves(2), d1.list_running()) == ("d2", [])
 
 
-@pytest.mark.parametrize("act", [lambda d1: d1.start(), lambda d1: d1.reload(write_instance(200, name="renamed"))])
+@pytest.mark.parametrize(
+    "act", [lambda d1: d1.replace_process("vrrp"), lambda d1: d1.reload(write_instance(200, name="renamed"))]
+)
 def test_a_demotion_outlasts_the_process_and_the_name(act):
     cloud, d1, _d2 = start(faults=("denied", ""))
     cloud.run(20)
@@ -271,7 +277,7 @@ def test_a_demotion_outlasts_the_process_and_the_name(act):
 def test_a_new_process_does_not_acquire_again(lines, runs):
     cloud, d1, _d2 = start(lines)
     cloud.run(50)
-    d1.start()
+    d1.replace_process("vrrp")
     assert (cloud.serves(10), d1.list_runs(since=50)) == ("d1", runs)
 
 
@@ -279,8 +285,8 @@ def test_a_new_process_does_not_acquire_again(lines, runs):
 def test_a_new_process_without_a_usable_record_acquires(record):
     cloud, d1, _d2 = start(ONLY_ACQUIRE)
     cloud.run(50)
-    d1.memory = "" if record is None else json.dumps(["acquisitions", record], separators=(",", ":"))
-    d1.start()
+    d1.write_memory("vrrp", "" if record is None else json.dumps(["acquisitions", record], separators=(",", ":")))
+    d1.replace_process("vrrp")
     assert (cloud.serves(10), d1.list_runs(since=50)) == ("d1", ["acquire"])
 
 
@@ -288,7 +294,7 @@ def test_failures_add_up_across_processes():
     cloud, d1, _d2 = start(NOPREEMPT, ("denied", ""))
     cloud.run(4)
     for _replacement in range(3):
-        d1.start()
+        d1.replace_process("vrrp")
         cloud.run(2)
     assert cloud.serves(4) == "d2"
 
@@ -297,7 +303,7 @@ def test_failures_add_up_across_processes():
 def test_after_random_faults_the_provider_sends_to_the_only_master(seed):
     rng = random.Random(seed)
     lines = rng.choice((COMMANDS, NOPREEMPT)) + "\n@lvs_agent acquire_timeout 5\n@lvs_agent verify_interval 20"
-    cloud, *directors = start(lines, ("",) * rng.choice((2, 3)), rng.choice(("", LINK)))
+    cloud, *directors = start(lines, ("",) * rng.choice((2, 3)), linked=rng.choice((False, True)))
     for _fault in range(12):
         director = rng.choice(directors)
         kind = rng.choice(("api", "api", "partition", "power", "process", "reload", "standby", "takeover", "theft"))
@@ -311,10 +317,11 @@ def test_after_random_faults_the_provider_sends_to_the_only_master(seed):
             director.reload(director.text.replace("/acquire", "/acquire2"))
         elif kind in ("standby", "takeover"):
             director.ask(kind, 10)
-        else:
-            if kind == "power":
-                director.cut_power()
+        elif kind == "power":
+            director.cut_power()
             director.start()
+        else:
+            director.replace_process("vrrp")
         cloud.run(rng.choice((0.05, 0.3, 2, 5, 15)))
     for director in directors:
         director.fault, director.is_cut_off = "", False
@@ -323,7 +330,8 @@ def test_after_random_faults_the_provider_sends_to_the_only_master(seed):
         cloud.run(2)
     (master,) = (director for director in directors if director.name == cloud.serves(0))
     assert master.list_codes() == []
-    assert all(one.router.planned is None for director in directors for one in director.vrrp.routers.values())
+    for director in directors:
+        assert not any(RULES[Reason(each)].is_planned for each in director.read_instances()["V"]["priority_reasons"])
 
 
 def test_a_master_in_standby_that_keeps_failing_yields_with_nopreempt():
@@ -334,7 +342,7 @@ def test_a_master_in_standby_that_keeps_failing_yields_with_nopreempt():
     d1.fault = "denied"
     d2.cut_power()
     cloud.run(30)
-    assert d1.vrrp.routers["V"].router.planned == 1
+    assert "standby" in d1.read_instances()["V"]["priority_reasons"]
     d2.start()
     assert cloud.serves(45) == "d2"
 
@@ -358,23 +366,34 @@ def test_it_is_critical_at_once_that_verify_finds_the_vip_elsewhere():
     assert d1.list_codes() == ["acquire-failed"]
 
 
-def test_the_peers_process_hears_of_a_demotion_and_of_failed_tracking_with_a_weight():
-    cloud, d1, _d2 = start(f"{COMMANDS}\ntrack_interface {{\neth1 weight -10\n}}", ("denied", ""), LINK)
+def test_the_other_directors_hear_of_a_demotion_and_of_failed_tracking_with_a_weight():
+    def read_role():
+        with mock.patch.object(wire, "encode", wraps=wire.encode) as encode:
+            cloud.run(2)
+        reports = [call.args[0] for call in encode.call_args_list if isinstance(call.args[0], wire.Report)]
+        (role,) = [report for report in reports if report.state.master is d1.holds(files.VIP)][
+            -1
+        ].ability.roles.values()
+        return role & (Role.IMPAIRED | Role.DEGRADED)
+
+    lines = f"{COMMANDS}\ntrack_script {{\napp weight -10\n}}"
+    cloud, d1, _d2 = start(lines, ("denied", ""), SERVICE + files.script("app"), linked=True)
     cloud.run(20)
-    for verdict, tracking in ((0, {"V"}), (1, set())):
-        d1.vrrp.tracking.set_verdict("interface", "eth1", verdict)
-        cloud.run(1)
-        assert (d1.degraded.tracking, d1.degraded.demoted) == (tracking, {"V"})
+    d1.failing_scripts.add("app")
+    assert read_role() == Role.IMPAIRED | Role.DEGRADED
+    d1.failing_scripts.clear()
+    assert read_role() == Role.IMPAIRED
     d1.fault = ""
     cloud.run(300)
-    assert not d1.degraded.demoted
+    assert not read_role()
 
 
 def test_a_vip_that_a_restart_adds_is_no_critical_problem_while_it_is_acquired():
     cloud, d1, _d2 = start()
     cloud.run(50)
     d1.text, cloud.target = d1.text.replace("/acquire", "/other"), "elsewhere"
-    d1.start()
+    d1.fault = "lie"  # to the old process, which applies the file first
+    d1.restart()
     cloud.run(0.1)
     d1.fault = "hang"
     cloud.run(5)
@@ -382,16 +401,16 @@ def test_a_vip_that_a_restart_adds_is_no_critical_problem_while_it_is_acquired()
 
 
 def test_an_offer_keeps_the_standby_of_a_group_that_has_got_a_new_member():
-    cloud, d1, d2 = start(NOPREEMPT)
+    cloud, d1, d2 = start(NOPREEMPT, before=SERVICE)
     cloud.run(10)
     d1.ask("standby")
     cloud.run(5)
     d1.reload(GROUP + d1.text + write_instance(200, "nopreempt", "W", 81))
     d2.cut_power()
     cloud.run(10)
-    d1.vrrp.last_resort.report("checker", "no ip_vs")
+    d1.set_ipvs(present=False)
     cloud.run(8)
-    d1.vrrp.last_resort.report("checker", "")
+    d1.set_ipvs(present=True)
     assert (cloud.run(1), d1.list_priorities()) == (["d1"], [1, 1])
 
 
@@ -406,3 +425,22 @@ def test_after_a_split_brain_in_an_outage_of_the_api_the_other_director_is_tried
     cloud.run(30)
     assert {cloud.serves(5) for _look in range(200 if other_fault else 50)} == {master}
     assert d1.list_codes() == ["acquire-unverified" if other_fault else "acquire-yielded"]
+
+
+def test_a_new_process_does_not_trust_a_command_whose_result_the_old_one_never_saw():
+    cloud, d1 = start(ONLY_ACQUIRE, ("",))
+    cloud.run(10)
+    d1.fault = "denied"
+    d1.restart(write_instance(200, f"{ONLY_ACQUIRE}\nvirtual_ipaddress_excluded {{\n192.0.2.81\n}}"))
+    cloud.run(1)
+    assert d1.list_codes() == ["acquire-failed"]
+
+
+def test_a_new_process_trusts_a_changed_command_that_has_succeeded():
+    cloud, d1 = start(ONLY_ACQUIRE, ("",))
+    cloud.run(10)
+    d1.reload(d1.text.replace("/acquire", "/other"))
+    cloud.run(2)
+    d1.replace_process("vrrp")
+    cloud.run(1)
+    assert d1.list_runs(since=11) == []

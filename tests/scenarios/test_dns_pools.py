@@ -17,27 +17,27 @@ from lvs_agent.dns_pool.records import FailedTarget, Response
 from lvs_agent.peers_process.dns_servers import StoredServers
 from lvs_agent.plan import table_diff
 
-from .pools import dns_properties, host
-from .pools.dns_director import ADDRESSES, DRAIN_TIMEOUT, SORRY, STATIC, DnsDirector, simulated_dns_host
+from .directors.instant import simulation
+from .pools import dns_properties
+from .pools.dns_director import ADDRESSES, DRAIN_TIMEOUT, SORRY, STATIC, DnsDirector
 from .test_pools import replace_values
 
 ONE, TWO, _STATIC, TEN, TWENTY, HUNDRED = ADDRESSES
-JOURNAL = "folder/dns-pools.json"
 
 
 @pytest.fixture(autouse=True)
-def disk():
-    with simulated_dns_host() as disk:
-        yield disk
+def _simulate():
+    with simulation():
+        yield
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("DNS_POOL_SEEDS", "40"))))
-def test_no_property_is_broken(seed, disk):
-    dns_properties.run(seed, disk)
+def test_no_property_is_broken(seed):
+    dns_properties.run(seed)
 
 
 def start(features, *addresses, edits=(), backups=()):
-    director = DnsDirector(tuple(features.split()), "folder")
+    director = DnsDirector(tuple(features.split()))
     director.edits = frozenset(edits)
     director.publish(*addresses, backups=backups)
     director.start()
@@ -59,7 +59,7 @@ def test_a_removed_server_goes_with_its_last_connection_or_at_the_timeout():
     director.publish(ONE)
     director.clock.advance(3)
     assert director.weights == {ONE: 10, TWO: 0, TEN: 0}
-    director.ipvs.connections.remove(TEN)
+    director.kernel.busy_servers.remove(TEN)
     director.clock.advance(DRAIN_TIMEOUT - 5)
     assert director.weights == {ONE: 10, TWO: 0}
     director.clock.advance(10)
@@ -127,7 +127,7 @@ def test_new_servers_that_are_still_down_do_not_make_the_backup_pool_take_over()
 def test_a_server_that_becomes_a_backup_drains():
     director = start("SRV", ONE, TWO)
     assert change(director, ONE, backups=[TWO]) == {ONE: 10, TWO: 0}
-    director.ipvs.connections.clear()
+    director.kernel.busy_servers.clear()
     assert change(director, ONE, backups=[TWO]) == {ONE: 10}
 
 
@@ -191,11 +191,11 @@ def test_a_server_outside_a_narrowed_network_drains_at_the_reload():
     assert director.weights == {ONE: 10, HUNDRED: 0}
 
 
-def test_a_removed_pool_leaves_no_server_and_no_list(disk):
+def test_a_removed_pool_leaves_no_server_and_no_list():
     director = start("static", ONE)
     director.edit("pool")
     director.settle()
-    assert (director.weights, disk.files[JOURNAL]) == ({STATIC: 10}, "[]")
+    assert (director.weights, director.journal.read_text().strip()) == ({STATIC: 10}, "[]")
 
 
 def test_after_a_reboot_without_dns_only_proven_servers_serve_at_once():
@@ -217,7 +217,7 @@ def test_a_reboot_with_alpha_does_not_drop_the_servers_that_are_kept():
 
 
 def test_a_first_start_without_dns_is_a_problem_and_ends_when_dns_works():
-    director = DnsDirector(("sorry_server",), "folder")
+    director = DnsDirector(("sorry_server",))
     director.start()
     assert not director.checker.settled()
     director.settle()
@@ -225,22 +225,22 @@ def test_a_first_start_without_dns_is_a_problem_and_ends_when_dns_works():
     assert change(director, ONE) == {ONE: 10}
 
 
-def test_a_full_disk_is_a_problem_and_stops_no_change(disk):
+def test_a_full_disk_is_a_problem_and_stops_no_change():
     director = start("", ONE)
-    disk.files["full"] = True
+    director.is_disk_read_only = True
     assert change(director, ONE, TWO) == {ONE: 10, TWO: 10}
     assert director.list_problems() == ["dns-not-stored"]
-    disk.files["full"] = False
+    director.is_disk_read_only = False
     director.settle()
-    assert (TWO in disk.files[JOURNAL], director.list_problems()) == (True, [])
+    assert (TWO in director.journal.read_text().strip(), director.list_problems()) == (True, [])
 
 
 @pytest.mark.parametrize("junk", [None, "x", -1, float("inf"), [], {"x": 1}])
-def test_no_damaged_value_of_the_stored_list_crashes_the_checker(junk, disk):
+def test_no_damaged_value_of_the_stored_list_crashes_the_checker(junk):
     director = start("SRV", ONE)
-    for damaged in replace_values(json.loads(disk.files[JOURNAL]), junk):
-        disk.files[JOURNAL] = json.dumps(damaged)
-        director.start()
+    for damaged in replace_values(json.loads(director.journal.read_text().strip()), junk):
+        director.journal.write_text(json.dumps(damaged))
+        director.replace_process("checker")
         director.settle()
         assert director.list_serving() == [ONE]
 
@@ -249,13 +249,13 @@ def test_diff_shows_no_change_for_servers_that_serve_or_drain():
     director = start("sorry_server", ONE, TWO)
     change(director, ONE)
     running = table_diff.Running.of(table_diff.places(director.document))
-    assert table_diff.changes(director.document, director.ipvs.dump(), running) == []
+    assert table_diff.changes(director.document, director.checker.table.ipvs.dump(), running) == []
 
 
 def test_the_filter_of_a_switch_has_the_servers_that_serve_or_drain():
     director, filters = start("", ONE, TWO), []
-    stored = StoredServers(host.Loop(director), filters.append)
+    stored = StoredServers(director.find_process("parent").loop, filters.append)
     stored.configure(director.document)
-    stored.open("folder")
+    stored.open(director.disk)
     change(director, ONE, TEN)
     assert {address for address, _port in filters[-1].servers} == {ONE, TWO, TEN}

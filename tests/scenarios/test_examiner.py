@@ -17,7 +17,7 @@ from lvs_agent.ipc import messages
 from lvs_agent.peers.ability import Health
 from lvs_agent.plan import checks as plan_checks
 
-from .directors.processes import make_loop
+from .directors.processes import LoneLoop
 
 NAME = "[192.0.2.80]:tcp:80"
 TCP, TWO_URLS = "TCP_CHECK {\n}", "HTTP_GET {\nurl {\npath /a\n}\nurl {\npath /b\n}\n}"
@@ -60,7 +60,7 @@ class Checker:
     """One server, whose first check has ended."""
 
     def __init__(self, check=TCP, lines="", failing_steps=()):
-        self.loop, self.sent, self.attempts = make_loop(), [], 0
+        self.loop, self.sent, self.attempts = LoneLoop(), [], 0
         self.failing_steps, self.duration, self.blocked = failing_steps, 0.01, frozenset()
         self.loop.checker = self
         self.document = conf.read(FILE.format(check=check, lines=lines), "x").document

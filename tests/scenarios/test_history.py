@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import logging
 import os
 
@@ -18,16 +17,17 @@ from lvs_agent.ipc import memory_io
 from lvs_agent.monitoring import metrics, problems, public_status
 from lvs_agent.monitoring.page.view import View
 
+from .directors.instant import simulation
 from .pools.cases import PRIMARIES, VIP
-from .pools.director import Director, simulated_host
+from .pools.director import Director
 
 ONE, TWO = PRIMARIES
 SERVICE, SERVER = f"[{VIP}]:tcp:80", f"[{TWO}]:tcp:80"
 
 
-@pytest.fixture(scope="module", autouse=True)
+@pytest.fixture(autouse=True)
 def _host():
-    with simulated_host():
+    with simulation():
         yield
 
 
@@ -48,8 +48,15 @@ def fail_and_return(director, times=1):
 
 def read_status(director, loaded_at=0.0):
     config = {"file": "k.conf", "sha256": "", "last_refusal": [], "loaded_at": loaded_at, "reloads": {}}
-    checker = json.loads(director.checker.status())
-    return {"version": "1", "pid": 1, "config": config, "processes": {}, "checker": checker, "time": director.clock.now}
+    checker = director.peek("checker")
+    return {
+        "version": "1",
+        "pid": 1,
+        "config": config,
+        "processes": {},
+        "checker": checker,
+        "time": director.cluster.now,
+    }
 
 
 def list_codes(director):
@@ -66,10 +73,10 @@ def test_the_status_has_names_history_and_balancing():
     fail_and_return(director)
     assert status_text.render(read_status(director), colour=False).splitlines()[2:5] == [
         f"web {SERVICE}  2 of 2 up  NAT wrr",
-        f"      [{ONE}]:tcp:80  up  for 1 min  weight 10  TCP_CHECK good, 2 s ago",
+        f"      [{ONE}]:tcp:80  up  for 1 min  weight 10  TCP_CHECK good, 1 s ago",
         (
-            f"  r0  {SERVER}  up  for 17 s   weight 10  TCP_CHECK good, 1 s ago; 2 transitions;"
-            " last failure 37 s ago: TCP_CHECK bad"
+            f"  r0  {SERVER}  up  for 16 s   weight 10  TCP_CHECK good, 766 ms ago; 2 transitions;"
+            " last failure 36 s ago: TCP_CHECK bad"
         ),
     ]
 
@@ -93,7 +100,7 @@ def test_a_flapping_server_is_a_warning_until_it_is_steady():
     director = start()
     fail_and_return(director, 2)
     assert list_codes(director) == []
-    director.start_process("checker")
+    director.replace_process("checker")
     fail_and_return(director)
     assert list_codes(director) == ["server-flapping"]
     assert "up, flapping" in render_page(read_status(director))
@@ -131,7 +138,7 @@ def test_without_usable_records_the_history_begins_anew(text):
     director = start()
     director.faults[TWO] = "fail"
     director.clock.advance(20)
-    director.memories["history"] = text
+    director.write_memory("checker-history", text)
     director.start()
     director.clock.advance(20)
     server = director.read_servers()[TWO]

@@ -11,6 +11,7 @@ import dataclasses
 import itertools
 import json
 import math
+import pathlib
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -19,9 +20,10 @@ from lvs_agent.checker_process.host_settings_io import list_stuck_clients
 from lvs_agent.memory import Memory
 from lvs_agent.pool.weights import slow_start_share
 
+from .directors.instant import simulation
 from .pools import cases, properties
-from .pools.cases import BACKUP, PRIMARIES, SCRIPT, SECOND_VIP, TRACKED, VIP, Case, Step
-from .pools.director import RIVAL_PRIORITY, Director, simulated_host
+from .pools.cases import BACKUP, PRIMARIES, RIVAL_PRIORITY, SCRIPT, SECOND_VIP, TRACKED, VIP, Case, Step
+from .pools.director import Director
 
 ONE, TWO = PRIMARIES
 MH = "mh-fallback inhibit_on_failure"
@@ -34,9 +36,9 @@ sorry_server_inhibit sorry_server_lvs_method virtualhost warmup weight
 """
 
 
-@pytest.fixture(scope="module", autouse=True)
+@pytest.fixture(autouse=True)
 def _host():
-    with simulated_host():
+    with simulation():
         yield
 
 
@@ -126,11 +128,14 @@ def start(features, seconds=30, **faults):
 
 @pytest.mark.parametrize("features", ["preempt_delay", "preempt_delay peer"])
 def test_a_restart_does_not_begin_preempt_delay_anew(features):
-    calm, restarted = start(features, 10), start(features, 10)
-    restarted.start()
-    for director in (calm, restarted):
+    seen = []
+    for restarts in (False, True):
+        director = start(features, 10)
+        if restarts:
+            director.start()
         director.clock.advance(60)
-    assert restarted.seen == calm.seen != []
+        seen.append([(round(time, 3), *event) for time, *event in director.seen])
+    assert seen[0] == seen[1] != []
 
 
 @pytest.mark.parametrize("features", ["floor quorum_of", "floor quorum_of preempt_delay vrrp_sync_group"])
@@ -138,11 +143,13 @@ def test_with_quorum_of_and_floor_the_last_director_fails_open(features):
     director = start(features, 60)
     director.faults = dict.fromkeys(PRIMARIES, "fail")
     director.clock.advance(60)
-    assert not director.addresses
-    assert [problem.subject for problem in director.vrrp.last_resort.list_problems()] == list(director.vrrp.routers)
-    director.has_rival = False
+    assert not director.vips
+    assert [problem.subject for problem in director.find_problems("vrrp", "last-resort")] == list(
+        director.read_instances()
+    )
+    director.rival.is_cut_off = True
     director.clock.advance(30)
-    assert VIP in director.addresses
+    assert VIP in director.vips
     assert len(director.weights) == 1
 
 
@@ -164,27 +171,28 @@ def test_a_member_that_joins_during_a_failback_takes_over_with_its_group():
     director.clock.advance(10)
     director.edit("member")
     director.clock.advance(11)
-    assert director.addresses == {VIP, SECOND_VIP}
+    assert director.vips == {VIP, SECOND_VIP}
 
 
 def test_a_reload_during_the_offer_of_an_impaired_group_leaves_no_member_standing_by():
     director = start("vrrp_sync_group")
-    director.has_rival = False
-    director.vrrp.last_resort.report("checker", "no table")
+    director.rival.is_cut_off = True
+    director.set_ipvs(present=False)
     director.clock.advance(8)
     director.edit("member")
-    director.has_rival = True
+    director.rival.is_cut_off = False
     director.clock.advance(8)
-    assert not director.addresses
-    director.vrrp.last_resort.report("checker", "")
+    assert not director.vips
+    director.set_ipvs(present=True)
     director.clock.advance(30)
-    assert director.addresses == {VIP}
+    assert director.vips == {VIP}
 
 
 @pytest.mark.parametrize("text", ["", "no JSON", '["routers",[1,2]]'], ids=["older version", "damaged", "other form"])
 def test_what_is_down_stays_down_without_usable_records(text):
     director = start("track_script", hang=SCRIPT, fail=ONE)
-    director.memories.update(checker=text, vrrp=text)
+    for name in ("checker", "vrrp"):
+        director.write_memory(name, text)
     director.start()
     director.clock.advance(30)
     assert [event[1:] for event in director.seen] == [("quorum", "up"), ("instance", "fault")]
@@ -197,25 +205,26 @@ def test_the_replacement_of_a_failing_script_has_to_succeed(edits):
     director.start()
     director.clock.advance(60)
     director.seen.clear()
-    priority = director.vrrp.routers["V"].router.priority
+    priority = director.list_priorities()[0]
     director.edit("script")
-    assert director.vrrp.routers["V"].router.priority == priority
+    assert director.list_priorities()[0] == priority
     director.clock.advance(30)
     assert not director.seen
     director.faults.clear()
     director.clock.advance(30)
-    assert director.addresses == {VIP}
+    assert director.vips == {VIP}
 
 
 def test_a_master_keeps_its_vip_when_its_failing_script_is_replaced():
     director = Director(("track_script",))
-    director.edits, director.faults, director.has_rival = frozenset({"track weight"}), {SCRIPT: "fail"}, False
+    director.edits, director.faults = frozenset({"track weight"}), {SCRIPT: "fail"}
+    director.rival.cut_power()
     director.start()
     director.clock.advance(30)
     director.faults.clear()
     director.edits = frozenset()
     director.edit("script")
-    assert director.addresses == {VIP}
+    assert director.vips == {VIP}
 
 
 def test_a_hung_script_stays_down_at_a_restart_with_an_edited_file():
@@ -223,18 +232,19 @@ def test_a_hung_script_stays_down_at_a_restart_with_an_edited_file():
     director.edits, director.faults = frozenset({"track weight"}), {SCRIPT: "hang"}
     director.start()
     director.clock.advance(60)
-    director._reports.clear()  # the parent passes on no states of another file
+    director.edits |= {"other"}  # the parent passes on no states of another file
     director.start()
-    assert director.vrrp.routers["V"].router.priority < RIVAL_PRIORITY
+    assert director.list_priorities()[0] < RIVAL_PRIORITY
 
 
 @pytest.mark.parametrize("junk", [None, "x", -1, math.inf, math.nan, [], ["x"], {"x": 1}])
 def test_no_damaged_value_of_a_record_crashes_a_process(junk):
     director = start("floor misc_dynamic preempt_delay slow_start track_check track_script", 15, fail=ONE)
-    for name, text in dict(director.memories).items():
+    memories = {name: director.read_memory(name) for name in ("checker", "checker-history", "tracker", "vrrp")}
+    for name, text in memories.items():
         for damaged in replace_values(json.loads(text), junk):
-            director.memories[name] = json.dumps(damaged)
-            director.start_process(name)
+            director.write_memory(name, json.dumps(damaged))
+            director.replace_process(name.partition("-")[0])
             director.clock.advance(1)
 
 
@@ -249,14 +259,15 @@ def replace_values(value, junk):
                 yield damaged
 
 
-def test_init_file_is_done_for_a_file_check(tmp_path, monkeypatch):
-    path = tmp_path / "number"
+def test_init_file_is_done_for_a_file_check(monkeypatch):
+    director = Director(())
+    path = pathlib.Path(director.root, "number")
+    path.parent.mkdir()
     text = f"track_file F {{\nfile {path}\nweight 0\ninit_file 1 overwrite\n}}\n"
     text += (
         f"virtual_server {VIP} 80 {{\nprotocol TCP\nreal_server {ONE} 80 {{\nFILE_CHECK {{\ntrack_file F\n}}\n}}\n}}\n"
     )
     monkeypatch.setattr(cases, "write_file", lambda _features, _edits: text)
-    director = Director(("a file of this test",))
     director.faults = {ONE: "fail"}
     path.write_text("0\n")
     director.start()
@@ -282,7 +293,7 @@ def test_an_edit_that_repairs_a_check_brings_the_server_back_at_once():
 def test_a_dead_server_stays_out_when_the_port_of_its_service_changes():
     director = start("", fail=ONE)
     director.edit("port")
-    assert [list(servers) for servers in director.ipvs.destinations.values()] == [[(TWO, 80)]]
+    assert [list(servers) for servers in director.kernel.destinations.values()] == [[(TWO, 80)]]
 
 
 def test_the_services_of_data_path_do_not_hide_that_all_servers_are_drained():

@@ -4,26 +4,21 @@
 
 from __future__ import annotations
 
-import math
-from unittest import mock
-
 import pytest
 
-from lvs_agent.ipc import messages
-from lvs_agent.vrrp_process import routers
-
-from .cloud import Cloud, Router, write_instance
-from .pools.director import simulated_host
+from .cloud import Cloud, write_instance
+from .directors import files
+from .directors.instant import simulation
 
 GROUP = "vrrp_sync_group G {\ngroup {\nV\nW\n}\n}\n"
 CHECK = "@lvs_agent vrrp_track_check pool {\n@lvs_agent quorum_of 192.0.2.80 80\n@lvs_agent }\n"
-CHECK += "virtual_server 192.0.2.80 80 {\nlvs_method DR\nprotocol TCP\nreal_server 192.0.2.11 80 {\n}\n}\n"
+CHECK += files.service(80, [files.R1], files.own("floor 1"))
 TRACK = "@lvs_agent track_check {\n@lvs_agent pool\n@lvs_agent }"
 
 
 @pytest.fixture(autouse=True)
 def _simulate():
-    with simulated_host(), mock.patch.object(routers, "VirtualRouter", Router):
+    with simulation():
         yield
 
 
@@ -31,21 +26,20 @@ def write_two(priority, lines=""):
     return write_instance(priority, lines) + write_instance(priority, "", "W", 81)
 
 
-def report_quorum(director, *, by_floor):
-    failing_open = frozenset(["pool"] if by_floor else [])
-    director.vrrp.tracking.on_checks(messages.TrackedChecks({"pool": True}, {}, failing_open=failing_open))
+def set_quorum(director, *, by_floor):
+    director.lost_servers = {files.R1} if by_floor else set()
 
 
 @pytest.mark.parametrize(("group", "priorities"), [("", [1, 200]), (GROUP, [1, 1])], ids=["alone", "group"])
 def test_a_quorum_by_floor_moves_only_the_instances_that_track_it(group, priorities):
     cloud = Cloud(CHECK + group + write_two(200, TRACK), group + write_two(100))
     d1, d2 = cloud.directors
-    report_quorum(d1, by_floor=False)
     cloud.run(10)
-    report_quorum(d1, by_floor=True)
-    assert (cloud.run(5), d1.list_priorities(), len(d2.addresses)) == (["d2"], priorities, priorities.count(1))
+    set_quorum(d1, by_floor=True)
+    cloud.run_until(lambda: 1 in d1.list_priorities(), 10)
+    assert (cloud.run(5), d1.list_priorities(), len(d2.vips)) == (["d2"], priorities, priorities.count(1))
     d1.reload(CHECK + group + write_two(200))
-    assert (cloud.run(5), d1.list_priorities(), d1.vrrp.last_resort.list_problems()) == (["d1"], [200, 200], [])
+    assert (cloud.run(5), d1.list_priorities(), d1.find_problems("vrrp", "last-resort")) == (["d1"], [200, 200], [])
 
 
 @pytest.mark.parametrize(
@@ -55,11 +49,11 @@ def test_an_instance_that_a_reload_adds_joins_the_standby(names, group, prioriti
     cloud = Cloud(write_instance(200, ""), write_instance(100, ""))
     d1, d2 = cloud.directors
     cloud.run(10)
-    d1.vrrp.mastership.ask(1, "standby", names, 60)
+    d1.ask("standby", 60, names=names)
     cloud.run(5)
     d2.reload(group + write_two(100))
     d1.reload(group + write_two(200))
-    assert (cloud.run(20), d1.list_priorities(), len(d2.addresses)) == (["d2"], priorities, priorities.count(1))
+    assert (cloud.run(20), d1.list_priorities(), len(d2.vips)) == (["d2"], priorities, priorities.count(1))
     assert (cloud.run(45), d1.list_priorities()) == (["d1"], [200, 200])
 
 
@@ -69,10 +63,9 @@ def test_an_instance_that_a_restart_adds_joins_the_standby(last, priorities):
     d1, _d2 = cloud.directors
     cloud.run(10)
     for kind in ("standby", last):
-        d1.ask(kind, math.inf)
+        d1.ask(kind, None if kind == "standby" else 600)
         cloud.run(5)
-    d1.text = write_two(200)
-    d1.start()
+    d1.restart(write_two(200))
     cloud.run(10)
     assert d1.list_priorities() == priorities
 
@@ -85,7 +78,7 @@ def test_a_new_process_keeps_the_standby_of_a_group_that_serves_as_the_last():
     cloud.run(5)
     d2.cut_power()
     cloud.run(10)
-    d1.start()
+    d1.replace_process("vrrp")
     assert (cloud.run(8), d1.list_priorities()) == (["d1"], [1, 1])
 
 
@@ -110,10 +103,10 @@ def test_a_quorum_by_floor_on_all_directors_moves_nothing_until_the_master_is_im
     cloud = Cloud(*(CHECK + write_instance(each, f"{TRACK}\n{lines}") for each in (200, 100)))
     for by_floor in (False, True):
         for director in cloud.directors:
-            report_quorum(director, by_floor=by_floor)
+            set_quorum(director, by_floor=by_floor)
         cloud.run(30)
     assert (cloud.run(30), len(cloud.takeovers)) == (["d1"], 1)
-    cloud.directors[0].vrrp.last_resort.report("checker", "no ip_vs")
+    cloud.directors[0].set_ipvs(present=False)
     assert cloud.run(4) == ["d2"]
 
 
@@ -132,16 +125,14 @@ def test_a_quorum_by_floor_on_all_directors_moves_nothing_until_the_master_is_im
 def test_standby_fails_only_if_a_successor_with_priority_1_is_worse(lines, priority, by_floor, in_standby, holder):
     cloud = Cloud(*(CHECK + write_instance(each, f"{TRACK}\n{lines}") for each in (200, priority)))
     d1, d2 = cloud.directors
-    for director in cloud.directors:
-        report_quorum(director, by_floor=False)
     cloud.run(10)
     for director in cloud.directors:
-        report_quorum(director, by_floor=director.name in by_floor)
+        set_quorum(director, by_floor=director.name in by_floor)
     if in_standby:
         d2.ask("standby")
     assert cloud.run(10) == ["d1"]
-    d1.ask("standby")
-    assert (cloud.run(30), [answer["ok"] for answer in d1.answers]) == ([holder], [holder == "d2"])
+    answers = d1.ask("standby")
+    assert (cloud.run(30), [answer["ok"] for answer in answers]) == ([holder], [holder == "d2"])
 
 
 def test_standby_fails_towards_a_director_in_standby_that_has_a_longer_interval():
@@ -150,5 +141,5 @@ def test_standby_fails_towards_a_director_in_standby_that_has_a_longer_interval(
     cloud.run(20)
     d2.ask("standby")
     cloud.run(1)
-    d1.ask("standby")
-    assert (cloud.run(30), [answer["ok"] for answer in d1.answers]) == (["d1"], [False])
+    answers = d1.ask("standby")
+    assert (cloud.run(30), [answer["ok"] for answer in answers]) == (["d1"], [False])

@@ -98,8 +98,7 @@ def test_the_clients_of_the_others_notice_nothing(world, fault, name):
 
 def test_a_director_that_cannot_forward_gets_clients_only_as_the_last_one(world):
     for name, serving in (("d2", {"d1", "d3"}), ("d1", {"d3"}), ("d3", {"d1"})):
-        world.machines[name].remove_ipvs()
-        world.run_until(lambda name=name: "last-resort" in world.nodes[name].list_codes("vrrp"), 15)
+        faults.no_ipvs(world, name, "")
         world.run(1)
         assert find_serving(world) == serving
 

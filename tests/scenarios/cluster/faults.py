@@ -152,8 +152,11 @@ def freeze(world, name, other):
 
 
 def no_ipvs(world, name, _other):
-    world.nodes[name].remove_ipvs()
-    return lambda: setattr(world.nodes[name], "has_ipvs", True)
+    """The bounds count from when the checker notices it. A new one does so at once, and any at a reload."""
+    machine = world.nodes[name]
+    machine.remove_ipvs()
+    machine.kill("checker")
+    return _join(lambda: setattr(machine, "has_ipvs", True), machine.edit_file)
 
 
 def reload(world, name, _other):

@@ -9,12 +9,15 @@ import dataclasses
 import functools
 from unittest import mock
 
+from lvs_agent.checker_process import checker
+from lvs_agent.parent import respawn, restart
 from lvs_agent.parent.watchdog import PING_INTERVAL, Watchdog
 from lvs_agent.peers_process import wire
 from lvs_agent.shares import agreement
 from lvs_agent.shares import machine as share_machine
 from lvs_agent.system.liveness import Silence
 from lvs_agent.vrrp import acquisition
+from lvs_agent.vrrp_process import routers
 
 from ..directors.boundary import replace_everywhere
 from ..directors.processes import running
@@ -123,6 +126,20 @@ def take_shortcuts():
         stack.enter_context(mock.patch.object(share_machine, "digest_weights", _digest_weights))
         stack.enter_context(_send_values())
         stack.enter_context(mock.patch.object(Watchdog, "_check", _check_without_ping))
+        yield
+
+
+@contextlib.contextmanager
+def omit_repairs():
+    """No equivalent: a periodic repair would hide a missing update."""
+    with mock.patch.object(checker, "RECONCILE_INTERVAL", 1e9), mock.patch.object(routers, "AUDIT_INTERVAL", 1e9):
+        yield
+
+
+@contextlib.contextmanager
+def restart_within(seconds):
+    """No equivalent: the parent does not pause before a restart, however often a child dies."""
+    with mock.patch.object(respawn, "STABLE_TIME", -1.0), mock.patch.object(restart, "CHECK_INTERVAL", seconds):
         yield
 
 

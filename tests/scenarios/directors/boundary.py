@@ -127,10 +127,10 @@ def _reap(_pid, _options):
 
 
 def _wait_for_end(pid, timeout):
-    for _poll in range(int(timeout * 100)):
+    for seconds in [10 * running.process.clock.latency] + [0.01] * int(timeout * 100):
         if _find_process(pid) is None:
             return
-        running.process.sleep(0.01)
+        running.process.sleep(seconds)
 
 
 def _sample(pid):
@@ -234,7 +234,7 @@ def _list_modules():
 def _list_models():
     tasks = dict(runner_io.TASKS)
     for check, task in tasks.items():
-        if task in (runner_io.StreamTask, runner_io.DatagramTask):
+        if task in (runner_io.StreamTask, runner_io.DatagramTask, runner_io.ScriptTask):
             tasks[check] = servers.Attempts
     return [
         # processes
@@ -307,8 +307,10 @@ def replace_everywhere(pairs):
 
 @contextlib.contextmanager
 def replace_host():
+    if loop.Loop is processes.Loop:  # for another cluster
+        yield
+        return
     with contextlib.ExitStack() as stack:
-        assert loop.Loop is not processes.Loop, "one cluster at a time"
         stack.enter_context(replace_everywhere(_list_modules() + _list_models()))
         for names in _import_agent():
             if names.setdefault("open", _open) is _open:

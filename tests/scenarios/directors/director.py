@@ -12,6 +12,8 @@ import signal
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
+from lvs_agent.checks.outcome import Outcome
+from lvs_agent.checks.protocols.tcp import CONNECTED
 from lvs_agent.config.load import Config
 from lvs_agent.parent import daemon, start
 from lvs_agent.parent.options import Options
@@ -19,7 +21,7 @@ from lvs_agent.parent.options import Options
 from .boundary import EPOCH
 from .kernel import FRONT, INDEXES, NETWORKS, Kernel, find_interface
 from .processes import Process, running
-from .servers import SCRIPT_TIME
+from .servers import RESPONSE_TIME, SCRIPT_TIME
 
 FILE = "keepalived.conf"
 EXEC_TIME = 0.3
@@ -35,6 +37,8 @@ def read_config(text):
 
 class Director:
     """Director dN has 192.0.2.N on eth0 and 10.1.0.N on eth1. Faults are attributes, and outlast a power cut."""
+
+    exec_seconds = EXEC_TIME
 
     def __init__(self, cluster, number, text):
         self.cluster, self.name, self.text = cluster, f"d{number}", text
@@ -158,7 +162,7 @@ class Director:
             if status != daemon.EXEC_AGAIN:
                 break
             running.process.close_descriptors()
-            running.process.sleep(EXEC_TIME)
+            running.process.sleep(self.exec_seconds)
         return status
 
     def _load(self, planner):
@@ -200,8 +204,24 @@ class Director:
         for table in (self.kernel.services, self.kernel.destinations, self.kernel.daemons, self.kernel.connections):
             table.clear()
 
+    def run_check(self, check):
+        """Return an attempt's seconds and outcome. A dead server refuses; without a path, the attempt times out."""
+        if check.name == "MISC_CHECK":
+            return SCRIPT_TIME, Outcome(self.failing_scripts.isdisjoint(check.argv), "exited")
+        server = check.endpoint.toward or check.endpoint.address
+        if not self.can_check(server):
+            return check.endpoint.timeout, Outcome(False, "timeout")
+        if server in self.cluster.dead_servers:
+            return RESPONSE_TIME, Outcome(False, "Connection refused")
+        return RESPONSE_TIME, CONNECTED
+
+    def on_kernel_changed(self):
+        """Called after a change of the table or of the virtual addresses."""
+
     def run_script(self, job):
-        """Return a script's seconds, exit status and output. With the status None, not even a timeout ends it."""
+        """Return a script's seconds, exit status and output. With the status None, nothing ends it. A function
+        as the status is called when the script ends by itself.
+        """
         self.scripts_run.append((self.cluster.now, job.argv))
         return SCRIPT_TIME, int(not self.failing_scripts.isdisjoint(job.argv)), ""
 

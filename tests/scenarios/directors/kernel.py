@@ -38,6 +38,10 @@ class Kernel:
         self.routes = set()
         """Also rules."""
         self.services, self.destinations, self.daemons = {}, {}, {}
+        self.last_weights = {}
+        """As in ip_vs_ctl.c: a destination's first weight, or its latest other than 0."""
+        self.busy_servers = set()
+        """The addresses of those with an active connection."""
         self.connections = set()
         self.filters = {}
         """By class: the rules, and when they were set."""
@@ -103,6 +107,7 @@ class Netlink(Descriptor):
                 self.kernel.remove(thing)
             elif (number := self.kernel.add(thing)) and number not in batch.tolerated:
                 failures.append(Failure(thing, number))
+        self.process.director.on_kernel_changed()
         return tuple(failures)
 
 
@@ -151,7 +156,10 @@ class Ipvs:
     def stats(self, keys=None):
         rows = []
         for entry in self.dump(keys).values():
-            servers = tuple(DestinationStats(each, 0, 0, 0, Counters()) for each in entry.destinations)
+            servers = tuple(
+                DestinationStats(each, int(each.address in self._kernel.busy_servers), 0, 0, Counters())
+                for each in entry.destinations
+            )
             rows.append(ServiceStats(entry.service, Counters(), servers))
         return tuple(rows)
 
@@ -160,7 +168,9 @@ class Ipvs:
 
     def apply(self, changes):
         self._check_module()
-        return tuple(failure(change, number) for change in changes if (number := self._change(change)))
+        failures = tuple(failure(change, number) for change in changes if (number := self._change(change)))
+        self._director.on_kernel_changed()
+        return failures
 
     def _change(self, change):
         """Return the errno, or 0."""
@@ -179,7 +189,10 @@ class Ipvs:
         elif change.verb is Verb.DEL_DEST:
             del destinations[key][server.key]
         else:
+            assert (server.key in destinations[key]) is (change.verb is Verb.SET_DEST)
             destinations[key][server.key] = server
+            if server.weight or change.verb is Verb.NEW_DEST:
+                self._kernel.last_weights[key, server.key] = server.weight
         return 0
 
     def daemons(self):

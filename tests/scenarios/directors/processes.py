@@ -30,7 +30,7 @@ class Clock:
     """The one queue of what happens next."""
 
     def __init__(self):
-        self.now = START
+        self.now, self.latency = START, LATENCY
         self._queue, self._numbers = [], itertools.count()
 
     def call_at(self, when, call, *arguments):
@@ -123,7 +123,7 @@ class Process:
             self.is_stopped = False
             self._call_deferred()
         elif number in self.handlers:
-            self.clock.call_later(LATENCY, self.call, self.handlers[number])
+            self.clock.call_later(self.clock.latency, self.call, self.handlers[number])
         elif number != signal.SIGCHLD:
             self._exit(number)
 
@@ -216,7 +216,7 @@ class Descriptor:
     def schedule_poll(self):
         if not self._is_polled and self._read_events():
             self._is_polled = True
-            self.clock.call_later(LATENCY, self.watch[0].call, self._poll)
+            self.clock.call_later(self.clock.latency, self.watch[0].call, self._poll)
 
     def _read_events(self):
         if self.watch is None:
@@ -238,9 +238,9 @@ class Loop:
     lateness, stalls = 0.0, 0
     next_round = agent_loop.Loop.next_round
 
-    def __init__(self):
-        self.process, self._clock = running.process, running.process.clock
-        self.process.loop = self
+    def __init__(self, process=None):
+        self.process = process or running.process
+        self._clock, self.process.loop = self.process.clock, self
         self._origin, self._timers, self._is_running = self.now(), {}, False
 
     def now(self):
@@ -251,11 +251,13 @@ class Loop:
             self._timers.pop(key, None)
             return
         assert math.isfinite(when), "the timer wheel takes no infinite deadline"
-        timer = self._timers[key] = (key, due)
-        self._clock.call_at(max(when, self._clock.now) + LATENCY, self.process.call, Loop.expire, self, timer)
+        timer = self._timers[key] = (key, due, when)
+        self._clock.call_at(
+            max(when, self._clock.now) + self._clock.latency, self.process.call, Loop.expire, self, timer
+        )
 
     def expire(self, timer):
-        key, due = timer
+        key, due, _when = timer
         if self._timers.get(key) is timer:
             del self._timers[key]
             due(self._clock.now)
@@ -293,14 +295,35 @@ class Loop:
     def close(self):
         self._timers.clear()
 
+
+class LoneLoop(Loop):
+    """The loop without a director, for the test of a single class. `watched` has the callbacks by descriptor."""
+
+    def __init__(self, now=0.0):
+        self.clock, self.watched = Clock(), {}
+        self.clock.now, self.clock.latency = now, 0.0
+        super().__init__(SimpleNamespace(clock=self.clock, call=lambda function, *arguments: function(*arguments)))
+        self._is_running = True
+
+    @property
+    def deadlines(self):
+        return {key: when for key, _due, when in self._timers.values()}
+
+    @property
+    def is_stopped(self):
+        return not self._is_running
+
     def advance(self, seconds):
-        """For a test: let time pass."""
-        self._clock.advance(seconds)
+        self.clock.advance(seconds)
 
+    def turn(self, now=None):
+        """Run the next timer, at its deadline or at this time."""
+        timer = min(self._timers.values(), key=lambda timer: timer[2])
+        self.clock.now = timer[2] if now is None else now
+        self.expire(timer)
 
-def make_loop(now=START):
-    """Return a loop with a clock of its own, for the test of a single class."""
-    clock = Clock()
-    clock.now = now
-    running.process = SimpleNamespace(clock=clock, call=lambda function, *arguments: function(*arguments))
-    return Loop()
+    def watch(self, fd, _events, ready):
+        self.watched[fd] = ready
+
+    def forget(self, fd, **_options):
+        del self.watched[fd]

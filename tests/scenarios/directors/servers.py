@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Models of what a director examines: real servers, ping nodes, scripts and DNS."""
 
-from lvs_agent.checks.outcome import Outcome
-from lvs_agent.checks.protocols.tcp import CONNECTED
 from lvs_agent.checks.task import Task
 from lvs_agent.dns_pool.records import Record, Response
 from lvs_agent.notify.scripts import TIMED_OUT, PendingScript
@@ -15,17 +13,11 @@ RESPONSE_TIME, SCRIPT_TIME = 0.002, 0.01
 
 
 class Attempts(Task):
-    """The attempts of a check over the network. A dead server refuses; without a path, the attempt times out."""
+    """The attempts of a check. `Director.run_check` gives the results."""
 
     def start(self, now):
-        self.started, endpoint, director = now, self.check.endpoint, self.loop.process.director
-        server = endpoint.toward or endpoint.address
-        if not director.can_check(server):
-            seconds, outcome = endpoint.timeout, Outcome(False, "timeout")
-        elif server in director.cluster.dead_servers:
-            seconds, outcome = RESPONSE_TIME, Outcome(False, "Connection refused")
-        else:
-            seconds, outcome = RESPONSE_TIME, CONNECTED
+        self.started = now
+        seconds, outcome = self.loop.process.director.run_check(self.check)
         self.loop.wake(self, now + seconds, lambda _now: self.end(outcome))
 
     def abandon(self):
@@ -49,7 +41,7 @@ class Scripts(Descriptor):
 
     def __init__(self, *_arguments, **_options):
         super().__init__()
-        self.awaited, self.outputs, self._running = {}, {}, {}
+        self.awaited, self.outputs, self.running = {}, {}, {}
 
     def launch(self):
         pass
@@ -57,26 +49,26 @@ class Scripts(Descriptor):
     flush = wait = launch
 
     def start(self, job):
-        if job.cancels in self._running:
-            self._end(self._running[job.cancels], TIMED_OUT, "")
+        if job.cancels in self.running:
+            self._end(self.running[job.cancels], TIMED_OUT, "")
         if job.cancels or not job.argv:
             return
         seconds, status, output = self.process.director.run_script(job)
         if not job.ident:
             return
-        self._running[job.ident] = job
         if job.timeout:
             self.awaited[job.ident] = PendingScript(job.argv[0], job.timeout)
         if status is None:
             return
+        self.running[job.ident] = job
         if job.timeout and seconds > job.timeout:
             seconds, status = job.timeout, TIMED_OUT
         self.clock.call_later(seconds, self._end, job, status, output)
 
     def _end(self, job, status, output):
-        if self._running.get(job.ident) is job:
-            del self._running[job.ident]
-            self.deliver((job.ident, status, output))
+        if self.running.get(job.ident) is job:
+            del self.running[job.ident]
+            self.deliver((job.ident, status() if callable(status) else status, output))
 
     def results(self):
         ended = self.take_all()

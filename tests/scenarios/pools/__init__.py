@@ -2,6 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A property test of pools and tracking: one director's checker, tracker and VRRP process in virtual time.
 
-cases.py draws a configuration and its events from a seed. director.py runs the agent's own classes on the models in
-host.py. properties.py judges what clients and scripts see. `tools/simulate-pools` runs many seeds.
+cases.py draws a configuration and its events from a seed. director.py runs it on a director of ../directors.
+properties.py judges what clients and scripts see. `tools/simulate-pools` runs many seeds.
 """

@@ -11,7 +11,6 @@ import time
 from collections import Counter
 
 from . import cases, properties
-from .director import simulated_host
 
 
 def main() -> int:
@@ -28,13 +27,12 @@ def main() -> int:
     options = parser.parse_args()
     gc.freeze()  # the imported modules
     failures = Counter()
-    with simulated_host():
-        for seed in range(options.first, options.first + options.count * options.stride, options.stride):
-            kind = properties.find_violation(cases.draw(seed)).partition(":")[0]
-            if kind:
-                failures[kind] += 1
-                if failures[kind] <= options.examples:
-                    _print_example(seed, kind)
+    for seed in range(options.first, options.first + options.count * options.stride, options.stride):
+        kind = properties.find_violation(cases.draw(seed)).partition(":")[0]
+        if kind:
+            failures[kind] += 1
+            if failures[kind] <= options.examples:
+                _print_example(seed, kind)
     for kind, count in failures.items():
         print(f"{count} times: {kind}")
     print(f"{options.count} cases in {time.process_time():.0f} s of CPU: {sum(failures.values())} failed")

@@ -17,6 +17,7 @@ ADDED = ("10.0.0.4", "10.0.0.5")
 """Further primary servers, after the edit `size`."""
 SCRIPT, TRACKED = "script", "127.0.0.1"
 WEIGHT, INTERVAL, FALL, SLOW_START, PREEMPT_DELAY = 10, 4, 2, 4, 20
+RIVAL_PRIORITY = 100
 
 SERVICE_LINES = {
     "quorum": "quorum 15",
@@ -140,10 +141,28 @@ def write_file(features, edits=frozenset()):
     """Return the configuration. edits: the names of the edits that are in force."""
     settings = [f"router_id {'b' if 'other' in edits else 'a'}", "vrrp_version 3"]
     if "peer" in features:
-        settings += _prefix(["peer 192.0.2.2", f"peer_key {'k' * 40}"])
+        settings += _prefix(["peer 192.0.2.2", f"peer_key {'k' * 40}", "peer_compare off"])
+        settings.append("lvs_sync_daemon eth0 id 51")
     lines = _block("global_defs", *settings) + _write_service(features, edits)
     if has_vrrp(features):
         lines += _write_vrrp(features, edits)
+    return "\n".join(lines) + "\n"
+
+
+def write_rival(features, edits=frozenset()):
+    """Return the file of a healthy director with a lower priority. For a failback, a peer needs the same service."""
+    settings = ["vrrp_version 3"]
+    if "peer" in features:
+        settings += [
+            "lvs_sync_daemon eth0 id 51",
+            *_prefix(["peer 192.0.2.1", "peer_compare off", f"peer_key {'k' * 40}"]),
+        ]
+    lines = _block("global_defs", *settings)
+    if "peer" in features:
+        lines += _write_service(features, edits)
+    for vrid, address in ((51, VIP), (52, SECOND_VIP)):
+        own = f"virtual_router_id {vrid}", f"priority {RIVAL_PRIORITY}", *_block("virtual_ipaddress", address)
+        lines += _block(f"vrrp_instance R{vrid}", "interface eth0", f"advert_int {INTERVAL}", *own)
     return "\n".join(lines) + "\n"
 
 

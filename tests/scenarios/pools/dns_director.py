@@ -1,24 +1,16 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A director with a dns_pool: the agent's Checker, with models of the DNS server, the disk and clients' connections."""
+"""A director with a dns_pool: its file, what DNS lists, and clients' connections."""
 
 from __future__ import annotations
 
-import contextlib
-import functools
-import json
-from unittest import mock
+import pathlib
 
-from ansible_collections.lvs.cluster.plugins.module_utils import conf
-
-from lvs_agent.checker_process import dns_journal
-from lvs_agent.checker_process.kernel_table_io import KernelTable
+from lvs_agent.checker_process.kernel_table_io import EXPIRE_SYSCTL
 from lvs_agent.dns_pool.records import Record, Response
-from lvs_agent.ipvs.stats import Counters, DestinationStats, ServiceStats
 
-from . import host
 from .cases import INTERVAL, VIP
-from .director import Director, simulated_host
+from .director import Director
 
 ADDRESSES = tuple(f"10.0.0.{number}" for number in (1, 2, 3, 10, 20, 100))
 STATIC, SORRY, OUTSIDE = ADDRESSES[2], "10.0.0.9", "10.9.9.9"
@@ -38,8 +30,7 @@ SERVICE_LINES = {
 FEATURES = (*SERVICE_LINES, "SRV", "mh", "sh", "static", "data_path", "HTTP_GET")
 
 
-@functools.lru_cache(maxsize=256)
-def read_document(features, edits):
+def write_file(features, edits):
     """edits: `other` changes nothing for the pool; the other names say what they change."""
     check = ["HTTP_GET {", "url {", "path /", "}"] if "HTTP_GET" in features else ["TCP_CHECK {"]
     check += [f"connect_timeout {2 if 'check' in edits else 3}", *["@lvs_agent data_path"] * ("data_path" in features)]
@@ -56,91 +47,29 @@ def read_document(features, edits):
         lines += [f"real_server {STATIC} 80 {{", "weight 10", *check, "}"]
     if "pool" not in edits:
         lines += [f"@lvs_agent {line.removeprefix('@lvs_agent ')}" for line in pool]
-    reading = conf.read("\n".join([*lines, "}\n"]), "keepalived.conf")
-    assert not reading.errors, reading.findings
-    return reading.document
-
-
-class Lookups:
-    """Gives the director's present response a moment later."""
-
-    close = staticmethod(host.ignore)
-
-    def __init__(self, loop, on_response):
-        self._loop, self._on_response = loop, on_response
-
-    def start(self, query):
-        director = self._loop.director
-        self._loop.wake(query, self._loop.now() + 0.05, lambda _now: self._on_response(query, director.response))
-
-
-class Disk:
-    """The journal's file functions. The folder of each director is the director itself."""
-
-    def __init__(self):
-        self.files = {}
-
-    def read(self, path):
-        return json.loads(self.files.get(path, "[]"))
-
-    def write(self, path, rows):
-        if self.files.get("full"):
-            raise OSError(28, "No space left on device")
-        self.files[path] = json.dumps(rows)
-
-
-@contextlib.contextmanager
-def simulated_dns_host():
-    """As simulated_host. Yields the disk."""
-    disk = Disk()
-    with contextlib.ExitStack() as stack:
-        stack.enter_context(simulated_host())
-        stack.enter_context(mock.patch.object(dns_journal, "drain_file", disk))
-        stack.enter_context(mock.patch.object(KernelTable, "_expires_connections", return_value=False))
-        yield disk
-
-
-class Ipvs(host.Ipvs):
-    """connections: the addresses that have one."""
-
-    def __init__(self, on_change):
-        super().__init__(on_change)
-        self.connections = set()
-
-    def stats(self, keys):
-        return tuple(
-            ServiceStats(
-                entry.service,
-                Counters(),
-                tuple(
-                    DestinationStats(each, int(each.address in self.connections), 0, 0, Counters())
-                    for each in entry.destinations
-                ),
-            )
-            for entry in self.dump(keys).values()
-        )
+    return "\n".join([*lines, "}\n"])
 
 
 class DnsDirector(Director):
     """passed: the addresses that have passed a check. cut: those that left the table with a connection."""
 
-    lookups = Lookups
-
-    def __init__(self, features, folder):
+    def __init__(self, features):
         super().__init__(features)
-        self.ipvs, self.folder = Ipvs(self._on_table_changed), folder
+        self.host_files[EXPIRE_SYSCTL] = "0"
+        self.journal = pathlib.Path(self.disk, "dns-pools.json")
         self.response = Response(error="timeout")
         self.passed, self.cut, self.unchecked, self.outages = set(), [], [], 0
 
     @property
-    def document(self):
-        return read_document(self.features, self.edits)
+    def response(self):
+        return self.cluster.dns["web.example"]
 
-    def plan_checks(self):
-        return None
+    @response.setter
+    def response(self, response):
+        self.cluster.dns = dict.fromkeys(("web.example", "other.example"), response)
 
-    def prepare_checker(self, checker):
-        checker.dns.folder = self.folder
+    def write_file(self):
+        return write_file(self.features, self.edits)
 
     def probe(self, subject):
         fault = super().probe(subject)
@@ -148,11 +77,11 @@ class DnsDirector(Director):
             self.passed.add(subject)
         return fault
 
-    def _on_table_changed(self):
+    def on_kernel_changed(self):
         had_server = bool(self.list_serving())
-        super()._on_table_changed()
-        self.cut += self.ipvs.connections - self.weights.keys()
-        self.ipvs.connections &= self.weights.keys()
+        super().on_kernel_changed()
+        self.cut += self.kernel.busy_servers - self.weights.keys()
+        self.kernel.busy_servers &= self.weights.keys()
         self.unchecked += set(self.list_serving()) - self.passed - {STATIC}
         self.outages += had_server and not self.list_serving()
 
@@ -161,7 +90,7 @@ class DnsDirector(Director):
         return [address for address in (*ADDRESSES, OUTSIDE) if self.weights.get(address)]
 
     def list_problems(self):
-        return [problem.code for problem in self.checker.dns.list_problems()]
+        return [problem.code for problem in self.find_problems("checker", "dns")]
 
     def publish(self, *addresses, backups=(), failed=()):
         """Let DNS list these servers."""
@@ -173,10 +102,11 @@ class DnsDirector(Director):
 
     def connect(self):
         """Open a connection to each server that gets clients."""
-        self.ipvs.connections |= set(self.list_serving())
+        self.kernel.busy_servers |= set(self.list_serving())
 
     def reboot(self):
-        self.ipvs, self.checker, self.memories, self.weights = Ipvs(self._on_table_changed), None, {}, {}
+        self.cut_power()
+        self.weights = {}
         self.start()
 
     def settle(self):

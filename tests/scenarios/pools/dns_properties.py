@@ -16,6 +16,7 @@ import random
 
 from lvs_agent.dns_pool.records import FailedTarget, Response
 
+from ..directors.instant import simulation
 from .dns_director import ADDRESSES, FEATURES, MAX_SERVERS, OUTSIDE, STATIC, DnsDirector
 from .properties import require
 
@@ -23,14 +24,14 @@ EVENTS = ("publish", "publish", "publish", "flap", "error", "fail", "drain", "we
 DISTURBANCES = ("", "restart", "other", "check")
 
 
-def run(seed, disk):
-    """Raises BrokenPropertyError. Call it within `simulated_dns_host`."""
+@simulation()
+def run(seed):
+    """Raises BrokenPropertyError."""
     rng = random.Random(seed)
-    disk.files.clear()
     features = [feature for feature in FEATURES if rng.random() < 0.3]
     if "floor%" in features and "floor" in features:
         features.remove("floor")
-    director = DnsDirector(tuple(features), "first")
+    director = DnsDirector(tuple(features))
     _publish(director, rng)
     director.start()
     director.settle()
@@ -64,7 +65,7 @@ def _run_event(director, event, rng):
     elif event == "weight":
         director.toggle_weight(address)
     elif event == "close":
-        director.ipvs.connections.clear()
+        director.kernel.busy_servers.clear()
     elif event == "reboot":
         _reboot(director)
     director.clock.advance(rng.uniform(0, 4))
@@ -131,23 +132,23 @@ def _reboot(director):
 
 def _judge_end(director, rng):
     director.faults.clear()
-    for drain in director.drains:
-        director.toggle_drain(drain.address)
+    for address in director.drains:
+        director.toggle_drain(address)
     primaries = rng.sample(ADDRESSES, rng.randint(2, MAX_SERVERS))
     director.publish(*primaries)
     director.settle()
-    director.ipvs.connections.clear()
+    director.kernel.busy_servers.clear()
     director.settle()
     expected = {*primaries, *[STATIC] * ("static" in director.features)}
     require(set(director.list_serving()) == expected == director.weights.keys(), "follows", expected, director.weights)
     require(not director.list_problems(), "follows, problems", director.list_problems())
-    newcomer = DnsDirector(director.features, "second")
-    newcomer.overrides = director.overrides
+    newcomer = DnsDirector(director.features)
+    newcomer.copy_commands(director)
     newcomer.publish(*reversed(primaries))
     newcomer.start()
     newcomer.settle()
     require(newcomer.weights == director.weights, "alike, weights", newcomer.weights, director.weights)
-    require(newcomer.ipvs.services == director.ipvs.services, "alike, services")
+    require(newcomer.kernel.services == director.kernel.services, "alike, services")
     if {"mh", "sh"} & set(director.features):
-        new, old = newcomer.ipvs.read_hashing(), director.ipvs.read_hashing()
+        new, old = newcomer.read_hashing(), director.read_hashing()
         require(new == old, "alike, hashing", new, old)

@@ -19,8 +19,7 @@ from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
-from lvs_agent.vrrp.router import State
-
+from ..directors.instant import simulation
 from . import cases
 from .cases import FALL, INTERVAL, PREEMPT_DELAY, PRIMARIES, SCRIPT, SLOW_START, VIP, WEIGHT
 from .director import Director
@@ -36,7 +35,7 @@ def require(condition, name, *details):
 
 
 def find_violation(case):
-    """Return what is wrong, or an empty text. Call it within `simulated_host`."""
+    """Return what is wrong, or an empty text."""
     try:
         run(case)
     except BrokenPropertyError as error:
@@ -59,16 +58,18 @@ class Outcome(NamedTuple):
     has_vip: bool
 
 
+@simulation()
 def run(case):
     director = Director(case.features)
     for expected in _run_undisturbed(case.features, tuple(step[:2] for step in case.steps)):
         _run_step(director, case.steps[expected.position]._replace(event=expected.event, subject=expected.subject))
         require(expected.seen in (None, _group_by_subject(director)), "unseen, events", director.seen, expected)
         require(director.weights == expected.weights, "unseen, weights", director.weights, expected)
-        require((VIP in director.addresses) is expected.has_vip, "unseen, VIP", director.seen, expected)
+        require((VIP in director.vips) is expected.has_vip, "unseen, VIP", director.seen, expected)
 
 
 @functools.lru_cache(maxsize=1)
+@simulation()
 def _run_undisturbed(features, events):
     director, outcomes, unnoticed = Director(features), [], 0
     for position, event, subject in _expand_events(events, director):
@@ -82,7 +83,7 @@ def _run_undisturbed(features, events):
         _judge_service(director, step, began)
         _judge_floor(director)
         seen = _group_by_subject(director) if unnoticed < 2 else None
-        outcomes.append(Outcome(position, event, subject, seen, director.weights, VIP in director.addresses))
+        outcomes.append(Outcome(position, event, subject, seen, director.weights, VIP in director.vips))
     _judge_newcomer(director)
     return outcomes
 
@@ -96,8 +97,8 @@ def _expand_events(events, director):
         _judge_newcomer(director)
         for faulty, fault in list(director.faults.items()):
             yield position, fault, faulty
-        for drain in director.drains:
-            yield position, "drain", drain.address
+        for address in director.drains:
+            yield position, "drain", address
 
 
 def _run_step(director, step):
@@ -141,9 +142,9 @@ def _settle(director):
 
 def _estimate_longest_delay(director):
     features = director.features
-    if director.vrrp and any(router.router.state is State.BACKUP for router in director.vrrp.routers.values()):
+    if any(instance["state"] == "BACKUP" for instance in director.read_instances().values()):
         return 8 * INTERVAL + PREEMPT_DELAY * ("preempt_delay" in features)
-    if director.tracker or "track_script" in features:
+    if director.find_process("tracker") or "track_script" in features:
         return (FALL + 3) * INTERVAL + 0.5
     return 2 * INTERVAL + 0.5
 
@@ -151,7 +152,7 @@ def _estimate_longest_delay(director):
 def _adds_delayed_member(director, edit):
     """Such an edit is not unrelated: a master's group follows a new member that preempt_delay keeps BACKUP."""
     adds_member = edit == "member" and edit in director.edits
-    return adds_member and "preempt_delay" in director.features and VIP in director.addresses
+    return adds_member and "preempt_delay" in director.features and VIP in director.vips
 
 
 def _disturb(director, disturbance):
@@ -162,7 +163,7 @@ def _disturb(director, disturbance):
     if verb == "restart":
         director.start()
     elif verb == "kill":
-        director.start_process(name)
+        director.replace_process(name)
     else:
         director.edit("other" if _adds_delayed_member(director, name) else name)
     require(len(director.seen) == count, f"unseen, at {disturbance}", director.seen[count:])
@@ -204,7 +205,7 @@ def _group_by_subject(director):
 
 
 def _judge_drain(director, step, weights_before):
-    if step.event != "drain" or not director.is_drained(step.subject):
+    if step.event != "drain" or step.subject not in director.drains:
         return
     seen = _group_by_subject(director)
     for address in cases.list_servers(director.features):
@@ -223,21 +224,23 @@ def _depends_on_history(director):
 
 
 def _is_suspended(director):
-    return "ha_suspend" in director.features and VIP not in director.addresses
+    return "ha_suspend" in director.features and VIP not in director.vips
 
 
+@simulation()
 def _judge_newcomer(director):
     if _depends_on_history(director) or _is_suspended(director):
         return
     newcomer = Director(tuple(feature for feature in director.features if not cases.has_vrrp([feature])))
-    for name in ("edits", "faults", "boosted", "drains", "overrides"):
+    for name in ("edits", "faults", "boosted"):
         setattr(newcomer, name, getattr(director, name))
+    newcomer.copy_commands(director)
     newcomer.start()
     _settle(newcomer)
     require(newcomer.weights == director.weights, "alike, weights", newcomer.weights, director.weights)
-    require(newcomer.ipvs.services == director.ipvs.services, "alike, services")
+    require(newcomer.kernel.services == director.kernel.services, "alike, services")
     if {"mh-fallback", "inhibit_on_failure"} <= set(director.features):
-        new, old = newcomer.ipvs.read_hashing(), director.ipvs.read_hashing()
+        new, old = newcomer.read_hashing(), director.read_hashing()
         require(new == old or "hash-weight" in _list_findings(director.features), "alike, hashing", new, old)
 
 
@@ -258,7 +261,7 @@ def _judge_service(director, step, began):
     if not director.faults and not director.drains:
         serving = sorted(address for address, weight in weights.items() if weight)
         require(serving == list(PRIMARIES), "service, no return of servers", weights)
-        require(not director.vrrp or VIP in director.addresses, "service, no failback")
+        require(not cases.has_vrrp(features) or VIP in director.vips, "service, no failback")
 
 
 def _judge_floor(director):
@@ -268,7 +271,7 @@ def _judge_floor(director):
     if not director.drains and not features & {"alpha", "quorum"}:
         require(any(director.weights.get(address) for address in PRIMARIES), "floor, no server", director.weights)
     if "quorum_of" in features and director.faults.keys() >= set(PRIMARIES):
-        require(VIP not in director.addresses, "floor, hidden from quorum_of", director.seen)
+        require(VIP not in director.vips, "floor, hidden from quorum_of", director.seen)
 
 
 class _DefaultHost:

@@ -11,6 +11,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.checks import runner_io
 from lvs_agent.checks.endpoint import Endpoint
@@ -30,47 +31,28 @@ ROUNDING = 1 / 64
 TEN_INTERVALS = 10 * (1 + ROUNDING)
 
 
-class World:
+class World(LoneLoop):
     """The loop, the server and the owner of a runner."""
 
     def __init__(self, *, merge=True):
-        self.time, self.timers = 0.0, {}
+        super().__init__()
         self.duration, self.is_good, self.error = 0.001, lambda _step: True, None
         self.asked, self.changes, self.heard = [], [], {}
         self.runner = runner_io.Runner(self, self.on_result, random.Random(1).random, merge=merge)
-        self.runner.context.on_attempt = lambda key, _state, _outcome: self.heard.setdefault(key, []).append(self.time)
-
-    def now(self):
-        return self.time
-
-    def cancel(self, key):
-        self.wake(key, None, None)
-
-    def wake(self, key, when, due):
-        self.timers.pop(key, None)
-        if when is not None:
-            self.timers[key] = (when, due)
+        self.runner.context.on_attempt = lambda key, _state, _outcome: self.heard.setdefault(key, []).append(self.now())
 
     def on_result(self, key, before, after, _outcome):
         if before.up is not after.up:
-            self.changes.append((key, after.up, self.time))
+            self.changes.append((key, after.up, self.now()))
 
     def load(self, schedules, check=TCP):
         checks = {key: (schedule, check) for key, schedule in schedules.items()}
-        self.runner.load(checks, lambda _key: None, reloaded=bool(self.time))
+        self.runner.load(checks, lambda _key: None, reloaded=bool(self.now()))
         return self
 
     def run(self, seconds):
-        end = self.time + seconds
-        for _turn in range(100_000):
-            key = min(self.timers, key=lambda each: self.timers[each][0], default=None)
-            if key is None or self.timers[key][0] > end:
-                self.time = end
-                return self
-            when, due = self.timers.pop(key)
-            self.time = max(self.time, when)
-            due(self.time)
-        raise AssertionError("time stands still")
+        self.advance(seconds)
+        return self
 
     def run_until_asked(self):
         count = len(self.asked)
@@ -134,7 +116,7 @@ def test_the_warmup_still_spreads_the_servers():
     checks = {(n, port): (EVERY_SECOND, TcpCheck(replace(END, port=port))) for n in range(100) for port in range(20)}
     world.runner.load(checks, lambda _key: None)
     assert 4 < world.count(0.5) < 16
-    assert len(world.timers) == 20  # what makes 100 services as cheap as one
+    assert len(world.deadlines) == 20  # what makes 100 services as cheap as one
 
 
 def test_the_shortest_interval_is_asked_and_each_service_hears_at_its_own():
@@ -149,7 +131,7 @@ def test_the_shortest_interval_is_asked_and_each_service_hears_at_its_own():
 def test_each_service_keeps_its_retries_and_their_delays(outage, down):
     patient = replace(EVERY_SECOND, retry=2, delay_before_retry=10.0)
     world = World().load({"hasty": EVERY_SECOND, "retries": replace(EVERY_SECOND, retry=3), "patient": patient}).run(5)
-    world.is_good = lambda _step: not 5 < world.time < 5 + outage
+    world.is_good = lambda _step: not 5 < world.now() < 5 + outage
     world.run(60)
     assert sorted(each[:2] for each in world.changes) == sorted((key, up) for key in down for up in (False, True))
     assert world.count(TEN_INTERVALS) == 10
@@ -158,7 +140,7 @@ def test_each_service_keeps_its_retries_and_their_delays(outage, down):
 def test_each_service_keeps_its_rise():
     slow = replace(EVERY_SECOND, rise=3, delay_loop=5.0)
     world = World().load({"quick": EVERY_SECOND, "slow": slow})
-    world.is_good = lambda _step: world.time > 20
+    world.is_good = lambda _step: world.now() > 20
     world.run(60)
     back = {key: time for key, up, time in world.changes if up}
     assert back["quick"] < 21.1
@@ -190,7 +172,7 @@ def test_a_service_that_a_reload_adds_joins_and_gets_a_verdict_of_its_own():
     assert (world.up(), world.runner.state("new").has_run) == ({"new"}, False)
     assert world.count(TEN_INTERVALS) == 10
     assert [each[:2] for each in world.changes] == [("old", False), ("new", False)]
-    assert len(world.timers) == 1
+    assert len(world.deadlines) == 1
 
 
 @pytest.mark.parametrize("other", [EVERY_SECOND, replace(EVERY_SECOND, retry=1)])
@@ -202,7 +184,7 @@ def test_a_reload_removes_a_service_during_an_attempt(stays, other):
     world.run_until_asked()
     world.load({stays: schedules[stays]}).heard.clear()
     assert list(world.run(0.6).heard) == [stays]
-    assert world.load({}).timers == {}
+    assert world.load({}).deadlines == {}
     assert world.load(schedules).count(1.01) == 1
 
 
@@ -271,10 +253,10 @@ def test_no_result_is_older_than_its_own_interval_whatever_is_reloaded(phases, d
         world.load(schedules, PAGES).heard.clear()
         if repeat:
             world.runner.repeat_failed()
-        begin = world.time
+        begin = world.now()
         world.run(75.3)
         for key, schedule in schedules.items():
-            times = [begin, *world.heard[key], world.time]
+            times = [begin, *world.heard[key], world.now()]
             waiting = (len(schedules) if one_slot else 1) * (duration + ROUNDING)
             assert max(b - a for a, b in zip(times, times[1:])) <= schedule.delay_loop + waiting + ROUNDING
         assert world.up() == (set(schedules) if good else set())

@@ -10,28 +10,9 @@ import subprocess
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import paths
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.ipc import handover_file
-
-
-class Clock:
-    """A loop whose deadlines are reached by hand."""
-
-    def __init__(self) -> None:
-        self.time, self.due, self.stopped = 0.0, None, False
-
-    def now(self) -> float:
-        return self.time
-
-    def wake(self, _name, when, callback) -> None:
-        self.due = (when, callback)
-
-    def stop(self) -> None:
-        self.stopped = True
-
-    def turn(self) -> None:
-        (self.time, callback), self.due = self.due, None
-        callback(self.time)
 
 
 @pytest.fixture
@@ -45,9 +26,9 @@ def path(tmp_path) -> str:
     return path
 
 
-def orphan(path: str, monkeypatch) -> Clock:
+def orphan(path: str, monkeypatch) -> LoneLoop:
     """A child whose parent is gone, after the time that it waits for another."""
-    loop = Clock()
+    loop = LoneLoop()
     gone = handover_file.make_orphan_handler(loop, path)
     monkeypatch.setattr(os, "getppid", lambda: -1)
     gone()
@@ -57,7 +38,7 @@ def orphan(path: str, monkeypatch) -> Clock:
 def test_without_a_successor_it_leaves(path, monkeypatch) -> None:
     loop = orphan(path, monkeypatch)
     loop.turn()
-    assert (loop.stopped, loop.time) == (True, handover_file.ORPHAN_TIME)
+    assert (loop.is_stopped, loop.now()) == (True, handover_file.ORPHAN_TIME)
 
 
 def test_it_waits_for_one_that_starts_and_leaves_when_that_is_gone(path, monkeypatch) -> None:
@@ -67,11 +48,11 @@ def test_it_waits_for_one_that_starts_and_leaves_when_that_is_gone(path, monkeyp
         loop = orphan(path, monkeypatch)
         for _turn in range(100):
             loop.turn()
-        assert not loop.stopped
-        assert loop.time > 50
+        assert not loop.is_stopped
+        assert loop.now() > 50
         starting.kill()
     loop.turn()
-    assert loop.stopped
+    assert loop.is_stopped
 
 
 def test_who_starts_says_so_only_where_somebody_waits(path, tmp_path) -> None:

@@ -10,6 +10,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import WARNING
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.monitoring import problems
 from lvs_agent.peers.returning import Peer, PeerState
@@ -29,7 +30,7 @@ def link(*, silent=0.0, services="digest", differs=0.0, both=0.0, key="", port="
     directors = SimpleNamespace(
         cluster=SimpleNamespace(here=HERE, peers={"d2": peer}, plan=plan),
         host=SimpleNamespace(streams=streams, exchange=SimpleNamespace(receiver=None, transfers={})),
-        loop=SimpleNamespace(now=lambda: NOW),
+        loop=LoneLoop(NOW),
         handover=SimpleNamespace(waits=()),
         standby=SimpleNamespace(pending={}),
         reach=SimpleNamespace(gives_way=gives_way),
@@ -74,7 +75,7 @@ def test_two_masters_come_before_the_warnings():
 
 
 def test_a_failed_segment_check_is_a_problem_until_one_succeeds():
-    watch = Watcher(SimpleNamespace(now=float, wake=lambda *_: None), conf.read("", "k.conf").document)
+    watch = Watcher(LoneLoop(), conf.read("", "k.conf").document)
     watch._judge(None, "eth0: No such device")
     (problem,) = collect(segment=watch.status())
     assert (problem.code, problem.severity) == ("segment-watch-failed", WARNING)

@@ -4,10 +4,9 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
-
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.loop import Loop
 from lvs_agent.monitoring import problems
@@ -32,7 +31,7 @@ def test_a_refused_reload_is_one_line():
 
 def test_a_script_that_cannot_be_started_is_a_problem():
     jobs = []
-    tracking = Tracking(SimpleNamespace(wake=lambda *_: None, now=float), jobs.append, tuple, len)
+    tracking = Tracking(LoneLoop(), jobs.append, tuple, len)
     tracking._scripts({"web": plan.TrackScript("web", ("/gone",), None, None, 1.0, 1.0, 1, 1, False)}, presumed=True)
     tracking.ended([(jobs[0].ident, NOT_STARTED)])
     tracked = [tracking.describe(Tracked("script", "web", 0))]

@@ -9,6 +9,7 @@ import logging
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.local_findings import Router
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.plan import segment as plan_segment
 from lvs_agent.segment_process import RECHECK_DELAY, Watcher
@@ -66,16 +67,9 @@ def test_what_is_looked_for() -> None:
     assert plan_segment.list_server_addresses(document()) == {"192.0.2.11", "2001:db8::11"}
 
 
-class Loop:
-    """As much of a loop as is needed: remembers how far away the next look is."""
-
-    due = 0.0
-
-    def now(self) -> float:
-        return 100.0
-
-    def wake(self, _key: object, when: float, _due: object) -> None:
-        self.due = when - 100.0
+def find_next_look(watcher) -> float:
+    (deadline,) = watcher.loop.deadlines.values()
+    return deadline - watcher.loop.now()
 
 
 ONE = {"code": "split-brain", "host": "d2", "address": "192.0.2.80", "what": "w", "mend": "m"}
@@ -84,7 +78,7 @@ OTHER = {**ONE, "host": "d3", "what": "x"}
 
 @pytest.fixture
 def watcher():
-    watcher = Watcher(Loop(), document())
+    watcher = Watcher(LoneLoop(100.0), document())
     watcher.check_count = 1
     return watcher
 
@@ -102,7 +96,7 @@ def test_a_finding_counts_when_two_looks_in_a_row_have_it(watcher, caplog) -> No
     ]
     for findings, certain, due in steps:
         watcher._judge(findings, "")
-        assert ([row["host"] for row in watcher.status()["findings"]], watcher.loop.due) == (certain, due)
+        assert ([row["host"] for row in watcher.status()["findings"]], find_next_look(watcher)) == (certain, due)
     log_lines = [record.getMessage().partition(")")[0] + ")" for record in caplog.records]
     new, over = "segment: split-brain ({})", "segment: no longer split-brain ({})"
     assert log_lines == [new.format("d2"), new.format("d3"), over.format("d2"), over.format("d3")]
@@ -116,4 +110,4 @@ def test_a_look_that_fails_is_told_once_and_changes_nothing(watcher, caplog) -> 
         watcher._judge(None, "eth0: No such device")
     assert [record.getMessage() for record in caplog.records] == ["the segment check failed: eth0: No such device"]
     assert watcher.status() == {"findings": [ONE], "looks": 1, "age": 100.0, "failed": "eth0: No such device"}
-    assert watcher.loop.due == 60
+    assert find_next_look(watcher) == 60

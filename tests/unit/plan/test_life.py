@@ -12,6 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.parent import settings_io
 from lvs_agent.parent.options import Options
@@ -90,25 +91,15 @@ class ScheduledReloads:
 
     def __init__(self, path, monkeypatch) -> None:
         self.path = path
-        self.elapsed = 0.0
+        self.loop = LoneLoop(NOW)
         self.reloads = []
-        clock = SimpleNamespace(time=self.now, strftime=time.strftime, localtime=time.localtime)
+        clock = SimpleNamespace(time=self.loop.now, strftime=time.strftime, localtime=time.localtime)
         monkeypatch.setattr(settings_io, "time", clock)
-        self.timetable = settings_io.Timetable(self, self.reload)
+        self.timetable = settings_io.Timetable(self.loop, self.reload)
 
     def reload(self) -> None:
-        self.reloads.append(self.elapsed)
+        self.reloads.append(self.loop.now() - NOW)
         self.timetable.configure(self.settings)
-
-    def now(self) -> float:
-        return NOW + self.elapsed
-
-    def cancel(self, key):
-        self.wake(key, None, None)
-
-    def wake(self, _key, when, callback) -> None:
-        self.next_poll = when
-        self.callback = callback
 
     def start(self, **settings) -> None:
         self.settings = parent.ParentSettings(timetable=str(self.path), **settings)
@@ -120,9 +111,8 @@ class ScheduledReloads:
 
     def poll(self, *times: float) -> None:
         for elapsed in times:
-            assert self.next_poll == self.now() + settings_io.POLL_INTERVAL
-            self.elapsed = elapsed
-            self.callback(self.now())
+            assert list(self.loop.deadlines.values()) == [self.loop.now() + settings_io.POLL_INTERVAL]
+            self.loop.turn(NOW + elapsed)
 
 
 @pytest.fixture
@@ -169,7 +159,7 @@ def test_a_time_that_passed_while_the_keyword_was_removed_is_forgotten(schedule)
     schedule.write("2027-01-15 08:00:02Z", modified=-1)
     schedule.start()
     schedule.timetable.configure(parent.ParentSettings())
-    schedule.elapsed = 5000
+    schedule.loop.clock.now = NOW + 5000
     schedule.start()
     assert schedule.reloads == []
 

@@ -10,6 +10,7 @@ from socket import AF_INET
 from types import SimpleNamespace
 
 import pytest
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.checker_process import drain_file
 from lvs_agent.checker_process.drains import Drains
@@ -98,7 +99,7 @@ def test_the_clients_of_a_drained_server_get_another(tmp_path, scheduler, server
     """Under sh and mh a server without weight keeps its clients, who are refused, unless the service may fall back."""
     service = Service(ServiceKey(AF_INET, 6, "198.51.100.1", 80), scheduler)
     entry = Entry(service, tuple(Destination(f"192.0.2.{number}", 80, Forward.DR, 1) for number in (1, 2)))
-    drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
+    drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
     drains.drains = (Drain(server),)
     (result,) = drains.apply([entry])
     assert result.service == replace(service, flags=flags)
@@ -163,19 +164,6 @@ def test_nonsense(request_) -> None:
         requests.CHILDREN["drain"][1]({"command": "drain", **request_})
 
 
-class Clockwork:
-    """A loop that remembers when it is to wake."""
-
-    def __init__(self) -> None:
-        self.due = {}
-
-    def now(self) -> float:
-        return 0.0
-
-    def wake(self, key, when, due) -> None:
-        self.due[key] = (when, due)
-
-
 def pool():
     servers = {f"192.0.2.{n}": SimpleNamespace(address=f"192.0.2.{n}", port=80) for n in (1, 2)}
     service = SimpleNamespace(
@@ -189,7 +177,7 @@ def pool():
 
 @pytest.mark.parametrize(("inactive", "unread"), [(4, 39_999), (20_000, 50_000)])
 def test_a_long_list_of_connections_is_not_read_to_its_end(inactive, unread) -> None:
-    drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
+    drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
     drains.drains = (ONE,)
     listed = iter([SimpleNamespace(client="c", client_port=1, destination="192.0.2.2", destination_port=80)] * 50_000)
     servers = [
@@ -204,15 +192,15 @@ def test_a_long_list_of_connections_is_not_read_to_its_end(inactive, unread) -> 
 
 
 def test_asked_kept_and_found_again(tmp_path) -> None:
-    path, loop, changes = str(tmp_path / "lib" / "drains.json"), Clockwork(), []
+    path, loop, changes = str(tmp_path / "lib" / "drains.json"), LoneLoop(), []
     drains = Drains(loop, lambda: 100.0, changes.append)
     drains.open(path)
     services, states = pool()
     assert drains.handle_request(("drain", "192.0.2.1", 80, 30.0, 1), services, states)["ok"]
-    assert (loop.due["deadline"][0], [back("192.0.2.1", 80) for back in changes]) == (30.0, [False])
+    assert (loop.deadlines["deadline"], [back("192.0.2.1", 80) for back in changes]) == (30.0, [False])
     # the journal is there before anything else; the second server is the last
     backs = []
-    again = Drains(Clockwork(), lambda: 110.0, backs.append)
+    again = Drains(LoneLoop(), lambda: 110.0, backs.append)
     again.open(path)
     assert again.drains == (Drain("192.0.2.1", 80, 100.0, 130.0),)
     assert "VS would keep 0" in again.handle_request(("drain", "192.0.2.2", None, None, 1), services, states)["error"]
@@ -236,7 +224,7 @@ def test_asked_kept_and_found_again(tmp_path) -> None:
 
 def test_who_is_still_out_is_not_back(tmp_path) -> None:
     backs = []
-    drains = Drains(Clockwork(), lambda: 100.0, backs.append)
+    drains = Drains(LoneLoop(), lambda: 100.0, backs.append)
     drains.open(str(tmp_path / "drains.json"))
     for kind, server in (("drain", "192.0.2.1"), ("drain", "192.0.2.2"), ("undrain", "192.0.2.2")):
         assert drains.handle_request((kind, server, None, None, 0), *pool())["ok"]
@@ -245,7 +233,7 @@ def test_who_is_still_out_is_not_back(tmp_path) -> None:
 
 def test_a_journal_that_cannot_be_written_drains_nothing(tmp_path) -> None:
     (tmp_path / "file").write_text("")
-    drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
+    drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
     drains.open(str(tmp_path / "file" / "drains.json"))
     services, states = pool()
     answer = drains.handle_request(("drain", "192.0.2.1", None, None, 1), services, states)
@@ -255,26 +243,26 @@ def test_a_journal_that_cannot_be_written_drains_nothing(tmp_path) -> None:
 
 
 def test_maintenance_directory(tmp_path) -> None:
-    loop, changes = Clockwork(), []
+    loop, changes = LoneLoop(), []
     drains = Drains(loop, lambda: 100.0, changes.append)
     drains.watch(str(tmp_path / "maintenance"))
     assert drains.files == frozenset()
     (tmp_path / "maintenance").mkdir()
     (tmp_path / "maintenance" / "192.0.2.1").write_text("")
-    loop.due["maintenance"][1](1.0)
+    loop.turn(1.0)
     assert (drains.files, len(changes)) == (frozenset({"192.0.2.1"}), 1)
     assert drains.status() == [{"server": "192.0.2.1", "maintenance": str(tmp_path / "maintenance")}]
     (tmp_path / "maintenance" / "192.0.2.1").unlink()
-    loop.due["maintenance"][1](2.0)
+    loop.turn(2.0)
     assert [back("192.0.2.1", 80) for back in changes] == [False, True]
     drains.watch(None)
-    assert (drains.files, loop.due["maintenance"][0]) == (frozenset(), None)
+    assert (drains.files, loop.deadlines.get("maintenance")) == (frozenset(), None)
 
 
 @pytest.mark.parametrize(("port", "weight"), [(80, 0), (None, 0), (25, 1)])
 def test_the_drain_of_a_member_s_port_applies_to_the_mark_of_its_group(port, weight) -> None:
     member, mark = ServiceKey(AF_INET, 6, "198.51.100.1", 80), ServiceKey(AF_INET, fwmark=1000)
-    drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
+    drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
     drains.drains = (Drain("192.0.2.1", port),)
     (result,) = drains.apply(
         [Entry(Service(mark, "rr"), (Destination("192.0.2.1", 0, Forward.DR, 1),))], [member, mark]

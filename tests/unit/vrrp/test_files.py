@@ -7,36 +7,29 @@ from __future__ import annotations
 import os
 
 import pytest
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.plan.tracking import TrackFile
 from lvs_agent.vrrp_process.watching import Files
 
 
-class Loop:
-    """What Files asks of a loop; `news` is its callback."""
-
-    def now(self):
-        return 0.0
-
-    def watch(self, _descriptor, _events, callback):
-        self.news = callback
-
-    def wake(self, _key, _when, callback):
-        self.due = callback
+def read_news(loop):
+    (ready,) = loop.watched.values()
+    ready(0)
 
 
 @pytest.fixture
 def tracked_file(tmp_path):
     """(the file's path, what was told so far, whoever looks)."""
-    path, numbers, loop = tmp_path / "number", [], Loop()
+    path, numbers, loop = tmp_path / "number", [], LoneLoop()
     path.write_text("0\n")
     looking = Files(loop, lambda _kind, _name, number: numbers.append(number))
     looking.configure({"F": TrackFile(str(path))}, initialise=False)
     assert set(numbers) == {0}
 
     def poll():
-        loop.due(1.0)
-        loop.news(0)
+        loop.turn(1.0)
+        read_news(loop)
         new_numbers, numbers[:] = list(numbers), []
         return new_numbers
 
@@ -71,21 +64,21 @@ def test_a_file_that_is_replaced_or_deleted_or_comes_again(tracked_file):
 
 
 def test_a_folder_that_comes_later_and_a_link(tmp_path):
-    numbers, loop = [], Loop()
+    numbers, loop = [], LoneLoop()
     os.symlink(tmp_path / "later" / "number", tmp_path / "link")
     looking = Files(loop, lambda _kind, _name, number: numbers.append(number))
     looking.configure({"F": TrackFile(str(tmp_path / "link"))}, initialise=False)
     (tmp_path / "later").mkdir()
     (tmp_path / "later" / "number").write_text("5\n")
-    loop.due(1.0)
+    loop.turn(1.0)
     (tmp_path / "later" / "number").write_text("6\n")
-    loop.news(0)
+    read_news(loop)
     assert (numbers[0], numbers[-2:]) == (0, [5, 6])
 
 
 def test_another_path_of_the_same_name(tracked_file, tmp_path):
     updates = []
-    looking = Files(Loop(), lambda _kind, name, number: updates.append((name, number)))
+    looking = Files(LoneLoop(), lambda _kind, name, number: updates.append((name, number)))
     looking.configure({"F": TrackFile(str(tracked_file[0]))}, initialise=False)
     (tmp_path / "second").write_text("2\n")
     updates.clear()
@@ -103,7 +96,7 @@ def test_init_file_overwrites_only_at_a_start(tmp_path, moment, before, after) -
     path = tmp_path / "number"
     if before is not None:
         path.write_text(before)
-    files = Files(Loop(), lambda *_verdict: None)
+    files = Files(LoneLoop(), lambda *_verdict: None)
     if moment == "reload":
         files.configure({}, initialise=True)
     files.configure({"F": TrackFile(str(path), 5, overwrite=True)}, initialise=moment == "start")

@@ -7,6 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.bfd.session import Config
 from lvs_agent.link import debounce
@@ -108,35 +109,13 @@ def test_paces(before: str, paces: dict) -> None:
     assert planned(addresses="10.0.0.1\n10.0.0.2 dev eth1", before=before).paces == paces
 
 
-class Clock:
-    """A loop that is told what time it is."""
-
-    def __init__(self) -> None:
-        self.time = 0.0
-        self.due: dict[object, tuple] = {}
-
-    def now(self) -> float:
-        return self.time
-
-    def wake(self, key, when, due) -> None:
-        self.due[key] = (when, due)
-
-    def run(self, until: float) -> None:
-        while self.due and min(when for when, _due in self.due.values()) <= until:
-            key = min(self.due, key=lambda key: self.due[key][0])
-            when, due = self.due.pop(key)
-            self.time = when
-            due(when)
-        self.time = until
-
-
 class Sent:
-    def __init__(self, clock: Clock) -> None:
+    def __init__(self, clock: LoneLoop) -> None:
         self.clock, self.frames = clock, []
 
     def send(self, interface, _index, frames) -> int | None:
         frames = getattr(frames, "frames", frames)
-        self.frames += [(round(self.clock.time, 3), interface, bytes(frame)[:1]) for frame in frames]
+        self.frames += [(round(self.clock.now(), 3), interface, bytes(frame)[:1]) for frame in frames]
         return None
 
 
@@ -150,10 +129,10 @@ class Bundle:
 
 def test_announcements_keep_their_pace_and_what_is_no_longer_true_is_not_sent() -> None:
     arp = [name + bytes(11) + b"\x08\x06" for name in (b"a", b"b", b"c")]
-    clock = Clock()
+    clock = LoneLoop()
     sent = Sent(clock)
     counted: list[int] = []
-    pacer = Pacer(clock, sent)  # type: ignore[arg-type]
+    pacer = Pacer(clock, sent)
 
     def done(count: int, refused: int | None) -> None:
         assert refused is None
@@ -164,7 +143,7 @@ def test_announcements_keep_their_pace_and_what_is_no_longer_true_is_not_sent() 
     pacer.send("VI", "eth0", 1, Bundle(*arp[:2]), done)  # type: ignore[arg-type]
     pacer.send("VJ", "eth1", 2, Bundle(*arp), done)  # type: ignore[arg-type]
     pacer.forget("VJ", frozenset(arp[1:2]))
-    clock.run(10)
+    clock.advance(10)
     assert sent.frames == [
         (0.0, "eth9", b"a"),
         (0.0, "eth9", b"b"),

@@ -8,6 +8,7 @@ import os
 import subprocess
 
 import pytest
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.plan.tracking import TrackProcess
 from lvs_agent.vrrp import processes_io
@@ -15,30 +16,18 @@ from lvs_agent.vrrp.process import Pattern, Quorum
 from lvs_agent.vrrp_process import watching
 
 
-class Host:
+class Host(LoneLoop):
     """The loop and /proc. `verdicts` has each change of the tracker's verdict."""
 
     def __init__(self, monkeypatch):
-        self.table, self.zombies, self.verdicts, self.watched = {1: "haproxy"}, set(), [], {}
-        self.time, self.timers = 0.0, {}
+        self.table, self.zombies, self.verdicts = {1: "haproxy"}, set(), []
+        super().__init__()
         monkeypatch.setattr(processes_io, "pids", lambda: sorted(self.table))
         monkeypatch.setattr(processes_io, "name", self.table.get)
         monkeypatch.setattr(processes_io, "is_running", lambda pid: pid not in self.zombies, raising=False)
         for method in ("watch", "forget", "close"):
             monkeypatch.setattr(processes_io.Ends, method, lambda _self, pid: pid)
         self.processes = watching.Processes(self, self.record)
-
-    def now(self):
-        return self.time
-
-    def wake(self, key, when, callback):
-        self.timers[key] = (float("inf") if when is None else when, callback)
-
-    def watch(self, descriptor, _events, callback):
-        self.watched[descriptor] = callback
-
-    def forget(self, descriptor):
-        del self.watched[descriptor]
 
     def record(self, _kind, _name, verdict):
         if self.verdicts[-1:] != [verdict]:
@@ -51,14 +40,8 @@ class Host:
         del self.table[pid]
         self.watched[pid](0)
 
-    def run_until(self, end, turns=1000):
-        for _ in range(turns):
-            key = min(self.timers, key=lambda key: self.timers[key][0])
-            if self.timers[key][0] > end:
-                break
-            self.time, callback = self.timers.pop(key)
-            callback(self.time)
-        self.time = end
+    def run_until(self, end):
+        self.advance(end - self.now())
 
 
 @pytest.fixture
@@ -77,7 +60,9 @@ def test_a_seamless_replacement_changes_nothing(host, moment):
     host.table.update(dict.fromkeys(range(10, 300), "other"))
     host.load()
     host.run_until(0)
-    host.run_until(moment, turns=1)
+    if min(host.deadlines.values()) <= moment:
+        host.turn()
+    host.clock.now = moment
     host.table[500] = "haproxy"
     host.end(1)
     host.run_until(5)
