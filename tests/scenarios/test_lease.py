@@ -192,6 +192,17 @@ def test_nothing_moves_to_a_director_whose_file_lacks_something(old, new, obstac
         assert obstacle in read_instance(d1)["why"]
 
 
+@pytest.mark.parametrize("command", ["reload", "restart"])
+def test_a_rolling_change_gives_nothing_to_a_director_without_services(command):
+    with start() as site:
+        d1, _d2 = site.directors
+        faults.cut_back_end(d1)
+        site.run(BOUND)
+        getattr(d1, command)(d1.text.replace("80/24\n", "80/24\n192.0.2.81/24\n") + files.service(81, [R4]))
+        site.run(80)
+        assert site.list_masters() == ["d2"]
+
+
 def test_the_status_says_why():
     with start() as site:
         d1, d2 = site.directors

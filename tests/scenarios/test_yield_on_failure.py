@@ -17,15 +17,16 @@ def test_the_vip_goes_to_a_director_that_passes_and_stays_if_none_does(link, wei
     with start("nopreempt", TRACK, rest=files.script("app", YIELD, weight), link=link, priorities=(20, 10)) as site:
         d1, d2 = site.directors
         d1.failing_scripts.add("app")
-        site.run(3.6)
+        site.run(2.1)
         assert site.list_holders() == [d2]
         assert read_instance(d1)["why"].endswith("and this one 1: script app fails")
         d2.failing_scripts.add("app")
-        site.run(40)
+        site.run(36)
         assert site.list_holders() == [d2]
         assert "last-resort" in d2.list_problems()
         d1.failing_scripts.clear()
-        site.run(12)
+        site.run(2)
+        assert site.list_holders() == [d1]
         d2.failing_scripts.clear()
         site.run(10)
         assert site.list_masters() == ["d2", "d1"]
@@ -35,8 +36,9 @@ def test_the_vip_goes_to_a_director_that_passes_and_stays_if_none_does(link, wei
 def test_a_failing_backup_is_passed_over_but_serves_as_the_last():
     with start("nopreempt", TRACK, rest=files.script("app", YIELD), link=None, priorities=THREE) as site:
         d1, d2, d3 = site.directors
-        d1.failing_scripts.add("app")
         d2.failing_scripts.add("app")
+        site.run(1.1)
+        d1.failing_scripts.add("app")
         site.run(5)
         d1.cut_power()
         d3.cut_power()
@@ -65,3 +67,17 @@ def test_the_address_owner_still_goes_to_fault():
         d1.failing_scripts.add("app")
         site.run(3)
         assert read_instance(d1)["state"] == "FAULT"
+
+
+def test_a_failure_ends_a_takeover_but_a_later_takeover_overrides_it():
+    with start("nopreempt", TRACK, rest=files.script("app", YIELD)) as site:
+        d1, d2 = site.directors
+        assert d2.request("takeover")["ok"]
+        d2.failing_scripts.add("app")
+        site.run(2)
+        assert site.list_holders() == [d1]
+        assert d2.read_status()["vrrp"]["mastership"] == {}
+        assert d2.request("takeover")["ok"]
+        site.run(5)
+        assert site.list_holders() == [d2]
+        assert d2.list_problems() == ["tracked-failing"]

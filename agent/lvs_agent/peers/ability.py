@@ -156,6 +156,12 @@ def has_unit(unit: Unit, director: Ability) -> bool:
     return unit.shape in director.shapes or not director.takes_leases
 
 
+def may_keep_unit(unit: Unit, holder: Ability, grantor: Ability) -> bool:
+    """As `has_unit`. But a VIP that a rolling change adds does not bring the others to a director without services."""
+    is_working = any(grantor.services.get(service) in WORKING for service in unit.services)
+    return has_unit(unit, holder) or (has_role(unit, holder, Role.SERVING) and not is_working)
+
+
 def has_any_role(unit: Unit, director: Ability, roles: Role) -> bool:
     """Return whether a director has one of these roles in one of the unit's virtual routers."""
     return any(director.roles.get(router, 0) & roles for router in unit.routers)
@@ -198,7 +204,7 @@ def find_losses(unit: Unit, director: Ability, other: Ability) -> frozenset[str]
         before, after = other.services.get(service), director.services.get(service)
         is_lost = before in WORKING and after in (*FAILED, Health.DRAINED, None)
         # Where only the checks fail, floor or a sorry server may still serve.
-        if is_lost or (before is Health.DOWN and after in (Health.BLOCKED, Health.REFUSED, None)):
+        if is_lost or (before is Health.DOWN and after in (Health.BLOCKED, Health.REFUSED)):
             losses.add(service)
     return frozenset(losses)
 
@@ -256,7 +262,7 @@ def _find_lasting_obstacle(reports: Reports, name: str) -> str:
     unit, here, other = reports.unit, reports.here, reports.others[name]
     if not takes_part(unit, other):
         return "it is in FAULT"
-    if not has_unit(unit, other):
+    if not may_keep_unit(unit, other, here):
         return "its file has other VIPs or sync groups"
     if find_losses(unit, other, here):
         return "it fails another service"

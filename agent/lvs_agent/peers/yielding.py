@@ -218,7 +218,7 @@ def _find_remaining_time(grant: Grant, reports: Reports, hold_down: float, *, is
     if ability.find_losses(unit, holder, here):
         return 0.0 if ability.has_any_role(unit, holder, Role.YIELDING) else LOSS_DELAY
     may_be_better = any(_may_gain(here.services, holder.services, each) for each in grant.causes & unit.services)
-    return math.inf if may_be_better and ability.has_unit(unit, holder) else hold_down
+    return math.inf if may_be_better and ability.may_keep_unit(unit, holder, here) else hold_down
 
 
 def _is_about_to_take(reports: Reports, holder: Ability) -> bool:

@@ -39,7 +39,7 @@ class Aim(enum.Enum):
     """What its reasons want."""
 
     ELECT = "the priorities decide"
-    CLAIM = "take the VIPs from the director that has granted a lease"
+    CLAIM = "take the VIPs from the director that has granted a lease, or whose offer was declined"
     OFFER = "give them to any backup"
 
 
@@ -68,6 +68,8 @@ class View:
     """The advert interval that the first offer counts with."""
     claims: bool = False
     """Whether the director that has granted the lease is master."""
+    has_declined: bool = False
+    """Whether the master still has priority 1, and has made an offer that this group declined."""
     at_once: str = ""
     """Why the VIPs move now if the new priority says so; '' leaves that to VRRP's timers."""
 
@@ -81,7 +83,7 @@ def step(timers: Timers, view: View, now: float) -> Step:
     if not _is_lowered(view.decision):
         timers = replace(timers, asked_at=math.inf)
     if now >= timers.asked_at and phase in (Phase.SERVING, Phase.OFFERING):
-        return Timers(wake_at=now + POLL_INTERVAL), (PlannedStandBy(),)
+        return Timers(wake_at=now + POLL_INTERVAL), (PlannedStandBy(warns=view.decision.declines),)
     timers, events = TABLE[phase, _find_aim(view)](timers, view, now)
     return timers, (*_align_priority(phase, view), *events)
 
@@ -103,6 +105,8 @@ def _find_aim(view: View) -> Aim:
     if view.decision.offer is not Offer.NONE:
         return Aim.OFFER
     if view.claims and Reason.SERVES_MORE in view.decision.reasons and not _is_lowered(view.decision):
+        return Aim.CLAIM
+    if view.has_declined and not view.decision.reasons and view.decision.own > STANDBY:
         return Aim.CLAIM
     return Aim.ELECT
 

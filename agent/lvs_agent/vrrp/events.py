@@ -101,10 +101,12 @@ class PlannedStandBy:
 
     `offers`: False for a master that has just found no successor, and only takes that priority.
     `is_brief`: the offer ends before a backup with the lowest priority would take it, and changes no priority.
+    `warns`: an advert with the lowest priority goes first, so that a backup with the same fault can decline.
     """
 
     offers: bool = True
     is_brief: bool = False
+    warns: bool = False
 
 
 @dataclass(frozen=True)

@@ -126,7 +126,8 @@ def _master_stand_by(router: Router, event: PlannedStandBy, now: float) -> Step:
     router = replace(router, planned=STANDBY, priority=STANDBY)
     if not event.offers or router.let_go_at is not None or router.farewells not in (None, BRIEF):
         return router, ()
-    return _yield(router, now)
+    router, effects = _yield(router, now)
+    return router, (SendAdvert(STANDBY), *effects) if event.warns else effects
 
 
 def _yield(router: Router, now: float) -> Step:

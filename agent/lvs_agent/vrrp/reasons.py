@@ -87,6 +87,8 @@ class Rule:
     """Repeated for as long as the router is master."""
     declines: bool = False
     """A backup ignores the offer of a master with priority 1, so that nothing moves if all directors fail."""
+    is_urgent: bool = False
+    """It stands in for a FAULT: when it begins, a master offers at once, and a takeover ends."""
     failback: Failback = Failback.NONE
     condition: Condition = Condition.NONE
 
@@ -128,6 +130,7 @@ RULES: Mapping[Reason, Rule] = {
     ),
     Reason.TRACKED_FAILS: Rule(
         "a script or check with yield_on_failure fails",
+        is_urgent=True,
         offer=Offer.FULL,
         declines=True,
         failback=Failback.DELAYED,

@@ -39,6 +39,7 @@ class Ports:
     """Gives the running members of an instance's sync group, at least itself."""
     deliver: Callable[[str, Event], None]
     begin_failback: Callable[[str, Failback], None]
+    end_takeover: Callable[[str], None]
     on_change: Callable[[], None]
     """Called when reasons or priorities may have changed."""
 
@@ -53,6 +54,7 @@ class _Entry:
     lease: Lease | None = None
     timers: arbiter.Timers = field(default_factory=arbiter.Timers)
     """Equal in all members of a group, so that a reload can remove any of them."""
+    has_declined: bool = False
     heard_interval: float = math.inf
     """The advert interval of the master that it has just replaced, whose standby waits only so long for an offer."""
 
@@ -77,7 +79,11 @@ class Arbiter:
         texts = self._find_entry(name).texts
         is_new = reason not in texts
         texts[reason] = text or RULES[reason].text
-        if is_new or at_once:
+        if is_new and RULES[reason].is_urgent:
+            with self.gather():
+                self._ports.end_takeover(name)
+                self.offer(name)
+        elif is_new or at_once:
             self.update(name, at_once)
         return is_new
 
@@ -152,6 +158,7 @@ class Arbiter:
     def on_moved(self, name: str, before: Router) -> None:
         """Follow a change of state, after the present work."""
         entry = self._find_entry(name)
+        entry.has_declined = False
         if entry.texts or entry.lease is not None or before.planned is not None:
             entry.heard_interval = before.active_adver_interval
             self._wake(self._ports.members(name)[0], self._loop.now())
@@ -191,7 +198,9 @@ class Arbiter:
         """Return the priority that an advert with priority 0 counts for. A declined offer is a sign of life."""
         router = self._ports.routers[name].router
         is_from_last_resort = router.state is State.BACKUP and router.master_priority == STANDBY
-        return STANDBY if is_from_last_resort and self.decide(name).declines else 0
+        entry = self._find_entry(name)
+        entry.has_declined = is_from_last_resort and self.decide(name).declines
+        return STANDBY if entry.has_declined else 0
 
     # the step
 
@@ -216,6 +225,7 @@ class Arbiter:
             _decide(entries[0], texts),
             min(self._find_interval(members), *(entry.heard_interval for entry in entries)),
             claims=any(entry.lease is not None and entry.lease.claims for entry in entries),
+            has_declined=entries[0].has_declined and routers[name].router.master_priority == STANDBY,
             at_once=at_once,
         )
         timers, planned = arbiter.step(entries[0].timers, view, self._loop.now())

@@ -67,7 +67,8 @@ class LastResort:
             for source, impairment in self._impairments.items()
         ]
         for name in self._routers:
-            texts = [text for reason, text in self._arbiter.list_reasons(name).items() if reason in _TRACKED_REASONS]
+            reasons = self._arbiter.list_reasons(name)
+            texts = [reasons[reason] for reason in self._arbiter.decide(name).reasons if reason in _TRACKED_REASONS]
             if texts:
                 text = f"{name} has priority 1 and yields to any other director: {'; '.join(texts)}"
                 problems.append(make_finding("last-resort", name, text))

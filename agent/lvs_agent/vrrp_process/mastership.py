@@ -149,6 +149,12 @@ class Mastership:
         longest = max((planned.longest_standby(routers[name].router) for name in chosen), default=0.0)
         self._await_switch(number, kind, chosen, now + longest + 1.0, now)
 
+    def end_takeover(self, name: str) -> None:
+        """End the takeover of an instance's sync group, if there is one."""
+        if Reason.TAKEOVER in self.ports.arbiter.list_reasons(name):
+            log.warning("(%s) the takeover ends, because a tracked object fails", name)
+            self._end(self.ports.members(name), hands_back=False)
+
     def on_resignation(self, name: str) -> None:
         """Take an advert with priority 0.
 

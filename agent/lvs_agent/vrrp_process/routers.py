@@ -110,7 +110,12 @@ class Routers:
         self.arbiter = arbiter.Arbiter(
             loop,
             arbiter.Ports(
-                self.routers, self._list_members, self._deliver, self._begin_failback, self._report_standings_soon
+                self.routers,
+                self._list_members,
+                self._deliver,
+                self._begin_failback,
+                self._end_takeover,
+                self._report_standings_soon,
             ),
         )
         self.returning = Returning(loop, self.routers, self.arbiter, send_to_parent, self._save_soon)
@@ -626,6 +631,9 @@ class Routers:
 
     def _begin_failback(self, name: str, failback: Failback) -> None:
         self.returning.hold(name, failback)
+
+    def _end_takeover(self, name: str) -> None:
+        self.mastership.end_takeover(name)
 
     def _save_soon(self) -> None:
         self.continuity.save_soon()

@@ -55,7 +55,7 @@ class Host:
         self.one = SimpleNamespace(router=create(Settings(**{**usual, "addresses": ("a",), **settings})))
         loop: Any = SimpleNamespace(now=lambda: self.at, wake=self.wake, cancel=lambda key: self.due.pop(key, None))
         self.one.plan, self.routers = self.one.router, {"V": self.one}
-        ports = Ports(self.routers, lambda name: (name,), self.give, self.fail_back, tuple)
+        ports = Ports(self.routers, lambda name: (name,), self.give, self.fail_back, lambda _name: None, tuple)
         self.arbiter = Arbiter(loop, ports)
         self.returning = Returning(loop, self.routers, self.arbiter, self.outbox.append, tuple)
         self.link = LinkReasons(loop, self.routers, self.arbiter, self.returning, None)
