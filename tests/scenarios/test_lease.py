@@ -6,6 +6,8 @@ import errno
 
 import pytest
 
+from lvs_agent.link.state import Route
+
 from . import linked_site as faults
 from .directors import files
 from .directors.files import GATEWAY, R1, R2, R3, R4
@@ -201,6 +203,44 @@ def test_a_rolling_change_gives_nothing_to_a_director_without_services(command):
         getattr(d1, command)(d1.text.replace("80/24\n", "80/24\n192.0.2.81/24\n") + files.service(81, [R4]))
         site.run(80)
         assert site.list_masters() == ["d2"]
+
+
+@pytest.mark.parametrize(("fault", "seconds"), [(faults.stop, 6), (faults.cut_power, 25)])
+def test_a_holder_that_reboots_gets_the_lease_again(fault, seconds):
+    with start() as site:
+        d1, d2 = site.directors
+        faults.cut_back_end(d1)
+        site.run(BOUND)
+        for _reboot in range(2):
+            boot = fault(d2)
+            site.run(5)
+            boot()
+            site.run(seconds)
+            assert site.list_served() == [MAIL, WEB]
+
+
+def test_a_refused_route_gives_nothing_to_a_director_without_services():
+    with start(files.block("virtual_routes", "198.51.100.0/24 via 192.0.2.254")) as site:
+        d1, d2 = site.directors
+        add = d2.kernel.add
+        d2.kernel.add = lambda thing: errno.EINVAL if isinstance(thing, Route) else add(thing)
+        faults.cut_back_end(d1)
+        site.run(20)
+        assert "vrrp-kernel-differs" in d2.list_problems()
+        assert site.list_masters() == ["d2"]
+
+
+@PREEMPTION
+def test_the_vip_goes_back_when_the_tracking_of_the_holder_fails(line):
+    with start(line, faults.TRACK, rest=SERVICES + files.script("app", "weight -60")) as site:
+        d1, d2 = site.directors
+        lose(d1, R2)
+        site.run(BOUND)
+        d2.failing_scripts.add("app")
+        site.run(4)
+        assert site.list_holders() == [d1]
+        site.run(40)
+        assert site.list_masters() == ["d2", "d1"]
 
 
 def test_the_status_says_why():

@@ -39,8 +39,8 @@ class Trial:
 
     @property
     def is_passed(self) -> bool:
-        """Whether the director has proved itself."""
-        return self.confirmations >= CONFIRMATIONS
+        """Whether the director has proved itself, or has nothing to prove."""
+        return self.confirmations >= CONFIRMATIONS or not self.services
 
 
 @dataclass(frozen=True)

@@ -24,7 +24,9 @@ GRACE = 4.0
 """Seconds for which a lease outlasts the link, so that a restart of either agent moves nothing."""
 LOSS_DELAY = 3.0
 """Seconds for which it outlasts a failure on its holder, which may be one of the servers that is not seen here yet."""
-PAUSES = (30.0, 900.0, 86400.0)
+PROBATION = 120.0
+"""Seconds after a handover from which it has helped, even if the holder fails later."""
+PAUSES = (30.0, 900.0, 3600.0)
 """Seconds without a handover for a service for which a move did not help once, twice, and more often."""
 
 
@@ -76,7 +78,8 @@ class State:
 def step(state: State, reports: Reports, lender: str, now: float) -> tuple[State, list[Effect]]:
     """Compare the present reports. lender: the director that would be master without the comparison, if another."""
     unit, here, grant, trials = reports.unit, reports.here, state.grant, state.trials
-    if grant is None and not (trials.running or state.history.moved_for) and here.failed.isdisjoint(unit.services):
+    is_idle = grant is None and not (lender or trials.running or state.history.moved_for)
+    if is_idle and here.failed.isdisjoint(unit.services):
         return state, []
     is_serving = ability.is_serving(unit, here)
     is_back = is_serving and not state.was_serving
@@ -115,10 +118,11 @@ def _find_rivals(reports: Reports, lender: str, paused: frozenset[str]) -> dict[
         return {}
     for name, other in reports.others.items():
         gains = ability.find_gains(unit, here, other)
-        if not gains or _would_split(reports, name):
+        is_owed = name == lender and ability.is_serving(unit, here) and ability.has_worse_tracking(unit, here, other)
+        if not (gains or is_owed) or _would_split(reports, name):
             continue
         if _is_preferred(reports, name, lender):
-            rivals[name] = gains
+            rivals[name] = frozenset() if is_owed else gains
         elif gains - paused and not ability.find_obstacle(reports, name):
             rivals[name] = gains - paused
     if len(rivals) == reports.peers or unit.is_shared:
@@ -263,15 +267,25 @@ def _list_unrepaired(moved_for: frozenset[str], reports: Reports) -> frozenset[s
     return frozenset(unrepaired)
 
 
+def _is_planned_move(reports: Reports) -> bool:
+    """Return whether an operator moves the VIPs. A master that stops is not ready, and gives no reason for that."""
+    for master in reports.masters.values():
+        if not ability.has_any_role(reports.unit, master, Role.READY | Role.IMPAIRED | Role.STANDBY):
+            return True
+    return ability.has_any_role(reports.unit, reports.here, Role.TAKEOVER)
+
+
 def _detect_futile_move(history: History, reports: Reports, now: float, *, is_back: bool) -> History:
     """Pause if the failure has moved with the VIP, or if the VIP is back before a repair.
 
     A fault that a director has only as master, of a check, a script or the link, would move the VIP for ever.
     """
-    is_asked = ability.has_any_role(reports.unit, reports.here, Role.TAKEOVER)
-    if is_asked or now - history.handed_over_at >= HANDOVER_MEMORY:
+    unit, here, age = reports.unit, reports.here, now - history.handed_over_at
+    if _is_planned_move(reports) or age >= HANDOVER_MEMORY:
         return replace(history, moved_for=frozenset())
-    followed = _list_unrepaired(history.moved_for, reports) if is_back else frozenset()
+    followed = _list_unrepaired(history.moved_for, reports) if is_back and age < PROBATION else frozenset()
+    if followed and unit.services <= here.failed:  # another try cannot lose anything, so it comes soon
+        return replace(history, futile=followed, paused_until=now + history.hold_down)
     for master in reports.masters.values():
         followed |= history.moved_for & ability.find_lacking(reports.unit, master, reports.here)
     if not followed:

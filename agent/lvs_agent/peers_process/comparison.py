@@ -203,11 +203,14 @@ class Comparison:
         return self.report if self.report is not None and self.report == report else report
 
     def _list_health(self) -> Mapping[str, Health]:
-        """Borrowed VIPs go back if they cannot be set. On another master a refused route may cost less than a move."""
+        """What the kernel refuses may be harmless. So it counts only for borrowed services that the lender serves."""
         services = self._services
         for unit in self._plan.units:
-            if self._find_state(unit).held.debt.lender and not self._refused.isdisjoint(self._name_routers(unit)):
-                services = {**services, **dict.fromkeys(unit.services, Health.REFUSED)}
+            if not self._refused or self._refused.isdisjoint(self._name_routers(unit)):
+                continue
+            lender = self._ports.find_others().get(self._find_state(unit).held.debt.lender)
+            if lender is not None and lender.ability is not None:
+                services = {**services, **dict.fromkeys(unit.services - lender.ability.failed, Health.REFUSED)}
         return services
 
     # the decision

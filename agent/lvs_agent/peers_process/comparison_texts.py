@@ -31,11 +31,15 @@ def name_services(plan: Units, services: Iterable[str]) -> tuple[str, ...]:
 
 def describe_grant(plan: Units, grant: Grant) -> str:
     """Say why another director has the lease."""
+    if not grant.causes:
+        return f"{grant.holder} gets back the VIPs that it has lent"
     return f"{grant.holder} could serve {_format_services(plan, grant.causes)}, and this director could not"
 
 
 def describe_failure(grant: Grant, here: ability.Ability) -> str:
     """Say what is wrong with the causes of a lease."""
+    if not grant.causes:
+        return "a tracked object fails here"
     healths = {here.services.get(service) for service in grant.causes}
     if Health.BLOCKED in healths:
         return "IP forwarding is off here"
