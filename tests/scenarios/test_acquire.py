@@ -430,8 +430,11 @@ def test_after_a_split_brain_in_an_outage_of_the_api_the_other_director_is_tried
 def test_a_new_process_does_not_trust_a_command_whose_result_the_old_one_never_saw():
     cloud, d1 = start(ONLY_ACQUIRE, ("",))
     cloud.run(10)
+    d1.fault = "hang"
+    d1.reload(write_instance(200, f"{ONLY_ACQUIRE}\nvirtual_ipaddress_excluded {{\n192.0.2.81\n}}"))
+    cloud.run(2)
     d1.fault = "denied"
-    d1.restart(write_instance(200, f"{ONLY_ACQUIRE}\nvirtual_ipaddress_excluded {{\n192.0.2.81\n}}"))
+    d1.restart()
     cloud.run(1)
     assert d1.list_codes() == ["acquire-failed"]
 

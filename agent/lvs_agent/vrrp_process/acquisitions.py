@@ -88,6 +88,8 @@ class _Subject:
     """How often `acquire` was started."""
     has_succeeded: bool = False
     """With these commands and VIPs. Before that, a `verify` that precedes `acquire` is expected to fail."""
+    is_changed: bool = False
+    """A reload has changed a command or the VIPs, and no attempt has succeeded since."""
 
     @property
     def fingerprint(self) -> int:
@@ -156,6 +158,7 @@ class Acquisitions:
         old, fingerprint = subject.commands, subject.fingerprint
         subject.name, subject.commands, subject.vips = name, commands, subject.router.virtual
         if fingerprint != subject.fingerprint:
+            subject.is_changed = True
             self._step(subject, Event.CHANGED)
         elif old != commands and subject.router.router.state is State.MASTER:
             self._step(subject, Event.RESUMED)
@@ -217,6 +220,8 @@ class Acquisitions:
         self._loop.wake(("acquire", subject), after.wake_at, lambda _now: self._step(subject, Event.TIMER))
         if after.state is machine.State.ACQUIRED and before.state in _ATTEMPTING:
             log.info("(%s) has acquired its addresses", subject.name)
+            subject.is_changed = False
+            self._ports.on_change()
         if (before.is_demoted, before.is_rested) != (after.is_demoted, after.is_rested):
             self._publish()
         elif any(getattr(before, key) != getattr(after, key) for key in _REMEMBERED):
@@ -280,6 +285,8 @@ class Acquisitions:
         record = {}
         for subject in self._subjects.values():
             fields = {key: getattr(subject.acquisition, key) for key in _REMEMBERED}
+            if subject.is_changed:  # the next process would not learn that the running command fails
+                fields["is_verified"] = False
             record[subject.name] = fields, subject.errors, subject.fingerprint
         if record:
             self._memory.keep(_SUBJECT, record)
