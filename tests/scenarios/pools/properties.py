@@ -167,7 +167,7 @@ def _disturb(director, disturbance):
     else:
         director.edit("other" if _adds_delayed_member(director, name) else name)
     require(len(director.seen) == count, f"unseen, at {disturbance}", director.seen[count:])
-    require(_read_history(director) == history, f"history, at {disturbance}", history, _read_history(director))
+    require(_is_same(_read_history(director), history), f"history, at {disturbance}", history, _read_history(director))
     if name == "labels":
         require(list(director.checker.runner.results()) == checks, "history, checks at a rename")
         is_unchanged = director.checker.table.counters["changes"] == changes or "slow_start" in director.features
@@ -177,9 +177,18 @@ def _disturb(director, disturbance):
         require(0 <= weight - before[address] <= step, f"unseen, weight at {disturbance}", before, director.weights)
 
 
+def _is_same(one, other):
+    """The status rounds ages to milliseconds, and a disturbance takes a microsecond."""
+    if isinstance(one, dict) and isinstance(other, dict):
+        return one.keys() == other.keys() and all(_is_same(one[key], other[key]) for key in one)
+    if isinstance(one, float) and isinstance(other, float):
+        return abs(one - other) < 0.0011
+    return one == other
+
+
 def _read_history(director):
     keys = ("since_seconds", "transitions", "last_failure", "flapping")
-    return {address: [server.get(key) for key in keys] for address, server in director.read_servers().items()}
+    return {address: {key: server.get(key) for key in keys} for address, server in director.read_servers().items()}
 
 
 def _judge_history(director, step, before):
