@@ -25,6 +25,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import forwardi
 
 import lvs_agent
 from lvs_agent import loop, realtime
+from lvs_agent.checker_process.host_settings_io import list_lost_settings, list_stuck_clients
 from lvs_agent.checks import runner_io
 from lvs_agent.control import recent, unix
 from lvs_agent.dns_pool import helper_io
@@ -170,6 +171,13 @@ def _open(path, mode="r", *arguments, **options):
     return io.BytesIO(text.encode()) if "b" in mode else io.StringIO(text)
 
 
+def _call_in_root(function, *arguments, **options):
+    """For functions that read /proc and /etc by pathlib."""
+    root = pathlib.Path(running.process.director.root)
+    (root / "proc/net/ip_vs").mkdir(parents=True, exist_ok=True)
+    return function(*arguments, root=root, **options)
+
+
 def _list_blocked(addresses, *_root):
     return [] if running.process.director.forwards else [(each, "net.ipv4.ip_forward") for each in sorted(addresses)]
 
@@ -266,6 +274,8 @@ def _list_models():
         (lease_io.delete_tables, sharing.delete_tables),
         (lease_io.lacks_rules, lambda _family, table, _count: table in running.process.director.lost_tables),
         (forwarding_io.list_blocked, _list_blocked),
+        (list_lost_settings, functools.partial(_call_in_root, list_lost_settings)),
+        (list_stuck_clients, functools.partial(_call_in_root, list_stuck_clients)),
         (forwarding_io.is_remote, lambda _address: True),
         # the network
         (socket_io.AdvertSocket, sockets.AdvertSocket),

@@ -43,11 +43,17 @@ def _check_services(linked, plain):
 def _check_failovers(linked, plain):
     for address in linked.site.list_addresses():
         for move in plain.list_moves(address):
-            if not _is_failover(plain, address, move):
+            if not _is_failover(plain, address, move) or _may_go_unnoticed(plain, move):
                 continue
             ours, theirs = (_list_receivers(run, address, move.time) for run in (linked, plain))
             if theirs == {move.destination} and ours <= {move.source, None}:
                 yield f"late: only plain VRRP moves {address} from {move.source} at {move.time:.1f}"
+
+
+def _may_go_unnoticed(run, move):
+    """Whether a fault ends so soon that the tracked quorum depends on the moments of the checks, which the link shifts."""
+    ends = (WARM_UP + fault.at + fault.duration for fault in run.schedule.faults if fault.duration is not None)
+    return "quorum_of" in run.site.features and any(abs(end - move.time) < FAILOVER_WAIT for end in ends)
 
 
 def _list_receivers(run, address, since):

@@ -33,10 +33,12 @@ class Theme(NamedTuple):
     kinds: tuple = tuple(faults.KINDS)
     features: tuple = ()
     directors: tuple = (2, 2, 2, 3)
+    has_lease: bool = False
+    """Whether the master first loses a path, so that the faults meet a lease."""
 
 
 THEMES = (
-    *[Theme()] * 4,
+    *[Theme(), Theme(has_lease=True)] * 3,
     Theme(("lose_path", "refuse_service", "flush_snat", "stop_forwarding")),
     Theme(("lose_path", "lose_back_end", "cut_link"), ("back_link",), (2, 3, 3)),
     Theme(("lose_path", "kill_server", "fail_script"), ("quorum_of",)),
@@ -55,7 +57,10 @@ def draw(seed):
     )
     weights = {kind: weight for kind, weight in faults.weigh_kinds(site).items() if kind in theme.kinds}
     drawn, at = [], rng.uniform(0, 2)
-    for kind in rng.choices(list(weights), list(weights.values()), k=rng.randint(2, 5)):
+    if theme.has_lease:
+        drawn.append(Fault(0.0, "lose_path", 1, rng.randrange(4)))
+        at += rng.uniform(3, 8)
+    for kind in rng.choices(list(weights), list(weights.values()), k=rng.randint(2, 5 - len(drawn))):
         duration = None
         if kind not in faults.MOMENTARY and (kind == "replace_server" or rng.random() < 0.4):
             duration = round(rng.choice((1, 4, 10, 20)) * rng.uniform(0.7, 1.3), 2)

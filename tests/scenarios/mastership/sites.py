@@ -34,6 +34,8 @@ FEATURES = {
     "script": 0.5,  # all instances track one
     "quorum_of": 0.25,  # they track the first service
     "weight": 0.55,  # what they track lowers the priority, and causes no FAULT
+    "yield_on_failure": 0.4,  # instead of FAULT
+    "equal": 0.1,  # all directors have the same priority
     "floor": 0.4,  # of the first service
     "nopreempt": 0.2,
     "preempt_delay": 0.1,
@@ -82,6 +84,8 @@ class Site(NamedTuple):
         ]
 
     def find_priority(self, number, address):
+        if "equal" in self.features:
+            return 200
         if "crossed" in self.features and self.layout in ("two", "nat_groups") and address in (VIP_B, GATEWAY_B):
             number = self.directors + 1 - number
         return 240 - 40 * number
@@ -94,12 +98,16 @@ class Site(NamedTuple):
         text = files.global_defs(
             others if linked else (), pings, interface=self.link_interface, syncs="no_sync" not in self.features
         )
-        weight, tracking = "weight -100" if "weight" in self.features else "", ""
+        effect, tracking = "", ""
+        if "weight" in self.features:
+            effect = "weight -100"
+        elif "yield_on_failure" in self.features:
+            effect = "yield_on_failure"
         if "script" in self.features:
-            text += files.script(SCRIPT, weight)
+            text += files.script(SCRIPT, own(effect))
             tracking += block("track_script", SCRIPT)
         if "quorum_of" in self.features:
-            text += own(block("vrrp_track_check pool", f"quorum_of {VIP} 80", weight))
+            text += own(block("vrrp_track_check pool", f"quorum_of {VIP} 80", effect))
             tracking += own(block("track_check", "pool"))
         for members in LAYOUTS[self.layout].groups:
             text += files.sync_group(f"G{names[members[0]]}", map(names.get, members), "sync_group_tracking_weight")
