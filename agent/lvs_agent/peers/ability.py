@@ -67,6 +67,8 @@ class Role(enum.IntFlag):
     """It reaches fewer ping nodes than another director."""
     FAILING = 256
     """A tracked object has made it the last resort."""
+    LENDER = 512
+    """It would be master without the comparison."""
 
 
 UNFIT = Role.IMPAIRED | Role.STANDBY | Role.FAILING

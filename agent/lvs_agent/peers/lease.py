@@ -14,11 +14,11 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from . import ability
-from .ability import Reports, Role
+from .ability import Ability, Reports, Role, Unit
 from .yielding import GRACE
 
 HAND_BACK_TIME = 5.0
-"""Seconds for which the VIPs are offered to a lender that the link no longer reaches."""
+"""Seconds for which the VIPs are offered to a lender that can get no lease."""
 
 
 class Terms(NamedTuple):
@@ -47,7 +47,7 @@ class Debt:
 
     lender: str = ""
     lost_at: float = math.inf
-    """When the lender counts as out of reach, if it is silent."""
+    """When the lender counts as out of reach, if it is silent; or the unit as split, if only a part of it is here."""
     hands_back_until: float = -math.inf
 
 
@@ -57,15 +57,45 @@ class State:
 
     lease: Lease | None = None
     debt: Debt = field(default_factory=Debt)
+    is_lender: bool = False
+    """Reported to the others, so that the debt follows the VIPs to a third director."""
 
 
-def step(state: State, reports: Reports, granted: Mapping[str, Mapping[str, Terms]], now: float) -> State:
-    """Take the present reports. granted: by director and virtual router, what it grants to this one."""
+def step(
+    state: State, reports: Reports, granted: Mapping[str, Mapping[str, Terms]], now: float, *, has_granted: bool
+) -> State:
+    """Take the present reports. granted: by director and virtual router, what it grants to this one.
+
+    has_granted: whether this director grants a lease itself.
+    """
+    lease, debt = _accept_lease(state, reports, granted, now)
+    lenders = [name for name, other in reports.others.items() if ability.has_role(reports.unit, other, Role.LENDER)]
+    if lenders and debt.lender not in lenders and now >= debt.hands_back_until:
+        debt = Debt(min(lenders))
+    debt = _follow_lender(debt, reports, now, has_lease=lease is not None)
+    is_lender = state.is_lender
+    if ability.is_serving(reports.unit, reports.here):
+        is_lender = has_granted and debt == Debt()
+    return State(lease, debt, is_lender and _may_stay_lender(reports))
+
+
+def _would_have_left(unit: Unit, director: Ability) -> bool:
+    return not ability.takes_part(unit, director) or ability.has_any_role(unit, director, ability.UNFIT)
+
+
+def _may_stay_lender(reports: Reports) -> bool:
+    unit = reports.unit
+    is_taken_over = any(ability.has_any_role(unit, other, Role.TAKEOVER) for other in reports.others.values())
+    return not (unit.is_shared or is_taken_over or _would_have_left(unit, reports.here))
+
+
+def _accept_lease(
+    state: State, reports: Reports, granted: Mapping[str, Mapping[str, Terms]], now: float
+) -> tuple[Lease | None, Debt]:
     unit, here, debt = reports.unit, reports.here, state.debt
     offers = {name: terms for name, terms in granted.items() if _may_accept(reports, name, terms)}
     if not offers:
-        lease = _outlast_silence(state.lease, reports, now)
-        return State(lease, _follow_lender(debt, reports, now, has_lease=lease is not None))
+        return _outlast_silence(state.lease, reports, now), debt
     grantor = max(offers, key=lambda name: (name in reports.masters, offers[name][unit.routers[0]], name))
     bases = {router: here.ranks[router].priority for router in unit.routers}
     priorities = dict(bases)
@@ -75,7 +105,7 @@ def step(state: State, reports: Reports, granted: Mapping[str, Mapping[str, Term
     claims = grantor in reports.masters and not ability.has_role(unit, here, Role.SERVING)
     if claims:
         debt = Debt() if offers[grantor][unit.routers[0]].is_return else Debt(grantor)
-    return State(Lease(grantor, priorities, bases, claims), _follow_lender(debt, reports, now, has_lease=True))
+    return Lease(grantor, priorities, bases, claims), debt
 
 
 def _may_accept(reports: Reports, name: str, terms: Mapping[str, Terms]) -> bool:
@@ -100,8 +130,25 @@ def _outlast_silence(lease: Lease | None, reports: Reports, now: float) -> Lease
     return replace(lease, expires_at=expires_at) if now < expires_at else None
 
 
+def _keeps_part(reports: Reports, name: str) -> bool:
+    """Return whether some of the borrowed VIPs have left, and the lender may not preempt for the others.
+
+    Without a sync group, a fault of one interface would separate a VIP from its NAT gateway for good.
+    """
+    unit, here, lender = reports.unit, reports.here, reports.others.get(name)
+    if not ability.is_serving(unit, here) or ability.has_role(unit, here, Role.SERVING):
+        return False
+    if lender is None:
+        return not (unit.preempts and ability.takes_part(unit, here))
+    has_equal_rank = any(here.ranks.get(router) == lender.ranks.get(router) for router in unit.routers)
+    return (has_equal_rank or not unit.preempts) and not _would_have_left(unit, lender)
+
+
 def _follow_lender(debt: Debt, reports: Reports, now: float, *, has_lease: bool) -> Debt:
     unit, here = reports.unit, reports.here
+    if debt.lender and _keeps_part(reports, debt.lender):
+        due = min(debt.lost_at, now + GRACE)
+        return replace(debt, lost_at=due) if now < due else Debt(hands_back_until=now + HAND_BACK_TIME)
     if debt == Debt() or not ability.takes_part(unit, here):
         return debt
     if ability.has_any_role(unit, here, Role.TAKEOVER) or not (has_lease or ability.has_role(unit, here, Role.SERVING)):
@@ -110,8 +157,7 @@ def _follow_lender(debt: Debt, reports: Reports, now: float, *, has_lease: bool)
         return debt if now < debt.hands_back_until else Debt()
     lender = reports.others.get(debt.lender)
     if lender is not None:
-        would_have_left = not ability.takes_part(unit, lender) or ability.has_any_role(unit, lender, ability.UNFIT)
-        return Debt() if would_have_left else Debt(debt.lender)
+        return Debt() if _would_have_left(unit, lender) else Debt(debt.lender)
     lost_at = min(debt.lost_at, now + GRACE)
     may_offer = reports.peers == 1 or not unit.preempts  # else the lender preempts, and no third director gets them
     if now >= lost_at and may_offer and not here.failed.isdisjoint(unit.services):

@@ -192,12 +192,14 @@ class Comparison:
     def _make_report(self) -> Ability:
         roles, ranks = {}, {}
         for unit in self._units:
-            has_granted = self._find_state(unit).granted.grant is not None
+            state = self._find_state(unit)
             for router in unit.routers:
                 part = self._ports.find_role(self._plan.routers[router])
                 if part is not None:
                     roles[router], ranks[router] = part
-                    if has_granted:
+                    if state.held.is_lender:
+                        roles[router] |= Role.LENDER
+                    if state.granted.grant is not None:
                         roles[router] |= Role.YIELDING
         report = Ability(self._list_health(), roles, ranks, frozenset(unit.shape for unit in self._plan.units))
         return self.report if self.report is not None and self.report == report else report
@@ -238,7 +240,8 @@ class Comparison:
         own, effects = yielding.step(before.granted, reports, before.held.debt.lender, now)
         if own.grant is not None:  # two directors that held each other's lease would outbid one another
             granted = {name: terms for name, terms in granted.items() if name != own.grant.holder}
-        self._states[unit.routers[0]] = UnitState(own, lease.step(before.held, reports, granted, now))
+        held = lease.step(before.held, reports, granted, now, has_granted=own.grant is not None)
+        self._states[unit.routers[0]] = UnitState(own, held)
         for effect in effects:
             self._execute(unit, effect)
         if own.grant is not None and before.granted.grant is None:
@@ -309,7 +312,7 @@ class Comparison:
             if text:
                 decision.obstacles.update(dict.fromkeys(names, text))
         if now < state.held.debt.hands_back_until:
-            text = "a service fails here, and the link to the director that lent the VIPs is gone"
+            text = "it gives borrowed VIPs back, because it cannot serve all of them"
             decision.yields.update(dict.fromkeys(names, text))
         if held is not None and (self._protected.get(held.grantor) or not held.claims):
             text = f"it has a lease from {held.grantor}, which could not serve as much"

@@ -38,7 +38,7 @@ def load_state(text: str) -> UnitState:
         history, debt = yielding.History(**granted["history"]), lease.Debt(**held["debt"])
     except (ValueError, TypeError, LookupError):
         return UnitState()
-    return UnitState(yielding.State(grant, history), lease.State(own, debt))
+    return UnitState(yielding.State(grant, history), lease.State(own, debt, bool(held.get("is_lender"))))
 
 
 def _restore_sets(fields: dict[str, object]) -> dict[str, object]:

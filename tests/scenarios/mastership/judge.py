@@ -6,7 +6,7 @@ Each rule yields its violations, whose first word names the rule.
 """
 
 from . import faults
-from .runs import WARM_UP, Run
+from .runs import APPLICATION, WARM_UP, Run
 
 FAILOVER_WAIT = 5.0
 """Seconds by which the link may delay a failover."""
@@ -31,13 +31,13 @@ def compare(linked, plain):
 
 def _check_services(linked, plain):
     """A service that only some files have is not compared, nor one whose drain the link spreads."""
-    for service in linked.site.list_services():
+    for name in (*(service.name for service in linked.site.list_services()), APPLICATION):
         since = WARM_UP
         for ours, theirs in zip(linked.samples, plain.samples):
-            if service.name not in theirs.served - ours.served - ours.drained:
+            if name not in theirs.served - theirs.excused - ours.served:
                 since = ours.time
             elif ours.time - max(since, *(at for at in linked.events if at <= ours.time)) > SETTLING_TIME:
-                yield f"unserved: from {since:.1f} to {ours.time:.1f}, only plain VRRP serves {service.name}"
+                yield f"unserved: from {since:.1f} to {ours.time:.1f}, only plain VRRP serves {name}"
 
 
 def _check_failovers(linked, plain):
@@ -110,4 +110,4 @@ def _check_repair(linked, _plain):
 
 def _list_unserved(run):
     last = run.samples[-1]
-    return [service.name for service in run.site.list_services() if service.name not in last.served | last.drained]
+    return [service.name for service in run.site.list_services() if service.name not in last.served | last.excused]

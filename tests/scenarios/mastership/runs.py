@@ -8,8 +8,9 @@ from typing import NamedTuple
 from ..directors.cluster import Cluster
 from ..directors.files import VIP
 from . import faults
-from .sites import LAYOUTS, POOL_NAME
+from .sites import LAYOUTS, PING_NODE, POOL_NAME
 
+APPLICATION = "the application"
 WARM_UP = 20.0
 STEP = 0.25
 """Seconds between two samples."""
@@ -23,7 +24,9 @@ class Sample(NamedTuple):
     receivers: dict
     """By virtual address: the name of the director that gets its packets, or None."""
     served: frozenset
-    drained: frozenset
+    """Also APPLICATION, if the tracked script passes on the director with the VIP."""
+    excused: frozenset
+    """The services that are drained, or whose director has lost the ping node, which stands for the clients."""
 
 
 class Move(NamedTuple):
@@ -48,6 +51,7 @@ class Run:
         """At the end: the codes by director, the reachable holders by address, and running pairs without any link."""
         self.loses_connections = False
         """Whether a failback after the end did, although a link in one direction was not reported."""
+        self._services = self.site.list_services()
         self._edits = {director: set() for director in self.cluster.directors}
 
     def record(self):
@@ -119,7 +123,14 @@ class Run:
     def _take_sample(self):
         cluster = self.cluster
         receivers = {each: getattr(cluster.find_receiver(each), "name", None) for each in self.site.list_addresses()}
-        sample = Sample(cluster.now, receivers, frozenset(cluster.list_served()), frozenset(self.drained))
+        served, excused = set(cluster.list_served()), set(self.drained)
+        for director in cluster.directors:
+            names = [service.name for service in self._services if receivers[service.vip] == director.name]
+            if receivers[VIP] == director.name and "script" in self.site.features and not director.failing_scripts:
+                served.add(APPLICATION)
+            if PING_NODE in director.lost_servers and names:
+                excused.update(names, [APPLICATION])
+        sample = Sample(cluster.now, receivers, frozenset(served), frozenset(excused))
         if not self.samples or sample[1:] != self.samples[-1][1:]:
             cluster.note(f"CLIENTS reach {receivers} and get {sorted(sample.served)}")
         self.samples.append(sample)

@@ -1,0 +1,43 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Schedules in which the link once did harm, by what went wrong."""
+
+from .schedule import Fault, Schedule
+from .sites import Site
+
+_LEASE = Fault(0, "lose_path", 1, 1)
+"""The master loses the server of the second service."""
+
+
+def _make(site, *faults):
+    return Schedule(0, site, faults)
+
+
+REGRESSIONS = {
+    "gateway left behind": _make(Site("nat", features=("script",)), _LEASE),
+    "independent groups move together": _make(
+        Site("nat_groups", features=("crossed",)), _LEASE, Fault(10, "lose_path", 2)
+    ),
+    "offer to a third director": _make(
+        Site(directors=3, features=("back_link",)), Fault(0, "lose_back_end", 2), _LEASE
+    ),
+    "move to a refused service": _make(Site(), Fault(0, "refuse_service", 2), _LEASE),
+    "yield outlasts the link": _make(Site(features=("back_link",)), _LEASE, Fault(10, "lose_back_end", 2)),
+    "one outage for another": _make(Site(), _LEASE, Fault(10, "lose_path", 2)),
+    "quorum_of is overruled": _make(
+        Site(features=("quorum_of", "floor")), Fault(0, "lose_path", 2, 1), Fault(8, "lose_path")
+    ),
+    "fault follows the VIP": _make(Site(), Fault(0, "follow_vip")),
+    "return blocks a failover": _make(
+        Site(features=("script", "weight")), Fault(0, "start_with_service", 2), Fault(6, "fail_script")
+    ),
+    "link in one direction": _make(Site(), Fault(0, "block_port", 2)),
+    "the backup's lookup comes first": _make(Site(features=("dns",)), Fault(0, "replace_server", duration=10.4)),
+    "debt lost at a second lease": _make(
+        Site("one", 3, 3, ("nopreempt",)), _LEASE, Fault(9, "lose_path", 2, 2), Fault(18, "lose_path", 3)
+    ),
+    "debt lost at a stop": _make(
+        Site("one", 3, 2, ("nopreempt",)), _LEASE, Fault(9, "lose_path", 3), Fault(10, "stop", 2)
+    ),
+    "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
+}
