@@ -8,6 +8,8 @@
       time: "{{ now().timestamp() }}"
       clusters: "{{ lvs_clusters | default([]) }}"
       is_check_mode: "{{ ansible_check_mode }}"
+      is_protected: "{{ hostvars[inventory_hostname].lvs_protect_services is undefined and lvs_protect_services | default(false) | bool }}"
+      accepted: "{{ lvs_accept_regressions | default([]) if hostvars[inventory_hostname].lvs_accept_regressions is undefined else [] }}"
     lvs_changes_directors: false
     lvs_changes_servers: false
     lvs_outcomes: []

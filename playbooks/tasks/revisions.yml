@@ -2,4 +2,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Read the revisions of the director
   lvs.cluster.director_info:
+    revisions: true
   register: director_inspection

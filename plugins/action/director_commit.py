@@ -34,7 +34,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, naming
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, losses, naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
@@ -132,6 +132,7 @@ class ActionModule(ActionBase):
         turn = Turn.read(preview, configuration.get_path(self._options), configuration.get_config_id(variables), text)
         if "token" not in self._options["change"] and self._options.get("host") is not None:
             turn.check_alone(_list_peers(variables))
+            self._check_losses(turn, variables)
         answer["diff"] = turn.list_diffs()
         if turn.needs_table(shows_diff=shows_diff):
             answer["diff"] += self._compare_table(turn, target)
@@ -148,6 +149,16 @@ class ActionModule(ActionBase):
             answer.update(revision=applied.revision, standing=applied.standing and applied.standing.dump())
         self._warn([turn.describe_hand_edit(str(variables.get("inventory_hostname")))])
         return answer
+
+    def _check_losses(self, turn: Turn, variables: Values) -> None:
+        try:
+            is_protected = boolean(self._templar.template(variables.get(losses.PROTECT) or False))  # type: ignore[no-untyped-call]
+        except TypeError as error:
+            raise TurnError(f"{losses.PROTECT}: the value is neither true nor false") from error
+        text = losses.describe_unaccepted(turn.list_losses(), self._accepted, is_protected=is_protected)
+        if text and is_protected:
+            raise TurnError(f"Nothing was changed: {text}")
+        self._warn([text])
 
     def _preview(self, request: PreviewRequest) -> Preview:
         return Preview.load(self._run_step(request)[messages.RESPONSE])

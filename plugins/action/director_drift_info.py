@@ -11,14 +11,16 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import Preview
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
+from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.dns_servers import summarize_pools
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_ahead_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, guard
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.running import runs_confirmed
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
@@ -49,7 +51,10 @@ class ActionModule(ActionBase):
         if "differs" not in result:
             return result
         pools = _find_wanted_pools(variables) if args.get("revision") and result["differs"] else set()
-        if result["standing"] is None or pools:
+        if "preview" in result:
+            result["expected"] = _derive_running(Preview.load(result["preview"]), args, variables)
+        replaces_file = result["director"]["engine"] and "file" in result["differs"] and not result["leaves"]
+        if result["standing"] is None or pools or (replaces_file and not result.get("expected")):
             info: dict[str, Any] = self._execute_module(
                 module_name="lvs.cluster.director_info",
                 module_args={"path": configuration.get_path(args)},
@@ -57,9 +62,9 @@ class ActionModule(ActionBase):
             )
             if "standing" not in info:
                 return info
-            result["standing"] = info["standing"]
             if pools and runs_confirmed(info):
                 result["keeps_pools"] = pools <= summarize_pools(info["expected"])
+            result.update(standing=info["standing"], expected=info["expected"])
         if "file" in result["differs"]:  # the addresses that count are those of the file that the host has
             result["director"] = {**result["director"], "holds": result["standing"]["holds"]}
         result["token"] = secrets.token_hex(8)
@@ -73,3 +78,10 @@ def _find_wanted_pools(variables: dict[str, Any]) -> set[tuple[object, ...]]:
         if host in cluster["directors"]:
             return summarize_pools(cluster["directors"][host])
     return set()
+
+
+def _derive_running(preview: Preview, args: dict[str, Any], variables: dict[str, Any]) -> object:
+    """Return what director_info would return as `expected`, without running it."""
+    text = preview.loaded or preview.before
+    document = guard.document(text, configuration.get_path(args), configuration.get_config_id(variables))
+    return expectations.derive(document) if document else None

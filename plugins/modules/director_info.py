@@ -28,6 +28,11 @@ options:
     description: The path of C(keepalived.conf) on the director.
     type: path
     default: /etc/keepalived/keepalived.conf
+  revisions:
+    description: Also return RV(stored).
+    type: bool
+    default: false
+    version_added: 1.2.0
 """
 
 EXAMPLES = r"""
@@ -42,9 +47,14 @@ EXAMPLES = r"""
 
 RETURN = r"""
 expected:
-  description: What the director's file needs, for M(lvs.cluster.cluster_health_info). Its keys are internal.
+  description: What the file that runs needs, for M(lvs.cluster.cluster_health_info). Its keys are internal.
   type: dict
   returned: success
+stored:
+  description: The same for each confirmed revision, by its id. Empty without O(revisions).
+  type: dict
+  returned: success
+  version_added: 1.2.0
 director:
   description: The state of the director.
   type: dict
@@ -108,6 +118,7 @@ director:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import (
     history_io,
+    loaded_io,
     observer,
     present_io,
     snapshot_io,
@@ -130,7 +141,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FI
 
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
-        argument_spec={"path": {"type": "path", "default": CONFIG_FILE}},
+        argument_spec={
+            "path": {"type": "path", "default": CONFIG_FILE},
+            "revisions": {"type": "bool", "default": False},
+        },
         supports_check_mode=True,
     )
     view = observer.read_engine(ask_keepalived=False)
@@ -147,11 +161,16 @@ def main() -> None:
     ]
     holds = [address for address in dict.fromkeys(virtual) if address in own]
     change = state_io.read_state()
+    stored = {}
     try:
         director = snapshot_io.DirectorState(snapshot_io.run, module.params["path"], systemd=has_systemd())
         standing = present_io.read_standing(director, module.params["path"])
         if damage := history_io.describe_damage():
             module.warn(damage)
+        history = present_io.read_history(director.path)
+        document = present_io.parse(director.path, loaded_io.find_loaded(director, history)) or document
+        if module.params["revisions"]:
+            stored = {revision.id: present_io.parse(revision.path, revision.data) for revision in history}
     except (OSError, ServiceError, HostError, RecordError) as error:
         module.warn(f"the revision is not known: {error}")
         standing = Standing(engine=engine or "", holds=tuple(holds), routers=list_routers(document))
@@ -160,6 +179,7 @@ def main() -> None:
         changed=False,
         standing=standing.dump(),
         expected=expectations.derive(document) if document else None,
+        stored={name: expectations.derive(parsed) for name, parsed in stored.items() if parsed},
         director=readable(
             {
                 "engine": engine,

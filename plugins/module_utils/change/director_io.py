@@ -58,6 +58,7 @@ class Change:
 
     token: names the change in orders. restart: restart the engine in any case. discard: forget `before` afterwards.
     trial_code: the agent's code for a Trial, or '' if no check is new.
+    edit: an edit by hand that the engine has not loaded. It is in `history`, but not stored yet.
     """
 
     before: Revision
@@ -68,6 +69,7 @@ class Change:
     restart: bool = False
     discard: bool = False
     trial_code: str = ""
+    edit: Revision | None = None
 
     @property
     def next_history(self) -> tuple[Revision, ...]:
@@ -292,6 +294,8 @@ class Director:
         here = before.data is not None
         lines = undo.script(before.path, here, wanted.engine, before.engine, before.program, STATE, others)
         try:
+            if self.change.edit:  # both the change and its revert overwrite it
+                history_io.write_history(self.change.history)
             undo.arm(lines, before.data, state_io.LOCK, others)
         except BaseException as error:
             undo.disarm()

@@ -17,6 +17,7 @@ from ..engine import install_io as package
 from ..host import firewalls, ipvs_table, linux_io, settings
 from ..host.module import list_removed_units, needs_reload
 from ..paths import SEARCH_PATH
+from . import history_io, loaded_io
 from .snapshot_io import IP_VS, DirectorState, read_text, run
 
 if TYPE_CHECKING:
@@ -117,7 +118,17 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
     had_services = bool(ipvs_table.servers_by_service(read_text(IP_VS)))
     if starts:
         run(["systemctl", "reset-failed", *commands.ENGINES.values()])
-    systemd_io.carry_out(run_tool, orders)
+    try:
+        systemd_io.carry_out(run_tool, orders)
+    except systemd_io.RefusedFileError:
+        loaded = loaded_io.find_loaded(director, history_io.read_history()) or director.before
+        if not starts or not loaded:
+            raise
+        # The file may have keywords that only the new version knows. So that starts with the old file, and reloads.
+        _write_files(revision.with_data(loaded), [revision.path])
+        systemd_io.carry_out(run_tool, orders)
+        _write_files(revision, [revision.path])
+        systemd_io.carry_out(run_tool, [("reload", commands.ENGINES["agent"])])
     if revision.keepalived is not None and original_state.service() is not None:
         unit = systemd_io.read_units(run_tool)["keepalived"]
         systemd_io.carry_out(run_tool, commands.restore_commands(unit, *revision.keepalived))

@@ -284,6 +284,8 @@ def _compare_replacement(before: View, after: View, expected: ExpectedState, new
     if new.address != old.address:
         is_unowned = holders(before, old.address) and not holders(after, new.address)
         return "is on an address that no host has" if is_unowned else ""
+    if new.protocol != old.protocol and new.port == old.port and before.reached.get(old):
+        return f"serves none of its {old.kind} clients"  # its servers may still pass a TCP_CHECK
     is_comparable = (new in expected.direct) == (old in expected.direct) and old not in before.local
     if is_comparable and before.reached.get(old) and after.reached.get(new) is False:
         return "accepts no connection"

@@ -73,11 +73,13 @@ class HandEdit:
 
     confirmed: the configuration file as the last change left it, with its secrets masked.
     kept_as: the id of the revision that keeps the edit, or '' if it cannot be restored.
+    is_loaded: the engine runs the edit.
     """
 
     paths: Sequence[str]
     confirmed: str
     kept_as: str
+    is_loaded: bool = True
 
 
 @dataclass(frozen=True)
@@ -88,8 +90,10 @@ class Preview:
     digest: that of the wanted configuration file.
     orders: the arguments of the systemctl commands.
     before: the present configuration file, with its secrets masked.
+    loaded: the same for the file that the engine runs instead, or ''.
     stored: the same for the wanted file, if that is a stored revision.
     diffs: the differences of everything but the configuration file and the engine.
+    has_engine: whether an engine runs now.
     starts_engine: whether an engine is started or restarted.
     wants_archive: whether the director lacks this version of the agent.
     fingerprint: a digest of the fields above it, except `stored`. It changes if the preview no longer holds.
@@ -104,9 +108,11 @@ class Preview:
     digest: str = ""
     orders: Sequence[str] = ()
     before: str = ""
+    loaded: str = ""
     stored: str = ""
     file_differs: bool = False
     diffs: Sequence[Mapping[str, str]] = ()
+    has_engine: bool = False
     starts_engine: bool = False
     wants_archive: bool = False
     hand_edit: HandEdit | None = None
@@ -118,15 +124,19 @@ class Preview:
     def dump(self) -> dict[str, Any]:
         """Return the JSON document for `load`. Files are hexadecimal, because Ansible passes only valid UTF-8."""
         edit = self.hand_edit and replace(self.hand_edit, confirmed=_encode(self.hand_edit.confirmed))
-        encoded = replace(self, before=_encode(self.before), stored=_encode(self.stored), hand_edit=edit)
+        encoded = replace(
+            self, before=_encode(self.before), loaded=_encode(self.loaded), stored=_encode(self.stored), hand_edit=edit
+        )
         return dict(json.loads(json.dumps(asdict(encoded))))
 
     @classmethod
     def load(cls, data: Document) -> Preview:
         """Read a JSON document."""
-        values = {**data, "before": _decode(data["before"]), "stored": _decode(data["stored"])}
+        values = {**data, **{name: _decode(data[name]) for name in ("before", "loaded", "stored")}}
         if edit := data["hand_edit"]:
-            values["hand_edit"] = HandEdit(edit["paths"], _decode(edit["confirmed"]), edit["kept_as"])
+            values["hand_edit"] = HandEdit(
+                edit["paths"], _decode(edit["confirmed"]), edit["kept_as"], edit["is_loaded"]
+            )
         if data["table"]:
             values["table"] = KernelTable(**data["table"])
         return cls(**values)

@@ -16,7 +16,7 @@ from ..director_files import original_state
 from ..engine import install_io as package
 from ..host import linux_io
 from ..text import from_octets
-from . import adverts, history_io, state_io
+from . import adverts, history_io, loaded_io, state_io
 from .revision import MARKER, Revision, make_unique
 from .snapshot_io import own_addresses
 
@@ -48,8 +48,11 @@ def read_history(path: str) -> tuple[Revision, ...]:
     return history
 
 
-def capture(director: DirectorState, history: Sequence[Revision], wanted: Revision) -> Revision:
-    """The present state of everything that `wanted` or the last confirmed revision covers."""
+def capture(director: DirectorState, history: Sequence[Revision], wanted: Revision) -> tuple[Revision, Revision | None]:
+    """Return what runs, and the edit that the engine has not loaded, if any.
+
+    Both have everything that `wanted` or the last confirmed revision covers.
+    """
     covered = (wanted, *history[:1])
     files = {path: original_state.read_file_state(path) for one in covered for path in one.files}
     own_paths = (MARKER, *(path for one in covered for path in one.own_files))
@@ -68,22 +71,26 @@ def capture(director: DirectorState, history: Sequence[Revision], wanted: Revisi
         created=time.time(),
     )
     if not history:
-        return _name(present, history)
+        return _name(present, history), None
     last = history[0]
-    if not history_io.is_in_place(last, director.engine):
-        if director.engine and not present.data and present.path == last.path:
-            # The engine still runs what it read before its file was lost, and a revert has to bring that back.
-            present = replace(present, files={**files, last.path: last.files[last.path]})
-        # An edit on the director has not changed the real servers, so a rollback to it needs the same settings there.
-        return _name(replace(present, real_servers=last.real_servers), history)
-    return replace(present, id=last.id, created=last.created, routers=last.routers, real_servers=last.real_servers)
+    # An edit on the director has not changed the real servers, so a rollback to it needs the same settings there.
+    present = replace(present, real_servers=last.real_servers)
+    edit = None
+    if loaded := loaded_io.find_loaded(director, history):
+        if present.data:
+            edit = _name(present, history)
+        present = replace(present, files={**files, last.path: last.with_data(loaded).files[last.path]})
+    is_confirmed = all(present.files[path].content == file.content for path, file in last.files.items())
+    if is_confirmed and director.before and director.engine == last.engine:
+        return replace(present, id=last.id, created=last.created, routers=last.routers), edit
+    return _name(present, [*history, edit] if edit else history), edit
 
 
 def read_standing(director: DirectorState, path: str) -> Standing:
     """Where this director stands."""
     history = read_history(path)
-    present = capture(director, history, Revision("", path, None, {path: original_state.read_file_state(path)}))
+    present, edit = capture(director, history, Revision("", path, None, {path: original_state.read_file_state(path)}))
     standing = state_io.make_standing(present, history, own_addresses())
     if not director.engine and history and history_io.is_in_place(history[0], history[0].engine):
         return replace(standing, stopped=history[0].id)
-    return standing
+    return replace(standing, edit=edit.id if edit else "")

@@ -20,7 +20,7 @@ from ..host import director as kernel
 from ..host.learned_routes_io import keep_learned_routes
 from . import adverts, install_io, present_io
 from .director_io import Change
-from .revision import MARKER, Revision, format_marker, make_unique
+from .revision import HISTORY_LENGTH, MARKER, Revision, format_marker, make_unique
 from .standing import Hold
 from .state_io import ChangeError
 
@@ -81,7 +81,7 @@ def find_previous(options: Options, director: DirectorState) -> Revision:
     """The stored revision with the id in `change`, or else the last one that is not in place. Raises ChangeError."""
     history, name = present_io.read_history(options["path"]), options["change"].get("revision")
     standing = present_io.read_standing(director, options["path"])
-    present = standing.stopped or standing.revision
+    present = standing.on_disk
     for revision in history:
         if revision.id == name if name else revision.id != present and revision.entry.runs:
             return revision
@@ -93,10 +93,10 @@ def find_previous(options: Options, director: DirectorState) -> Revision:
 def make_change(options: Options, director: DirectorState, wanted: Revision, digest: str) -> Change:
     """The change from what the director runs to `wanted`. digest: that of its configuration file."""
     history, request = present_io.read_history(wanted.path), options["change"]
-    before = present_io.capture(director, history, wanted)
+    before, edit = present_io.capture(director, history, wanted)
     if not wanted.id:
         document = present_io.parse(wanted.path, wanted.data)
-        is_same = not install_io.list_differing(wanted.files) and wanted.engine == before.engine
+        is_same = not install_io.list_differing(wanted.files) and wanted.engine == before.engine and edit is None
         unnamed = make_unique(adverts.name_by_content(document, wanted.engine), (before, *history))
         inherited = before.real_servers if wanted.data == before.data else None
         wanted = replace(
@@ -110,7 +110,11 @@ def make_change(options: Options, director: DirectorState, wanted: Revision, dig
         marker = install_io.make_file(format_marker(wanted.id, digest).encode(), 0o644)
         wanted = replace(wanted, own_files={**wanted.own_files, MARKER: marker})
     hold, discard = Hold.load(request.get("hold")), bool(request.get("discard"))
-    return Change(before, wanted, history, hold=hold, restart=options["restart"], discard=discard)
+    if edit and edit.data == wanted.data:
+        edit = None
+    if edit:
+        history = (history[0], edit, *history[1:])[:HISTORY_LENGTH]
+    return Change(before, wanted, history, hold=hold, restart=options["restart"], discard=discard, edit=edit)
 
 
 def list_diffs(change: Change) -> list[dict[str, str]]:

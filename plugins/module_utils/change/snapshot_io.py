@@ -84,12 +84,15 @@ class DirectorState:
     """The current state of the director, and the commands that would change it to the new one."""
 
     def __init__(self, run: service.Run, path: str, *, systemd: bool = True) -> None:
+        self.path = path
         self.before = configuration.content(path)
         self.private = self.before is not None and configuration.is_private(path)
         self.units = service.read_units(run) if systemd else {}
         self.engine: str | None = next((name for name, unit in self.units.items() if unit.runs), None)
         answer = service.ask_agent("status") if self.engine == "agent" else None
         self.program = str(answer["status"].get("program", "")) if answer and answer.get("ok") else None
+        status = service.extract_status(answer)
+        self.loaded_digest = status["config"]["sha256"] if status else ""
         self.stale, self.outdated = service.is_stale(answer), service.is_outdated(answer)
 
     def differs(self, digest: str) -> bool:

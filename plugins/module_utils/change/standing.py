@@ -140,7 +140,8 @@ class Standing:
 
     revision: the id of what it runs. holds: its virtual addresses at the moment. pending: whether a change is neither
     confirmed nor reverted. history: the confirmed revisions, the one that was in use last comes first. stopped: if no
-    engine runs, the id of the confirmed revision whose files are in place.
+    engine runs, the id of the confirmed revision whose files are in place. edit: the id of an edit by hand that the
+    engine has not loaded.
     """
 
     revision: str = ""
@@ -151,6 +152,12 @@ class Standing:
     hold: Hold | None = None
     history: tuple[Entry, ...] = ()
     stopped: str = ""
+    edit: str = ""
+
+    @property
+    def on_disk(self) -> str:
+        """The id of the files that are in place."""
+        return self.edit or self.stopped or self.revision
 
     @classmethod
     def load(cls, data: Mapping[str, Any]) -> Standing:
@@ -161,7 +168,8 @@ class Standing:
         )
         routers, hold = load_routers(data["routers"]), Hold.load(data["hold"])
         revision, engine, holds = str(data["revision"]), str(data["engine"]), tuple(data["holds"])
-        return cls(revision, engine, holds, routers, bool(data["pending"]), hold, history, str(data["stopped"]))
+        stopped, edit = str(data["stopped"]), str(data.get("edit", ""))
+        return cls(revision, engine, holds, routers, bool(data["pending"]), hold, history, stopped, edit)
 
     def dump(self) -> dict[str, object]:
         """The JSON document that `load` reads."""

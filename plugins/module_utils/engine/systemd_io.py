@@ -39,6 +39,10 @@ class ServiceError(Exception):
     """A systemd command failed. The message has its error output and the end of the unit's journal."""
 
 
+class RefusedFileError(ServiceError):
+    """The agent goes on with its old configuration file."""
+
+
 def show_engines(run: Run, properties: Sequence[str]) -> list[dict[str, str]]:
     """These properties, among them Id, of each engine's unit. Raises ServiceError.
 
@@ -131,7 +135,7 @@ def _reload_agent(run: Run) -> None:
         _run_checked(run, ["systemctl", *_RELOAD_AGENT])
     elif not answer["ok"]:
         refused = "\n".join(answer.get("findings", ()) or [str(answer.get("error"))])
-        raise ServiceError(f"lvs-agent goes on with its old configuration, it refuses the new one:\n{refused}")
+        raise RefusedFileError(f"lvs-agent goes on with its old configuration, it refuses the new one:\n{refused}")
 
 
 def _restart_agent(run: Run) -> None:

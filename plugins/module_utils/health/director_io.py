@@ -111,6 +111,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "sysctls": facts.sysctls,
         "admissions": admission.describe_director(facts.firewall or (), expected, options.ports, options.probed),
         "running": facts_io.read_running(expected, options.path, links) if engine else {},
+        "connections": _count_connections(expected),
         "dns_servers": from_dns,
         "findings": findings,
     }
@@ -243,6 +244,11 @@ def _read_weights(expected: Requirements) -> dict[str, dict[str, int]]:
         name: {format_endpoint(one["address"], one["port"]): one["weight"] for one in servers}
         for name, servers in facts_io.read_table(expected).items()
     }
+
+
+def _count_connections(expected: Requirements) -> dict[str, int]:
+    table = facts_io.read_table(expected)
+    return {name: sum(server["active_connections"] for server in servers) for name, servers in table.items()}
 
 
 def _count_other_holders(neighbours: Neighbours, links: dict[str, Link], peers: list[str]) -> dict[str, int]:

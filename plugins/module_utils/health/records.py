@@ -217,7 +217,7 @@ class DirectorReport(_WithDnsServers):
     accepts by a route. table: the weights in the kernel, by service and server address. reasons: why a server fails, by
     `service address`. overrides: the drains and run-time weights in words, None if no agent reports them.
     drained: the drained servers, as `service address`. sysctls: those that were examined, by their path.
-    admissions: see admission.py, by service.
+    admissions: see admission.py, by service. connections: the active ones, by service.
     """
 
     engine: str
@@ -237,6 +237,7 @@ class DirectorReport(_WithDnsServers):
     sysctls: dict[str, str]
     admissions: dict[str, dict[str, bool]]
     running: dict[str, RunningService]
+    connections: dict[str, int]
     findings: list[Finding]
 
 

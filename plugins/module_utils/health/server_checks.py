@@ -79,7 +79,7 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
         findings += _check_path_filter(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port))
     for first, last in [(port, port)] if port else service["ports"]:
         # A checked port may be served without a socket, and the ports of a range are opened on demand.
-        is_optional = server["check_port"] == first or first != last
+        is_optional = (protocol, first) == ("tcp", server["check_port"]) or first != last
         findings += [
             one
             for one in check_port(host, address, protocol, first, ingress)

@@ -144,8 +144,10 @@ def summarize(change: director_io.Change, director: DirectorState, target: Targe
         digest=target.digest,
         orders=[" ".join(order) for order in orders],
         before=mask(director.before),
+        loaded="" if change.before.data == director.before else mask(change.before.data),
         file_differs=director.differs(target.digest),
         diffs=diffs,
+        has_engine=bool(director.engine),
         starts_engine=any(order[0] in ("start", "restart") for order in orders),
         wants_archive=bool(target.version) and (target.version != package.read_installed_digest() or not is_running),
         hand_edit=find_hand_edit(change),
@@ -157,7 +159,7 @@ def find_hand_edit(change: director_io.Change) -> HandEdit | None:
     """Find the files that differ from the last confirmed revision, and that the change replaces."""
     if not change.history:
         return None
-    confirmed, before = change.history[0], change.before
+    confirmed, before = change.history[0], change.edit or change.before
     paths = []
     for path, wanted in change.wanted.files.items():
         if path in confirmed.files and before.files[path].content not in (
@@ -169,7 +171,7 @@ def find_hand_edit(change: director_io.Change) -> HandEdit | None:
     if not paths:
         return None
     is_kept = before.entry.runs and not change.discard
-    return HandEdit(paths, mask(confirmed.data), before.id if is_kept else "")
+    return HandEdit(paths, mask(confirmed.data), before.id if is_kept else "", is_loaded=change.edit is None)
 
 
 def read_change(options: Values, request: ApplyRequest, director: DirectorState) -> director_io.Change:

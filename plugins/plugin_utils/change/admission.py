@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, real_servers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import losses, progress, real_servers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError
 
@@ -36,6 +36,8 @@ def list_plannable(change: Change) -> tuple[dict[str, Cluster], dict[str, str]]:
             if cluster.refusal:
                 raise RefusalError(cluster.refusal)
             progress.plan_turns(cluster)
+            if cluster.is_protected and (refusal := describe_losses(change, cluster)):
+                raise RefusalError(refusal)
         except RefusalError as error:
             if cluster.is_selected:
                 refusals[name] = str(error)
@@ -44,6 +46,13 @@ def list_plannable(change: Change) -> tuple[dict[str, Cluster], dict[str, str]]:
     if change.kind is Kind.ROLLBACK:
         return _select_rollback(change, plannable, refusals)
     return plannable, refusals
+
+
+def describe_losses(change: Change, cluster: Cluster) -> str:
+    """Say which working VIPs and services the play takes from a cluster unasked, or return ''."""
+    if not change.changes_directors:
+        return ""
+    return losses.describe_unaccepted(losses.list_losses(cluster), cluster.accepted, is_protected=cluster.is_protected)
 
 
 def _select_rollback(

@@ -45,23 +45,23 @@ def lines(value: object) -> list[str]:
     return [f"{path} = {text}" for path, text in _list_values(value)]
 
 
-def _list_values(value: object, path: str = "") -> list[tuple[str, str]]:
+def _list_values(value: object, path: str = "", names: Sequence[str] = NAMES) -> list[tuple[str, str]]:
     values = []
     if isinstance(value, dict):
         for key, part in value.items():
-            values += _list_values(part, f"{path}.{key}" if path else key)
+            values += _list_values(part, f"{path}.{key}" if path else key, names)
         return values or [(path, "{}")]
     if isinstance(value, list):
         for number, part in enumerate(value):
-            values += _list_values(part, f"{path}[{_block_name(part, number)}]")
+            values += _list_values(part, f"{path}[{_block_name(part, number, names)}]", names)
         return values
     return [(path, str(value))]
 
 
-def _block_name(part: object, number: int) -> str:
+def _block_name(part: object, number: int, names: Sequence[str]) -> str:
     if not isinstance(part, dict):
         return str(number)
-    words = [str(part[name]) for name in NAMES if name in part]
+    words = [str(part[name]) for name in names if name in part]
     return " ".join(words) or (next(iter(part)) if len(part) == 1 else str(number))
 
 
@@ -138,7 +138,15 @@ def _count_connections(change: Change, table: Table, counts: Mapping[str, Sequen
 
 def list_edited_values(old: model.Document, new: model.Document) -> list[str]:
     """List the values that only `new` has, and then those that it no longer has. Secrets are masked."""
-    before, after = (dict(_list_values(mapping.to_mapping(document, mask=True))) for document in (old, new))
+    documents = [mapping.to_mapping(document, mask=True) for document in (old, new)]
+    # A block is named by its address and port. If one of these is edited, all of its values would count as new.
+    by_name, by_position = (
+        _compare_values(*(dict(_list_values(document, names=names)) for document in documents)) for names in (NAMES, ())
+    )
+    return min(by_name, by_position, key=len)
+
+
+def _compare_values(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
     edits = []
     for path, value in after.items():
         if path not in before:

@@ -74,7 +74,7 @@ def _dump_request(change: Change, row: stages.Row, request: Request) -> dict[str
 
 def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
     if stage is Stage.SHOW_ORDER:
-        return {"text": report.format_order(change)}
+        return {"text": report.format_order(change), "warnings": report.list_warnings(change)}
     if stage is Stage.TURN:
         return {"serial": "100%" if report.may_change_together(change) else "1"}
     if stage is Stage.JUDGE:

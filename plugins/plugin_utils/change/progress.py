@@ -106,7 +106,7 @@ def _plan_rollback(cluster: Cluster) -> dict[str, Step]:
     entries = {}
     for host, entry in find_rollback_entries(cluster).items():
         standing = standings[host]
-        if standing and standing.revision != entry.id:
+        if standing and (standing.revision != entry.id or standing.edit):
             entries[host] = entry
     failing = [host for host, director in cluster.directors.items() if director.was_failing]
     return _restore(standings, entries, failing, force=cluster.force, discard=False)

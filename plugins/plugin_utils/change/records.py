@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Router, Standing
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer
 
 Membership = Mapping[str, Any]
 """What one cluster needs of a real server: an entry of the option `clusters` of the module real_server."""
@@ -95,6 +96,9 @@ class Director:
     lacks_key: it needs the key of the peer link, or has another one than its cluster.
     was_failing: its clients were not served before the play.
     regression: how the change has cut its clients off.
+    working: the VIPs and services that it runs and that can have clients, with their open connections.
+    offers: those of the cluster configuration.
+    stored_offers: in a rollback, those of each stored revision.
     """
 
     is_selected: bool = True
@@ -114,6 +118,9 @@ class Director:
     lacks_key: bool = False
     was_failing: bool = False
     regression: str = ""
+    working: Mapping[Offer, int] = field(default_factory=dict)
+    offers: frozenset[Offer] = frozenset()
+    stored_offers: Mapping[str, frozenset[Offer]] = field(default_factory=dict)
     outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)
 
     @property
@@ -203,6 +210,8 @@ class Cluster:
     is_excluded: the operator has named other clusters.
     pooled: the servers that only DNS can name, if the change leaves the DNS pools as they are.
     silent: the VIPs for which no host responded in the preflight.
+    is_protected: lvs_protect_services.
+    accepted: lvs_accept_regressions.
     """
 
     directors: Mapping[str, Director]
@@ -213,6 +222,8 @@ class Cluster:
     is_excluded: bool = False
     silent: tuple[str, ...] = ()
     pooled: tuple[str, ...] = ()
+    is_protected: bool = False
+    accepted: tuple[str, ...] = ()
 
     @property
     def is_selected(self) -> bool:

@@ -6,7 +6,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, progress, real_servers, removal
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
+    admission,
+    losses,
+    progress,
+    real_servers,
+    removal,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 
@@ -37,6 +43,15 @@ def format_order(change: Change) -> str:
             lines.append(_label(change, name) + (" and " if may_change_together(change) else ", then ").join(turns))
     lines += [f"{_label(change, name)}refused; the reason follows at the end" for name in refusals]
     return "\n".join(lines) or "no director needs a change"
+
+
+def list_warnings(change: Change) -> list[str]:
+    """Return, before the turns, what clusters without protection will lose."""
+    warnings = []
+    for name, cluster in admission.list_admitted(change)[0].items():
+        if text := admission.describe_losses(change, cluster):
+            warnings.append(_label(change, name) + text)
+    return warnings
 
 
 def may_change_together(change: Change) -> bool:
@@ -72,8 +87,11 @@ def format_failure(change: Change) -> str:
 
 
 def list_notes(change: Change) -> list[str]:
-    """Return what the play has left undone without failing."""
+    """Return what the play has taken away, and what it has left undone without failing."""
     notes = []
+    for name, cluster in admission.list_admitted(change)[0].items():
+        if change.changes_directors and not cluster.list_rejections():
+            notes += [f"{_label(change, name)}{loss}" for loss in losses.list_losses(cluster)]
     for name, cluster in change.clusters.items():
         if cluster.refusal and not cluster.is_selected:
             notes.append(f"{_label(change, name)}its configuration has errors, so its real servers stay as they are")

@@ -18,10 +18,13 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import offers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS, parse_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
     Change,
@@ -177,8 +180,8 @@ class Run:
             host: self._read_director(host, outcomes.get(host, {}), str(regressions.get(host, "")), key)
             for host in hosts
         }
-        return Cluster(
-            directors,
+        cluster = Cluster(
+            self._add_offers(name, directors),
             {host: [one for one in memberships if one["name"] == name] for host, memberships in settings.items()},
             is_rollback=self.kind is Kind.ROLLBACK,
             force=any(boolean(value, strict=False) for value in forces),  # type: ignore[no-untyped-call]
@@ -197,6 +200,45 @@ class Run:
         return tuple(
             host for host in self._servers if named.isdisjoint(map(normalise, self._inventory.addresses(host)))
         )
+        return self._add_protection(cluster)
+
+    def _add_offers(self, cluster: str, directors: Mapping[str, Director]) -> dict[str, Director]:
+        configured = self._check.get("expected", {}).get(cluster, {}).get("directors", {})
+        measurements = []
+        for host in (*directors, *self._probe_hosts):
+            measurements += self._read(host, "health_first").get("measurements", ())
+        completed = {}
+        for host, director in directors.items():
+            inspection = self._read(host, "director_inspection")
+            running, stored = inspection.get("expected"), inspection.get("stored", {})
+            report = self._read(host, "health_first").get("report", {}).get("director")
+            completed[host] = replace(
+                director,
+                working=offers.select_working(plain(running), report, measurements) if running and report else {},
+                offers=offers.list_offers(plain(configured[host])) if host in configured else frozenset(),
+                stored_offers={name: offers.list_offers(plain(expected)) for name, expected in stored.items()},
+            )
+        return completed
+
+    def _add_protection(self, cluster: Cluster) -> Cluster:
+        """The setting of any director counts for its cluster. A mistyped one must not turn the protection off."""
+        accepted: list[str] = []
+        for host in cluster.directors:
+            names = plain(self._inventory.variables(host).get(acceptance.VARIABLE) or [])
+            if not (message := acceptance.find_error(names)):
+                accepted += names
+            elif self.kind is not Kind.ROLLBACK:  # a wrong value must not prevent the way back
+                return replace(cluster, refusal=cluster.refusal or message)
+        try:
+            is_protected = any(map(self._inventory.protects_services, cluster.directors))
+        except ValueError as error:
+            return replace(cluster, refusal=cluster.refusal or str(error))
+        # `vars` of import_playbook are not in the inventory.
+        of_play = self._begun.get("accepted") or []
+        if not acceptance.find_error(of_play):
+            accepted += plain(of_play)
+        is_protected = is_protected or bool(self._begun.get("is_protected"))
+        return replace(cluster, is_protected=is_protected, accepted=tuple(dict.fromkeys(accepted)))
 
     def _read_director(self, host: str, outcomes: Mapping[Stage, Outcome], regression: str, key: str) -> Director:
         """key: the fingerprint of the cluster's key of the peer link."""

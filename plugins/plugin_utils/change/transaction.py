@@ -147,7 +147,7 @@ def choose_rollback(standings: Standings) -> str:
     known = {host: standing for host, standing in standings.items() if standing and standing.history}
     histories = [{entry.id: entry for entry in one.history if entry.runs} for one in known.values()]
     common = [name for name in (histories[0] if histories else ()) if all(name in other for other in histories)]
-    running = {one.stopped or one.revision for one in known.values()}
+    running = {one.on_disk for one in known.values()}
     if len(running) == 1:
         common = [name for name in common if name not in running]
     elif running & set(common):

@@ -19,8 +19,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Ex
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import WatchPlan
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import compare_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
+from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, guard, losses, offers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 
 if TYPE_CHECKING:
@@ -48,7 +49,7 @@ class Turn:
     """The change of one director, as its preview shows it.
 
     text: the new file, or None for a revision that the director has stored.
-    old: the present document, or None if the file is missing or has errors.
+    old: the document that runs, or None if the file is missing or has errors.
     wanted: the new document, or None if the stored revision has none.
     """
 
@@ -64,7 +65,7 @@ class Turn:
         """Parse both files. Raises TurnError."""
         after = preview.stored if text is None else text
         # Both are masked, so that the secrets do not count as a difference.
-        old = guard.document(preview.before, path, config_id)
+        old = guard.document(preview.loaded or preview.before, path, config_id)
         wanted = guard.document(output.masked(after, output.READS), path, config_id)
         wanted = wanted or guard.document(after, path, config_id)  # a mask may stand where it is no valid value
         if wanted is None and text is not None:
@@ -82,6 +83,22 @@ class Turn:
                 f"Nothing was changed: {', '.join(words)} must change together with {', '.join(peers)}, or there would"
                 f" be two masters. Run lvs.cluster.site, or set {FORCE}=true if they have the change already"
             )
+
+    def list_losses(self) -> list[losses.Loss]:
+        """List the VIPs, and the services with servers in the table, that a role without the playbooks takes away."""
+        if self.old is None or self.wanted is None:
+            return []
+        connections: dict[str, int] = {}
+        for destination, (active, _inactive) in self.preview.connections.items():
+            service = destination.partition(" -> ")[0].removesuffix(":0")
+            connections[service] = connections.get(service, 0) + active
+        remaining = offers.list_offers(expectations.derive(self.wanted))
+        lost = []
+        for offer in sorted(offers.list_offers(expectations.derive(self.old))):
+            is_working = self.preview.has_engine and (offer.is_vip or offer.name in connections)
+            if is_working and not offer.is_among(remaining):
+                lost.append(losses.Loss(offer, connections.get(offer.name, 0)))
+        return lost
 
     def list_diffs(self) -> list[Mapping[str, str]]:
         """List the differences of the file, of its meaning and of the host, and the systemctl commands."""
@@ -152,13 +169,16 @@ class Turn:
             return ""
         warning = f"{host}: this play replaces an edit by hand of {', '.join(edit.paths)}"
         confirmed = guard.document(edit.confirmed, self.path, self.config_id)
-        values = diffs.list_edited_values(confirmed, self.old) if confirmed and self.old else []
+        edited = guard.document(self.preview.before, self.path, self.config_id)
+        values = diffs.list_edited_values(confirmed, edited) if confirmed and edited else []
         if len(values) > MAX_EDITS:
             values = [*values[:MAX_EDITS], f"and {len(values) - MAX_EDITS} more"]
         if values:
             warning += f": {'; '.join(values)}"
         warning += ". To keep an edit, make it in the inventory"
-        if edit.kept_as and self.old:
+        if edit.kept_as and not edit.is_loaded:
+            warning += f". The engine has never loaded it; it is stored as revision {edit.kept_as}"
+        elif edit.kept_as and edited:
             warning += f". Afterwards `lvs.cluster.rollback --limit {host}` restores it as revision {edit.kept_as}"
         return printable(warning)
 

@@ -106,6 +106,10 @@ class Inventory(NamedTuple):
         """Whether lvs_open_ports is true for a director's cluster. Raises ValueError."""
         return self._read_switch(director, "lvs_open_ports", default=False)
 
+    def protects_services(self, director: str) -> bool:
+        """Return whether lvs_protect_services is true for a director. Raises ValueError."""
+        return self._read_switch(director, "lvs_protect_services", default=False)
+
     def is_probed(self, director: str) -> bool:
         """Return whether lvs_probe is true for a director's cluster. Raises ValueError."""
         return self._read_switch(director, "lvs_probe", default=True)

@@ -49,8 +49,12 @@ class Verdict(NamedTuple):
     services: dict[str, ServiceHealth]
 
 
-def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
-    """The verdict on one cluster. after_change: an election may have ended between the reports of two directors."""
+def judge_cluster(survey: Survey, *, after_change: bool = False, had_services: bool = False) -> Verdict:
+    """The verdict on one cluster.
+
+    after_change: an election may have ended between the reports of two directors.
+    had_services: it had virtual services before the change, so its VIPs are no floating IPs.
+    """
     title = "the cluster" if survey.name == "default" else f"the cluster {survey.name}"
     namespace = next((one["namespace"] for one in survey.expected.values() if one["namespace"]), "")
     if not survey.directors:
@@ -89,7 +93,16 @@ def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
     serves = not any(problem.finding.level == ERROR for problem in problems)
     lines += [f"not examined: {', '.join(survey.missing)}"] if survey.missing else []
     problems.sort(key=lambda problem: problem.finding.level != ERROR)
-    return Verdict(serves, [f"{title} {'serves' if serves else 'DOES NOT SERVE'}", *lines], problems, unchecked, health)
+    if serves and not health and not holdings:
+        return Verdict(None, [f"{title} has no VIP and no service", *lines], problems, unchecked, health)
+    state = "serves" if serves else "DOES NOT SERVE"
+    if serves and not health and (had_services or not _tracks_own_service(survey)):
+        state = "holds its VIPs, but no service is known on them"
+    return Verdict(serves, [f"{title} {state}", *lines], problems, unchecked, health)
+
+
+def _tracks_own_service(survey: Survey) -> bool:
+    return any(router["trackers"] for expected in survey.expected.values() for router in expected["routers"])
 
 
 def _judge_services(

@@ -1,0 +1,100 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the working VIPs and services that a change takes away, before anything changes; pure.
+
+A lost indentation or a mistyped address gives a valid configuration, in which every remaining service works. Only the
+comparison with what runs shows the outage.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster
+
+PROTECT = "lvs_protect_services"
+
+
+class Loss(NamedTuple):
+    """An offer that goes.
+
+    connections: those that were open before the change.
+    successors: the new offers of its kind that have its address or its ports.
+    """
+
+    offer: Offer
+    connections: int = 0
+    successors: Sequence[Offer] = ()
+
+    def __str__(self) -> str:
+        fate = f"replaced by {', '.join(map(str, self.successors))}" if self.successors else "removed"
+        if self.offer.is_vip:
+            return f"{self.offer}: {fate}"
+        return f"{self.offer}: {fate}, with {self.connections} open connection{'' if self.connections == 1 else 's'}"
+
+
+def list_losses(cluster: Cluster) -> list[Loss]:
+    """Return what the turns of a cluster take away. Raises RefusalError."""
+    directors, turns = cluster.directors, progress.plan_turns(cluster)
+    targets = {host: director.offers for host, director in directors.items() if not director.leaves}
+    for host, step in turns.items():
+        if step.restore:
+            targets[host] = directors[host].stored_offers.get(step.restore.id, frozenset())
+    remaining = {offer for offers in targets.values() for offer in offers}
+    working = {offer for director in directors.values() for offer in director.working}
+    unheld = _list_unheld(cluster)
+    lost = set()
+    for host in turns.keys() & targets.keys():
+        director = directors[host]
+        for offer in director.working:
+            # Clients stay with a master that keeps the VIP, whatever the other directors offer.
+            is_master = director.initial is not None and offer.address in director.initial.holds
+            keeps_clients = is_master and Offer(offer.address, offer.address) in targets[host]
+            if offer.address not in unheld and not offer.is_among(targets[host] if keeps_clients else remaining):
+                lost.add(offer)
+    # The backups count the master's connections too if they are synchronised.
+    return [
+        Loss(
+            offer,
+            max(one.working.get(offer, 0) for one in directors.values()),
+            _list_successors(offer, remaining - working),
+        )
+        for offer in sorted(lost)
+    ]
+
+
+def _list_unheld(cluster: Cluster) -> set[str]:
+    """Return the VIPs that no director has. One that the play does not reach may have any."""
+    vips: set[str] = set()
+    held: set[str] = set()
+    for director in cluster.directors.values():
+        if director.initial is None:
+            return set()
+        vips.update(offer.address for offer in director.working if offer.is_vip)
+        held.update(director.initial.holds)
+    return vips - held
+
+
+def _list_successors(lost: Offer, new: Collection[Offer]) -> list[Offer]:
+    similar = [offer for offer in sorted(new) if offer.is_vip == lost.is_vip]
+    return [offer for offer in similar if offer.address == lost.address or offer.ports == lost.ports]
+
+
+def describe_unaccepted(losses: Sequence[Loss], accepted: Sequence[str], *, is_protected: bool) -> str:
+    """Return the refusal or the warning for the losses that the operator has not named, or ''."""
+    names = {loss.offer: [loss.offer.name, loss.offer.address] for loss in losses}
+    unnamed = [loss for loss in losses if not acceptance.is_accepted(names[loss.offer], accepted)]
+    if not unnamed:
+        return ""
+    lines = ["the change takes away what works now:", *(f"  {loss}" for loss in unnamed)]
+    if not is_protected:
+        return "\n".join([*lines, f"  help: `{PROTECT}: true` refuses such a change"])
+    remedy = acceptance.format_remedy([loss.offer.name for loss in unnamed], accepted)
+    return "\n".join([*lines, f"  help: {PROTECT} is set. Check the configuration and its indentation; {remedy}"])

@@ -1,0 +1,87 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a configuration offers to clients: its VIPs, and the ports of its services; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import REFUSED
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport, Requirements
+
+_ALL_PORTS = (1, 65535)
+
+
+class Offer(NamedTuple):
+    """A VIP, or a range of a service's ports.
+
+    name: the VIP, or the service's name in the kernel's table. lvs_accept_regressions takes it.
+    protocol: '' for a VIP, and for a firewall mark whose rules are the operator's.
+    """
+
+    name: str
+    address: str
+    protocol: str = ""
+    ports: tuple[int, int] = _ALL_PORTS
+
+    @property
+    def is_vip(self) -> bool:
+        return self.name == self.address
+
+    def __str__(self) -> str:
+        if self.is_vip:
+            return f"VIP {self.address}"
+        if self.address in self.name:
+            return self.name
+        return f"{self.name} ({self.protocol} {self.address} ports {format_ports([self.ports])})"
+
+    def is_among(self, offers: Collection[Offer]) -> bool:
+        """Return whether these offers take all of its clients, under whatever name."""
+        if self in offers:
+            return True
+        if not self.protocol:
+            return any(offer.name == self.name for offer in offers)
+        missing = self.ports[0]
+        ranges = [offer.ports for offer in offers if (offer.address, offer.protocol) == (self.address, self.protocol)]
+        for first, last in sorted(ranges):
+            if first <= missing <= last:
+                missing = last + 1
+        return missing > self.ports[1]
+
+
+def list_offers(expected: Requirements) -> frozenset[Offer]:
+    """Return the offers of one director's file. A service without a real server offers nothing."""
+    offers = {Offer(item["address"], item["address"]) for router in expected["routers"] for item in router["addresses"]}
+    for service in expected["services"]:
+        if "dns_pool" not in service and all(server["sorry"] for server in service["servers"]):
+            continue
+        ranges = [(service["port"], service["port"])] if service["port"] else service["ports"]
+        for first, last in ranges or [_ALL_PORTS]:
+            offers.add(Offer(service["name"], service["address"], service["protocol"], (first, last)))
+    return frozenset(offers)
+
+
+def select_working(
+    running: Requirements, report: DirectorReport, measurements: Collection[Measurement]
+) -> Mapping[Offer, int]:
+    """Return the offers of a director that can have clients, each with its open connections.
+
+    A request that times out does not show that a service is dead, because a firewall may admit only the clients.
+    """
+    if not report["engine"]:
+        return {}
+    refusing = {(one["service"], one["port"]) for one in measurements if one["result"] == REFUSED}
+    refusing -= {(one["service"], one["port"]) for one in measurements if one["served"]}
+    working = {}
+    for offer in sorted(list_offers(running)):
+        connections = report["connections"].get(offer.name, 0)
+        has_server = any(report["table"].get(offer.name, {}).values())
+        if offer.is_vip or connections or (has_server and (offer.name, offer.ports[0]) not in refusing):
+            working[offer] = connections
+    return working
