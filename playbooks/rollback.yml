@@ -47,5 +47,14 @@
       register: health_preflight
       run_once: true
 
+- name: Inspect the directors
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'inspect') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  tags: always
+  tasks:
+    - name: Inspect the director
+      ansible.builtin.import_tasks: tasks/revisions.yml
+
 - name: Make the change
   ansible.builtin.import_playbook: plays/change.yml

@@ -9,5 +9,8 @@
   vars:
     change_kind: site
 
+- name: Inspect the directors
+  ansible.builtin.import_playbook: plays/inspect.yml
+
 - name: Make the change
   ansible.builtin.import_playbook: plays/change.yml

@@ -8,5 +8,8 @@
   vars:
     change_kind: upgrade
 
+- name: Inspect the directors
+  ansible.builtin.import_playbook: plays/inspect.yml
+
 - name: Make the change
   ansible.builtin.import_playbook: plays/change.yml

@@ -2,16 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The transaction of `site`, `upgrade` and `rollback`. plugins/plugin_utils/change/stages.py decides which hosts each play has,
 # and which files of tasks/stages they run; it also follows the tags. A stage records a host's failure and goes on.
-- name: Inspect the directors
-  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'inspect') }}"
-  gather_facts: false
-  strategy: ansible.builtin.linear
-  tags: always
-  vars_files: [../vars/health.yml]
-  tasks:
-    - name: Inspect the director
-      ansible.builtin.include_tasks: "../tasks/{{ change_inspection }}.yml"
-
 - name: Prepare the change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'prepare') }}"
   gather_facts: false

@@ -12,9 +12,6 @@
       ansible.builtin.import_tasks: ../tasks/begin.yml
       tags: always
 
-    - name: Read the tags
-      ansible.builtin.import_tasks: ../tasks/tags.yml
-
     - name: Check the cluster configurations
       ansible.builtin.import_tasks: ../tasks/check.yml
       tags: always
@@ -58,6 +55,7 @@
         expected: "{{ health_expected }}"
         results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'health_first'))) }}"
         ignore: "{{ health_ignored }}"
+        warned: "{{ health_warnings }}"
         partial: true
       register: health_preflight
       run_once: true

@@ -13,7 +13,7 @@
     lvs_changes_directors: false
     lvs_changes_servers: false
     lvs_outcomes: []
-    lvs_plan: {}
+    lvs_planned: {}
     health_first: {}
     health_probed: {}
     health_preflight: {}

@@ -3,7 +3,7 @@
 - name: Gather the facts
   ansible.builtin.setup:
     gather_subset: [min, network]
-  loop: "{{ lvs_facts.facts_of }}"
+  loop: "{{ site_check.facts_of }}"
   delegate_to: "{{ item }}"
   delegate_facts: true
   register: lvs_gathered

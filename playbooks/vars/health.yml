@@ -10,6 +10,7 @@ health_expected: >-
   else {} }}
 health_ignored: "{{ lvs_ignore_findings | default([]) }}"
 health_ports: "{{ lvs_verify_ports | default([]) }}"
+health_warnings: "{{ [] if lvs_change.kind == 'rollback' else site_check.warned | default([]) }}"
 health_newline: "\n"
 health_hosts: "{{ lvs_plan.hosts | default(ansible_play_hosts) }}"
 health_kept: "{{ lvs_plan.kept | default([]) }}" # real servers whose first report still holds
@@ -17,6 +18,7 @@ health_results: >-
   {{ dict(health_hosts | zip(health_hosts | map('extract', hostvars, lvs_plan.reports | default('health_probed'))))
   | combine(dict(health_kept | zip(health_kept | map('extract', hostvars, 'health_first')))) }}
 
+lvs_plan: "{{ lvs_planned if lvs_planned.play | default('') == change_play | default(none) else change_first | default({}) }}"
 change_inspection: "{{ 'revisions' if lvs_change.kind == 'rollback' else 'look' }}"
 change_request: "{{ lvs_plan.requests[inventory_hostname] | default({'tasks': 'idle'}) }}"
 change_next: "{{ change_request.tasks if lvs_plan.is_last else 'dispatch' }}"

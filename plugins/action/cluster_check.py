@@ -13,8 +13,9 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming, tags
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     check,
     collisions,
@@ -30,6 +31,7 @@ _SPEC = {
     "directors": {"type": "dict"},
     "engines": {"type": "dict", "default": {}},
     "facts": {"type": "bool", "default": False},
+    "await_facts": {"type": "bool", "default": False},
     "partial": {"type": "bool", "default": False},
     "without_facts": {"type": "list", "elements": "str", "default": []},
 }
@@ -67,9 +69,10 @@ class ActionModule(ActionBase):
         result: dict[str, object] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(_SPEC)  # type: ignore[no-untyped-call]
         known = inventory.of_task(task_vars or {})
-        if args["facts"]:
+        if args["facts"] or args["await_facts"]:
             facts_of = [host for host in known.every_director() if _wants_facts(known, host)]
-            return {**result, "changed": False, "facts_of": facts_of}
+            if facts_of or args["facts"]:
+                return {**result, "changed": False, "facts_of": facts_of}
         if args["directors"] is None:
             checked = self._check_inventory(known, task_vars or {}, args["without_facts"], is_partial=args["partial"])
             return {**result, **checked}
@@ -120,6 +123,10 @@ class ActionModule(ActionBase):
             "expected": _describe_clusters(known, total, directors),
             "refused": {name: "\n".join(errors) for name, errors in refused.items()},
             "left_out": skipped,
+            "warned": check.fold_warnings(total),
+            "tags": tags.select_tags(
+                ansible_private.list_play_tags(self), variables["ansible_run_tags"], variables["ansible_skip_tags"]
+            ),
         }
 
     def _check_cluster(

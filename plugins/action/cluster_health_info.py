@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import time
 from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
@@ -13,10 +14,15 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import probe_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, real_server_options, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import witnesses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import estimate_election_time, plan_targets
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Target
+
+
+WATCH_INTERVAL = 1.0
+"""Seconds between two rounds of a witness."""
 
 
 class ActionModule(ActionBase):
@@ -32,6 +38,12 @@ class ActionModule(ActionBase):
             as_director, as_client = _plan_requests(args, known)
         except ValueError as error:
             return {**result, "failed": True, "msg": str(error)}
+        if args.get("watch"):
+            return {
+                **result,
+                "changed": False,
+                **self._watch(args, as_director.get("targets", []) + as_client, variables),
+            }
         wanted = args.pop("real_server", None)
         result.update(changed=False, engine=args.get("engine", "agent"))
         if args.get("report"):
@@ -45,6 +57,26 @@ class ActionModule(ActionBase):
             result.update(sent, measurements=[*result.get("measurements", ()), *sent.get("measurements", ())])
         result.pop("invocation", None)
         return result
+
+    def _watch(self, args: dict[str, Any], targets: list[Target], variables: dict[str, Any]) -> dict[str, Any]:
+        """Send requests until the time `until`. Failures count from the time `settled` on, and end the watch."""
+        watch = inventory.plain(args["watch"])
+        watched = watch["witnesses"][args["host"]]
+        targets = [target for target in targets if target["service"] in watched]
+        if not targets:
+            return {"failures": {}}
+        while True:
+            if args["host"] in args["expected"][targets[0]["cluster"]]["directors"]:
+                sent = steps.run_reading(self, probe_io, {**args, "targets": targets}, variables)
+            else:
+                sent = self._send_requests(args, targets, variables)
+            if "measurements" not in sent:
+                return {"msg": sent.get("probe_error") or sent.get("msg")}
+            failures = witnesses.describe_failures(args["host"], watched, sent["measurements"])
+            ends = float(watch["settled"]) if failures else float(watch["until"]) - WATCH_INTERVAL
+            if time.time() >= ends:
+                return {"failures": failures}
+            time.sleep(WATCH_INTERVAL)
 
     def _send_requests(self, args: dict[str, Any], targets: list[Target], variables: dict[str, Any]) -> dict[str, Any]:
         """Run the client probe on a probe host. A fault of that host must not stop the play."""

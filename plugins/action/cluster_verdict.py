@@ -10,20 +10,23 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import ending
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import of_task, plain
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import (
     handover,
     maintenance,
     preflight,
     regressions,
     verdict,
+    witnesses,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem, Survey
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import estimate_election_time
 
 _SPEC = {
     "step": {
         "type": "str",
-        "choices": ["verdict", "preflight", "handover", "baseline", "change", "maintenance"],
+        "choices": ["verdict", "preflight", "handover", "baseline", "change", "maintenance", "text"],
         "default": "verdict",
     },
     "expected": {"type": "dict", "required": True},
@@ -32,6 +35,8 @@ _SPEC = {
     "ignore": {"type": "list", "elements": "str", "default": []},
     "baseline": {"type": "dict", "default": {}},
     "directors": {"type": "list", "elements": "str", "default": []},
+    "warned": {"type": "list", "elements": "str", "default": []},
+    "show": {"type": "dict"},
     "partial": {"type": "bool", "default": False},
     "required": {"type": "bool", "default": False},
 }
@@ -46,6 +51,8 @@ class ActionModule(ActionBase):
         """See the documentation of the module."""
         result: dict[str, object] = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
+        if args["step"] == "text":
+            return ending.format_result({}, args["show"] or {}, is_required=False)
         reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
         unprivileged = preflight.check_privileges(reports)
         if unprivileged and (not args["partial"] or len(unprivileged) == len(reports)):
@@ -55,18 +62,24 @@ class ActionModule(ActionBase):
         engines = {host: args["results"][host]["engine"] for host in reports}
         surveys = _make_surveys(args, reports)
         if args["step"] == "preflight":
-            result.update(_run_preflight(surveys, engines, is_partial=args["partial"]), broken=broken)
+            result.update(_run_preflight(surveys, engines, args["warned"], is_partial=args["partial"]), broken=broken)
         elif args["step"] == "baseline":
-            result.update(_record_baseline(surveys), broken=broken)
+            result.update(_record_baseline(surveys, []), broken=broken)
         elif args["step"] == "change":
-            result.update(_judge_change(surveys, args["baseline"], args["directors"], (task_vars or {})["hostvars"]))
+            result.update(_judge_change(surveys, args, (task_vars or {})["hostvars"]))
         elif args["step"] == "handover":
             result.update(_plan_handover(surveys, str((task_vars or {})["inventory_hostname"]), engines))
+            result["election_time"] = 2 * estimate_election_time(args["expected"].values())  # with a failback
         else:
-            result.update(_judge(surveys, after_change=args["after_change"], is_required=args["required"]))
+            result.update(
+                _judge(surveys, args["baseline"], after_change=args["after_change"], is_required=args["required"])
+            )
         if args["step"] == "maintenance":
             turns = {host: turn for survey in surveys for host, turn in maintenance.plan_turns(survey).items()}
             result["maintenance"] = {host: turn._asdict() for host, turn in turns.items()}
+            result["probe_hosts"] = {host: of_task(task_vars or {}).list_probe_hosts(host) for host in turns}
+        if args["show"] is not None:
+            return ending.format_result(result, args["show"], is_required=args["required"])
         return {"changed": False, **result}
 
 
@@ -89,7 +102,9 @@ def _refuse(problems: list[Problem], ending: str = "Nothing was changed.") -> di
     return {"failed": True, "msg": f"{_render(problems)}\n{ending}"}
 
 
-def _run_preflight(surveys: list[Survey], engines: dict[str, str], *, is_partial: bool) -> dict[str, object]:
+def _run_preflight(
+    surveys: list[Survey], engines: dict[str, str], warned: list[str], *, is_partial: bool
+) -> dict[str, object]:
     problems = {survey.name: preflight.check_cluster(survey, engines) for survey in surveys}
     refused = [name for name, found in problems.items() if any(problem.finding.level == ERROR for problem in found)]
     if refused and (not is_partial or len(refused) == len(surveys)):
@@ -101,25 +116,31 @@ def _run_preflight(surveys: list[Survey], engines: dict[str, str], *, is_partial
         "pending": [host for survey in surveys for host in preflight.list_pending(survey)],
         "refused": {name: _render(problems[name]) for name in refused},
         "warnings": [problem.render() for name, found in problems.items() if name not in refused for problem in found],
-        **_record_baseline(surveys),
+        **_record_baseline(surveys, warned),
     }
 
 
-def _record_baseline(surveys: list[Survey]) -> dict[str, object]:
-    baseline = {survey.name: regressions.record_baseline(survey, verdict.judge_cluster(survey)) for survey in surveys}
+def _record_baseline(surveys: list[Survey], warned: list[str]) -> dict[str, object]:
+    baseline = {}
+    planned = {}
+    for survey in surveys:
+        before = verdict.judge_cluster(survey)
+        baseline[survey.name] = regressions.record_baseline(survey, before)
+        planned.update(witnesses.plan_witnesses(survey, before, baseline[survey.name], warned))
     failing = [host for services in baseline.values() for host in regressions.list_failing_masters(services)]
     silent = {survey.name: preflight.list_silent(survey) for survey in surveys}
-    return {"baseline": baseline, "failing": failing, "silent": silent}
+    return {"baseline": baseline, "failing": failing, "silent": silent, "witnesses": planned}
 
 
-def _judge_change(
-    surveys: list[Survey], baseline: dict[str, dict[str, regressions.Before]], changed: list[str], hostvars: Any
-) -> dict[str, object]:
+def _judge_change(surveys: list[Survey], args: dict[str, Any], hostvars: Any) -> dict[str, object]:
     rejections: dict[str, str] = {}
     to_revert: list[str] = []
     for survey in surveys:
         after = verdict.judge_cluster(survey, after_change=True)
-        found = regressions.find_regressions(baseline.get(survey.name, {}), after, changed)
+        found = []
+        for regression in regressions.find_regressions(args["baseline"].get(survey.name, {}), after, args["directors"]):
+            hints = witnesses.select_warnings(after.services[regression.names[0]].service, args["warned"])
+            found.append(regression._replace(text="\n".join([regression.text, *hints])))
         if found:
             accepted = plain(hostvars[found[0].directors[0]].get(acceptance.VARIABLE) or [])
             if acceptance.find_error(accepted):  # a wrong value must not prevent a revert
@@ -140,8 +161,15 @@ def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) ->
     return {"moves": [move._asdict() for move in moves]}
 
 
-def _judge(surveys: list[Survey], *, after_change: bool, is_required: bool) -> dict[str, object]:
-    verdicts = {survey.name: verdict.judge_cluster(survey, after_change=after_change) for survey in surveys}
+def _judge(
+    surveys: list[Survey], baseline: dict[str, object], *, after_change: bool, is_required: bool
+) -> dict[str, object]:
+    verdicts = {
+        survey.name: verdict.judge_cluster(
+            survey, after_change=after_change, had_services=bool(baseline.get(survey.name))
+        )
+        for survey in surveys
+    }
     lines, warnings = [], []
     for judged in verdicts.values():
         headline = judged.lines[0]

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 import secrets
+import time
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
@@ -17,7 +18,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, messages, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, guard_states, messages, state_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import (
     ApplyRequest,
     ApplyResult,
@@ -27,6 +28,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import
     Target,
     WatchPlan,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import CANCELLED
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
@@ -41,11 +43,14 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
     Turn,
     TurnError,
     check_confirmation,
+    explain_cancellation,
     make_rejection,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 
 Values = dict[str, Any]
+CONFIRMATION_TIME = 8
+"""The seconds of confirm_within that the witnesses must leave for the confirmation."""
 
 
 class ActionModule(ActionBase):
@@ -78,6 +83,7 @@ class ActionModule(ActionBase):
             answer["rejection"] = answer["msg"] if change.get("release") else ""
         if change.get("returns_rejection") and answer.get("failed"):  # the playbook reports it once, at its end
             answer.update(failed=False, rejection=answer["msg"])
+            self._warn([f"{variables.get('inventory_hostname')} rejects this revision; the reason follows at the end"])
         if "token" in change:
             answer["token"] = change["token"]
         return {**self._result, **answer}
@@ -90,6 +96,10 @@ class ActionModule(ActionBase):
             if state == "present":
                 raise TurnError(error_message)
             self._accepted = []  # a wrong value must not prevent a revert
+        self._witnesses = inventory.plain(self._options["change"].pop("witnesses", None) or {})
+        if state == "confirmed":
+            change = self._options["change"]
+            return self._conclude(inventory.plain(change.pop("applied")), inventory.plain(change.pop("witnessed")))
         if state == "present":
             return self._install(variables, Preview.load(earlier) if earlier else None)
         if state == "previous":
@@ -147,7 +157,51 @@ class ActionModule(ActionBase):
                 self._result["warnings"] = known_warnings
                 return self._commit(target, text)
             answer.update(revision=applied.revision, standing=applied.standing and applied.standing.dump())
+            if plan and plan.is_witnessed:
+                answer["pending"] = self._describe_pending(request.token, plan, turn)
         self._warn([turn.describe_hand_edit(str(variables.get("inventory_hostname")))])
+        return answer
+
+    def _describe_pending(self, token: str, plan: WatchPlan, turn: Turn) -> Values:
+        """Return what the witnesses and `_conclude` need. A slow witness must not make the guard give up."""
+        limit = max(int(self._options.get("confirm_within", 28)) - CONFIRMATION_TIME, plan.seconds)
+        timeout = max(1, limit // len(self._witnesses))
+        settling = turn.estimate_settling_time(plan)
+        return {
+            "token": token,
+            "seconds": plan.seconds,
+            "may_move_vips": bool(settling),
+            "witnesses": self._witnesses,
+            "timeout": timeout,
+            "settled": time.time() + settling,
+            "until": time.time() + min(plan.seconds, timeout / 2),
+        }
+
+    def _conclude(self, applied: Values, witnessed: list[Values]) -> Values:
+        """Confirm a change if its guard and its witnesses have found it good, and otherwise have it reverted."""
+        answer = {
+            name: applied[name] for name in ("revision", "standing", "rejection", "lost", "msg") if name in applied
+        }
+        answer.update(changed=False, was_changed=applied.get("changed"))
+        pending = applied.get("pending")
+        if not pending:
+            return answer
+        failures = {}
+        for result in witnessed:
+            failures.update(result.get("failures", {}))
+            if "failures" not in result:
+                self._warn([f"{result['item']} could not watch the services, so they are compared after the change"])
+        if failures:
+            output = ansible_private.run_command(self, state_io.format_cancellation(pending["token"]), self._variables)
+            states = [state for state in steps.find_objects(output.stdout) if state.get("state") == guard_states.BACK]
+            raise explain_cancellation(states[-1]["reasons"] if states else [CANCELLED], failures, self._accepted)
+        # The confirmation is a second command, because it must show that the play has outlived the watch.
+        wait = state_io.format_wait(guard_states.GOOD, pending["seconds"] + commit_io.GUARD_TIMEOUT)
+        ansible_private.run_command(self, wait, self._variables)
+        self._warn(self._confirm(pending["token"]).get("warnings", ()))
+        if pending["may_move_vips"]:
+            self._options["state"] = "settled"
+            answer["standing"] = self._run_step(None)["standing"]
         return answer
 
     def _check_losses(self, turn: Turn, variables: Values) -> None:
@@ -180,6 +234,7 @@ class ActionModule(ActionBase):
         limit = int(self._options.get("watch", 20))
         plan, warning = turn.plan_watch(limit, self._accepted, is_revert=bool(change.get("discard")))
         self._warn([warning])
+        plan = replace(plan, is_witnessed=bool(self._witnesses))
         self._result["watched"] = float(plan.seconds)
         if self._task.check_mode or not turn.has_checks_to_try():
             return plan
@@ -198,7 +253,7 @@ class ActionModule(ActionBase):
         applied = ApplyResult.load(self._run_step(request)[messages.RESPONSE])
         if applied.rejection is not None:
             raise make_rejection(applied.rejection)
-        if request.watch and not applied.is_outdated and not change.get("hold"):
+        if request.watch and not request.watch.is_witnessed and not applied.is_outdated and not change.get("hold"):
             self._confirm(request.token)
         return applied
 

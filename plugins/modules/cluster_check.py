@@ -46,6 +46,11 @@ options:
         C(ansible_default_ipv4.interface).
     type: bool
     default: false
+  await_facts:
+    description: Act as with O(facts) if there are such directors, and check otherwise.
+    type: bool
+    default: false
+    version_added: 1.2.0
   partial:
     description: Fail only if every cluster has errors. Otherwise leave those with errors out, and return RV(refused).
     type: bool

@@ -69,6 +69,10 @@ options:
     choices: [none, expected, running]
     default: none
     version_added: 1.1.0
+  watch:
+    description: Internal. Only send requests, until one fails or a master's change has been watched.
+    type: dict
+    version_added: 1.2.0
   targets:
     description: Internal. The action plugin derives it from O(requests).
     type: list

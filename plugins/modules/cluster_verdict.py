@@ -30,8 +30,9 @@ options:
       - V(baseline) records which services work before a change, as V(preflight) does too.
       - V(change) finds the services that worked before a change and fail now.
       - V(maintenance) is V(verdict), and also decides which directors may leave their cluster, or return to it.
+      - V(text) judges nothing, and only prints O(show).
     type: str
-    choices: [verdict, preflight, handover, baseline, change, maintenance]
+    choices: [verdict, preflight, handover, baseline, change, maintenance, text]
     default: verdict
   expected:
     description: The return value RV(lvs.cluster.cluster_check#module:expected).
@@ -52,7 +53,7 @@ options:
     elements: str
     default: []
   baseline:
-    description: For V(change), the earlier RV(baseline).
+    description: For V(change) and V(verdict), the earlier RV(baseline).
     type: dict
     default: {}
     version_added: 1.1.0
@@ -62,6 +63,16 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  warned:
+    description: The warnings about the configuration. A rejection repeats those that may explain it.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
+  show:
+    description: Print the verdict with the play's texts instead of returning it, and fail with it. The keys are internal.
+    type: dict
+    version_added: 1.2.0
   partial:
     description:
       - Fail only if no host runs as root, or if the preflight refuses every cluster. Otherwise return RV(broken) and
@@ -134,6 +145,14 @@ baseline:
   description: The state of each cluster's services. Its keys are internal.
   type: dict
   returned: for the preflight and the baseline
+witnesses:
+  description: By master, the hosts that send requests during its change. The keys are internal.
+  type: dict
+  returned: for the preflight and the baseline
+probe_hosts:
+  description: By director, the probe hosts of its cluster.
+  type: dict
+  returned: for the maintenance
 failing:
   description: The directors whose clients are not served.
   type: list

@@ -90,8 +90,9 @@ options:
       - V(absent) deletes the record of confirmed changes, and of servers that M(lvs.cluster.real_server_state)
         keeps out with keepalived. It changes neither the file nor the engine.
       - V(settled) only ends a pending change, and announces the VIPs that the director has.
+      - V(confirmed) is a step of the playbooks. It confirms or reverts a change while its guard waits for requests.
     type: str
-    choices: [present, previous, absent, settled]
+    choices: [present, previous, absent, settled, confirmed]
     default: present
   host:
     description: What else belongs to the revision. With this option the module also installs the agent.

@@ -40,6 +40,14 @@ options:
     type: list
     elements: str
     default: []
+  reclaim:
+    description:
+      - For V(serving), virtual routers to take over at once, such as an earlier RV(mastered). Otherwise they would wait for
+        the failback, and with C(nopreempt) stay on the other director.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
   timeout:
     description: The longest wait in seconds.
     type: int
@@ -57,6 +65,17 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+mastered:
+  description: The virtual routers of which the director was master before the task.
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.2.0
+had_clients:
+  description: Whether it was master or had a share of the clients before the task.
+  type: bool
+  returned: success
+  version_added: 1.2.0
 linked:
   description: The addresses of the directors that respond on the peer link.
   type: list
@@ -83,9 +102,9 @@ def read_status() -> Status | None:
     return extract_status(ask_agent("status"))
 
 
-def run_standby(module: AnsibleModule, *words: str) -> str:
+def run_standby(module: AnsibleModule, *words: str, command: str = "standby") -> str:
     """Run the agent's command, and return its error or ''."""
-    code, output, errors = module.run_command([layout.LAUNCHER, "standby", *words])  # type: ignore[no-untyped-call]
+    code, output, errors = module.run_command([layout.LAUNCHER, command, *words])  # type: ignore[no-untyped-call]
     if code and "'forever' is not a duration" in errors:
         return "this version of lvs-agent forgets a standby at a reboot; run lvs.cluster.upgrade first"
     return str(errors or output or f"exit status {code}").strip() if code else ""
@@ -107,11 +126,20 @@ def stand_by(module: AnsibleModule, *, was_standing_by: bool) -> None:
         module.fail_json(msg=f"the director cannot stand by: {error}")
 
 
+def end_standby(module: AnsibleModule) -> str:
+    """Return the error or ''."""
+    error = run_standby(module, "--end")
+    if error or not module.params["reclaim"]:
+        return error
+    return run_standby(module, "--", *module.params["reclaim"], command="takeover") or run_standby(module, "--end")
+
+
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
             "state": {"type": "str", "choices": ["standby", "idle", "ready", "serving"], "required": True},
             "linked": {"type": "list", "elements": "str", "default": []},
+            "reclaim": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 300},
         },
         supports_check_mode=True,
@@ -123,6 +151,7 @@ def main() -> None:
         module.fail_json(msg="lvs-agent does not respond on this host; see journalctl -u lvs-agent")
     was_standing_by = bool(status and readiness.is_standing_by(status))
     changed = not only_waits and was_standing_by != (state == "standby")
+    before = {"mastered": readiness.list_mastered(status), "had_clients": bool(readiness.list_known_duties(status))}
     if state == "standby" and not module.check_mode:
         stand_by(module, was_standing_by=was_standing_by)
     elif state == "idle" and not module.check_mode:
@@ -130,14 +159,14 @@ def main() -> None:
         if duties:
             module.fail_json(msg=f"the director has clients although it should stand by: {duties}")
     elif not module.check_mode:
-        error = run_standby(module, "--end") if changed else ""
+        error = end_standby(module) if changed else ""
         if error:
             module.fail_json(msg=f"the standby cannot be ended: {error}")
         waits = wait_until_none(module, lambda present: readiness.list_waits(present, module.params["linked"]))
         if waits:
             module.fail_json(msg=f"after {module.params['timeout']} s it still waits for {waits}", changed=changed)
     status = read_status()
-    module.exit_json(changed=changed, linked=readiness.list_answering(status) if status else [])
+    module.exit_json(changed=changed, linked=readiness.list_answering(status) if status else [], **before)
 
 
 if __name__ == "__main__":

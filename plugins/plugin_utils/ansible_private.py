@@ -107,3 +107,11 @@ def find_position(value: object) -> Position | None:
         return Position(*position) if position and position[0] else None
     except (AttributeError, TypeError):
         return None
+
+
+def list_play_tags(action: Any) -> list[str]:
+    """Return the tags of the task's play, which has those of import_playbook. Else those of the task but `always`."""
+    try:
+        return list(action._task.get_play().tags)
+    except AttributeError:
+        return [tag for tag in action._task.tags if tag != "always"]

@@ -3,7 +3,7 @@
 """An action plugin that stands in for every module that needs a host, so that the real playbooks run in seconds.
 
 A host's state is a JSON file in `stand_in_folder`, and each call is a line in the file `calls` there. The host variable
-`stand_in_fault` is dead, broken, rejects, harms or serves-again.
+`stand_in_fault` is dead, broken, rejects, harms, fails-requests, is-needed or serves-again.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import json
 from pathlib import Path
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import ending
 
 NAMES = (
     "agent_package",
@@ -40,7 +41,8 @@ class ActionModule(ActionBase):
         self.own = task_vars["hostvars"][self.host]
         self.fault = self.own.get("stand_in_fault")
         if name == "cluster_verdict":
-            return self.judge(args)
+            verdict = {} if args.get("step") == "text" else self.judge(args)
+            return ending.format_result(verdict, args["show"], is_required=False) if "show" in args else verdict
         if self.fault == "dead":
             return {"unreachable": True, "msg": "no route to host"}
         if self.fault == "broken":
@@ -65,7 +67,9 @@ class ActionModule(ActionBase):
             "moves": [{"host": "a2", "command": "takeover", "instances": ["V"], "successor": "a2"}],
             "lines": [f"verdict on {' '.join(sorted(examined))}"],
             "maintenance": {host: self.plan_maintenance(host, examined) for host in examined},
-            "serves": True,
+            "serves": not any(result.get("is_missed") for result in args["results"].values()),
+            "witnesses": {"a1": {"a2": {"TCP 192.0.2.80:80": {"earlier": "TCP 192.0.2.80:80"}}}},
+            "election_time": 0,
             "dark": [],
         }
 
@@ -76,7 +80,9 @@ class ActionModule(ActionBase):
     def director_standby(self, args):
         if args["state"] == "idle" and self.fault == "serves-again":
             return {"failed": True, "msg": "it is MASTER of V"}
-        return {"linked": []}
+        self.state["is_missed"] = self.fault == "is-needed" and args["state"] == "standby"
+        self.state["reclaimed"] = args.get("reclaim")
+        return {"linked": [], "had_clients": self.host.endswith("1"), "mastered": ["V"]}
 
     def read_standing(self):
         history = self.state["history"]
@@ -97,7 +103,13 @@ class ActionModule(ActionBase):
         return {}
 
     def cluster_health_info(self, args):
-        result = {"report": {"director": None}, "engine": "agent"}
+        if "watch" in args:
+            return {
+                "failures": {"web": "its requests fail {{ 1 + 1 }}"}
+                if self.variables.get("stand_in_fault") == "fails-requests"
+                else {}
+            }
+        result = {"report": {"director": None}, "engine": "agent", "is_missed": self.state.get("is_missed")}
         wanted = args.get("real_server")
         if wanted and self.state["addresses"] and self.state["addresses"] == list_addresses(wanted["clusters"]):
             outdated = [name for name, _vip in self.state["addresses"] if wanted["state"] == "absent"]
@@ -110,10 +122,22 @@ class ActionModule(ActionBase):
     def director_drift_info(self, args):
         standing = self.read_standing()
         is_settled = standing["revision"] == args["revision"]
-        return {"standing": standing, "token": "t", "revision": args["revision"], "settled": is_settled, "differs": []}
+        result = {
+            "standing": standing,
+            "token": "t",
+            "revision": args["revision"],
+            "settled": is_settled,
+            "differs": [],
+        }
+        return {**result, "preview": {}} if standing["engine"] and not is_settled else result
 
     def director_commit(self, args):
         change, history = args["change"], self.state["history"]
+        if args.get("state") == "confirmed":
+            failures = [text for result in change["witnessed"] for text in result.get("failures", {}).values()]
+            if failures:
+                del history[0]
+            return {"rejection": failures[0]} if failures else change["applied"]
         if args.get("state") == "settled":
             if self.state["hold"] and not change["release"]:
                 del history[0]
@@ -129,7 +153,7 @@ class ActionModule(ActionBase):
             entry["real_servers"] = change["real_servers"]
         kept = history[1:] if change["discard"] else history
         self.state.update(history=[entry, *(one for one in kept if one["id"] != entry["id"])], hold=change["hold"])
-        return {"changed": True, "standing": self.read_standing()}
+        return {"changed": True, "standing": self.read_standing(), "pending": {"witnesses": change["witnesses"]}}
 
     def real_server(self, args):
         before, only = self.state["addresses"], args.get("only")

@@ -99,7 +99,11 @@ class Site:
         return done.returncode
 
     def list_commits(self):
-        return [f"{host} {state}" for host, module, state in self.calls if module == "director_commit"]
+        return [
+            f"{host} {state}"
+            for host, module, state in self.calls
+            if module == "director_commit" and state != "confirmed"
+        ]
 
     def read(self, host):
         return json.loads((self.folder / f"{host}.json").read_text())
@@ -151,7 +155,7 @@ def test_one_cluster_is_changed_and_rolled_back_beside_dead_and_broken_hosts(sit
 
 
 @pytest.mark.parametrize("oldest", VERSIONS)
-@pytest.mark.parametrize("fault", ["rejects", "harms"])
+@pytest.mark.parametrize("fault", ["rejects", "harms", "fails-requests"])
 def test_a_rejection_reverts_its_own_cluster_only_and_is_reported_once(site, installed, fault, oldest):
     site.oldest = oldest
     site.set("a1", stand_in_fault=fault)
@@ -163,6 +167,34 @@ def test_a_rejection_reverts_its_own_cluster_only_and_is_reported_once(site, ins
     (error,) = re.findall(r"^fatal: .*?^}", site.output, re.MULTILINE | re.DOTALL)
     assert re.search(r"a1 rejected the change: [a-z ]* \{\{ 1 \+ 1 \}\}", error)
     assert "verdict on b1 b2 r1 r2 r3" in error
+    assert site.output.count("rejected the change:") == 1
+
+
+def test_the_director_that_rejects_is_the_one_that_fails(site):
+    site.set("a2", stand_in_fault="rejects")
+    site.set("a", port=81)
+    assert site.play("site") == 2
+    assert re.findall(r"^fatal: \[(\w+)\]", site.output, re.MULTILINE) == ["a2"]
+
+
+def test_a_new_file_takes_twenty_tasks_and_the_master_confirms_after_the_requests(site):
+    site.set("a", port=81)
+    assert site.play("site") == 0
+    assert site.output.count("TASK [") <= 20
+    applied = site.calls.index(["a1", "director_commit", "None"])
+    assert site.calls[applied + 1] == ["a2", "cluster_health_info", "None"]
+    assert site.calls[applied + 2] == ["a1", "director_commit", "confirmed"]
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_a_master_keeps_its_engine_if_its_successor_fails_the_clients(site, oldest):
+    site.oldest = oldest
+    site.set("a1", stand_in_fault="harms")
+    site.set("a", port=81)
+    assert site.play("upgrade") == 2
+    assert "a1 None" not in site.list_commits()
+    assert "a2 previous" in site.list_commits()
+    assert "clients failed at a2: its clients fail {{ 1 + 1 }}" in site.output
 
 
 def test_an_error_in_one_configuration_blocks_no_other(site):

@@ -69,3 +69,14 @@ def test_a_missing_file_changes_nothing(tmp_path):
     site = Site(tmp_path)
     assert site.play("maintain", "-e", "maintain_tasks=nowhere.yml") == 2
     assert (site.calls, "nowhere.yml. Nothing was changed" in site.output) == ([], True)
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_a_master_takes_its_clients_back_from_a_backup_that_fails_them(tmp_path, oldest):
+    site = Site(tmp_path, oldest=oldest)
+    (tmp_path / "patch.yml").write_text(TASKS)
+    site.set("a1", stand_in_fault="is-needed")
+    assert site.play("maintain", "-e", f"maintain_tasks={tmp_path}/patch.yml", "--limit", "a1") == 2
+    assert list_steps(site, "a") == ["a1 standby", "a1 serving"]
+    assert site.read("a1")["reclaimed"] == ["V"]
+    assert "It has taken them back" in site.output

@@ -8,8 +8,8 @@
     version: "{{ site_check.directors[item].version | default(omit) }}"
     ports: "{{ health_ports }}"
     requests: expected
-    wait: true
-  loop: "{{ maintain_cluster }}"
+    wait: "{{ maintain_waits | default(true) }}"
+  loop: "{{ maintain_examined }}"
   delegate_to: "{{ item }}"
   register: maintain_probed
   no_log: true # one unreachable host would make Ansible print the results of all
@@ -20,7 +20,7 @@
   lvs.cluster.cluster_verdict:
     step: maintenance
     expected: "{{ health_expected }}"
-    results: "{{ dict(maintain_cluster | zip(maintain_probed.results)) }}"
+    results: "{{ dict(maintain_examined | zip(maintain_probed.results)) }}"
     after_change: true
     ignore: "{{ health_ignored }}"
     required: true

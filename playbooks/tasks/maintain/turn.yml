@@ -26,6 +26,19 @@
     timeout: "{{ maintain_timeout | default(omit) }}"
   register: maintain_standby
 
+# A backup has never had a client, so only requests show now whether it serves.
+- name: Check that the others serve in its place
+  when: maintain_standby.had_clients
+  block:
+    - name: Judge the cluster after the handover
+      ansible.builtin.import_tasks: judge.yml
+      vars:
+        maintain_waits: false
+
+    - name: Take the clients back if they fail
+      ansible.builtin.include_tasks: hand_back.yml
+      when: not maintain_judged.serves
+
 - name: Maintain the director, and return it to service
   block:
     - name: Run your tasks

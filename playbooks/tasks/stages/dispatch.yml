@@ -6,7 +6,7 @@
 
 - name: Plan the next stage
   ansible.builtin.set_fact:
-    lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, change_play, lvs_plan.position) }}"
+    lvs_planned: "{{ hostvars | lvs.cluster.change_plan(groups, change_play, lvs_plan.position) }}"
   run_once: true
 
 - name: Go to that stage

@@ -6,6 +6,8 @@
   vars:
     upgrade_agent: /usr/local/sbin/lvs-agent # the full path, because sudo's secure_path may not contain the directory
     upgrade_cluster: "{{ site_check.clusters.values() | select('contains', inventory_hostname) | flatten }}"
+    upgrade_takeovers: "{{ upgrade_handover.moves | selectattr('command', 'eq', 'takeover') | list }}"
+    upgrade_witnesses: "{{ change_request.change.witnesses }}"
   block:
     - name: Examine the directors as they are now
       lvs.cluster.cluster_health_info:
@@ -50,18 +52,27 @@
         loop_var: failure
         label: "{{ failure.item.host }}"
 
+    - name: Check that the successor serves
+      ansible.builtin.include_tasks: handed_over.yml
+      when: upgrade_handover.moves | length > 0
+
     - name: Change the director
       ansible.builtin.include_tasks: turn.yml
+      when: not director_committed.rejection | default('')
 
     - name: Return to the priorities of the file
       ansible.builtin.command:
         argv: "{{ [upgrade_agent, 'takeover', '--end', '--'] + item.instances }}"
-      loop: "{{ upgrade_handover.moves | selectattr('command', 'eq', 'takeover') | list }}"
+      loop: "{{ upgrade_takeovers }}"
       loop_control:
         label: "{{ item.host }}"
       delegate_to: "{{ item.host }}"
       changed_when: false
       failed_when: false
+
+    - name: Check that the director serves with its new engine
+      ansible.builtin.include_tasks: handed_back.yml
+      when: upgrade_takeovers | length > 0 and upgrade_witnesses | length > 0 and not director_committed.rejection | default('')
   rescue:
     - name: Record the failure
       ansible.builtin.include_tasks: failed_turn.yml

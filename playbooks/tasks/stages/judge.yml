@@ -1,7 +1,16 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Examine the hosts
-  ansible.builtin.include_tasks: examine.yml # ansible-core 2.16 cannot import below a templated include
+# The first task is that of examine.yml, because ansible-core 2.16 cannot import below a templated include.
+- name: Examine the host
+  lvs.cluster.cluster_health_info:
+    expected: "{{ health_expected }}"
+    version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
+    ports: "{{ health_ports }}"
+    modules: "{{ director_kernel_modules | default(omit) }}"
+    requests: expected
+    wait: true
+  register: health_probed
+  ignore_errors: true # a broken host must not prevent a revert; the verdict names it
 
 - name: Compare the services before and after the change
   lvs.cluster.cluster_verdict:
@@ -11,6 +20,10 @@
     baseline: "{{ health_preflight.baseline | default({}) }}"
     directors: "{{ lvs_plan.changed }}"
     ignore: "{{ health_ignored }}"
+    warned: "{{ health_warnings }}"
     partial: true
   register: health_compared
   run_once: true
+
+- name: Keep the change, or prepare its revert
+  ansible.builtin.include_tasks: "{{ 'next' if health_compared.rejections else 'idle' }}.yml"

@@ -1,5 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Show the order of the directors
-  ansible.builtin.debug:
-    msg: "{{ lvs_plan.text }}"
+  lvs.cluster.cluster_verdict:
+    step: text
+    expected: {}
+    results: {}
+    show:
+      notes: "{{ lvs_plan.text.splitlines() }}"
+      warnings: "{{ lvs_plan.warnings }}"

@@ -94,6 +94,7 @@ class Director:
         self.observer = Observer(expected, interfaces)
         self.warnings: list[str] = []
         self._is_armed = False
+        self._is_applied = False
         self._trial: Trial | None = None
         self._is_trying = False
         self._late_trial: Trial | None = None
@@ -128,6 +129,8 @@ class Director:
     def apply(self) -> None:
         """Install the new revision, and start the trial of its new checks."""
         self._install_wanted()
+        self._is_applied = True
+        self.publish_state(guard_states.WATCHING, ())
         if self.change.trial_code:
             self._trial = Trial(self.change.trial_code, self.change.before, self.change.wanted)
             self._is_trying = True
@@ -270,6 +273,7 @@ class Director:
             "at": time.time(),
             "token": change.token,
             "revision": change.wanted.id,
+            "is_applied": self._is_applied,
             "is_held": change.hold is not None,
             "hold": change.hold.dump() if change.hold and state == guard_states.GOOD else None,
             "warnings": self.warnings,

@@ -148,12 +148,14 @@ class WatchPlan:
 
     old_interfaces: those of the previous configuration, on which the guard listens too.
     trial_code: the path of the agent's code for a trial of new checks, or ''.
+    is_witnessed: the step returns as soon as the change is in force, so that the play can send requests meanwhile.
     """
 
     seconds: int
     expected: ExpectedState
     old_interfaces: Sequence[str] = ()
     trial_code: str = ""
+    is_witnessed: bool = False
 
     def dump(self) -> dict[str, Any]:
         """Return the JSON document for `load`."""
@@ -162,7 +164,7 @@ class WatchPlan:
     @classmethod
     def load(cls, data: Document) -> WatchPlan:
         """Read a JSON document."""
-        return cls(data["seconds"], ExpectedState.of(data["expected"]), data["old_interfaces"], data["trial_code"])
+        return cls(**{**data, "expected": ExpectedState.of(data["expected"])})
 
 
 @dataclass(frozen=True)

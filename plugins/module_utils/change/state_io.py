@@ -39,14 +39,24 @@ class ChangeError(Exception):
 
 
 def format_confirmation(token: str) -> str:
-    """Shell commands that confirm a change, wait for its guard, and print the final state. token: hexadecimal.
+    """Shell commands that confirm a change, wait for its guard, and print the final state. token: hexadecimal."""
+    return f"umask 077; printf %s {token} >{CONFIRM}; {format_wait(guard_states.CONFIRMED)}"
+
+
+def format_cancellation(token: str) -> str:
+    """The same for the order to revert it."""
+    return f"umask 077; printf %s {token} >{REVERT}; {format_wait(guard_states.CONFIRMED)}"
+
+
+def format_wait(state: str, seconds: float = 120.0) -> str:
+    """Shell commands that wait until the guard has this state or a final one, and print it.
 
     They end without a line break, because ansible-core 2.19 and older append `&& sleep 0`.
     """
-    return f"""umask 077; printf %s {token} >{CONFIRM}; n=0
-while [ $n -lt 1200 ]; do
+    return f"""n=0
+while [ $n -lt {10 * seconds:.0f} ]; do
   read -r state <{STATE}
-  case $state in *'"confirmed"'*|*'"back"'*) break ;; esac
+  case $state in *'"{state}"'*|*'"confirmed"'*|*'"back"'*) break ;; esac
   n=$((n + 1)); sleep 0.1
 done
 printf '%s' "$state"
@@ -101,12 +111,12 @@ def make_standing(present: Revision, history: Sequence[Revision], addresses: Col
     )
 
 
-def follow(timeout: float, until: tuple[str, ...]) -> Mapping[str, Any]:
+def follow(timeout: float, until: tuple[str, ...], *, or_applied: bool = False) -> Mapping[str, Any]:
     """Wait for one of these states. Raises ChangeError if the guard is gone or takes too long."""
     ends = time.monotonic() + timeout
     while time.monotonic() < ends:
         state = read_state()
-        if state.get("state") in until:
+        if state.get("state") in until or (or_applied and state.get("is_applied")):
             return state
         # If undo is armed, its service is about to revert the change of a guard that was killed.
         if not is_pending() and read_state().get("state") not in until:

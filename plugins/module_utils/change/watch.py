@@ -28,6 +28,7 @@ GRACE_TIME = 20.0
 MIN_OBSERVATIONS = 4
 """A complaint is not judged by one or two observations because they took long, as they do on a busy host."""
 CANCELLED = "a play has ordered to revert it"
+UNCONFIRMED = "the change was not confirmed within"
 
 
 class ApplyError(Exception):
@@ -193,7 +194,7 @@ def _watch(world: World, before: View, expected: ExpectedState, times: Times, *,
         if confirms and world.cancelled():
             raise Regression(CANCELLED, was_good=bool(good))
         if good and now >= good + times.confirm:
-            text = f"the change was not confirmed within {times.confirm:g} s after its watch: whoever made it is gone"
+            text = f"{UNCONFIRMED} {times.confirm:g} s after its watch: whoever made it is gone"
             raise Regression(text, was_good=True)
         after = world.observe(OBSERVATION_TIME)
 

@@ -27,6 +27,12 @@ def list_answering(status: Status) -> list[str]:
     return [name for name, director in peers["directors"].items() if director["answers"]] if peers else []
 
 
+def list_mastered(status: Status | None) -> list[str]:
+    """Return the virtual routers of which the director is master."""
+    vrrp = status.get("vrrp") if status else None
+    return [name for name, instance in vrrp["instances"].items() if instance["state"] == "MASTER"] if vrrp else []
+
+
 def list_duties(status: Status | None) -> list[str]:
     """Return what clients still need of a director in standby. status None: the agent does not respond."""
     vrrp = status.get("vrrp") if status else None

@@ -67,7 +67,11 @@ OPTIONS: Values = {
     "restart": {"type": "bool", "default": False},
     "watch": {"type": "int", "default": 20},
     "confirm_within": {"type": "int", "default": 28},
-    "state": {"type": "str", "choices": ["present", "previous", "absent", "settled"], "default": "present"},
+    "state": {
+        "type": "str",
+        "choices": ["present", "previous", "absent", "settled", "confirmed"],
+        "default": "present",
+    },
     "host": {"type": "dict", "options": _HOST_OPTIONS},
     "change": {"type": "dict", "default": {}},
     # Documented under the alias, because ansible-doc lists names with an underscore first.
@@ -225,7 +229,9 @@ def run_guard(task: Task, change: director_io.Change, plan: WatchPlan) -> list[s
     times = watch.Times(float(plan.seconds), confirm)
     director_io.begin(replace(change, trial_code=plan.trial_code), expected, interfaces, times)
     state = state_io.follow(
-        plan.seconds + 6 * expected.advert_int + GUARD_TIMEOUT, (guard_states.GOOD, guard_states.BACK)
+        plan.seconds + 6 * expected.advert_int + GUARD_TIMEOUT,
+        (guard_states.GOOD, guard_states.BACK),
+        or_applied=plan.is_witnessed,
     )
     for warning in state.get("warnings", ()):
         task.warn(warning)

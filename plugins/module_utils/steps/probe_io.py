@@ -29,6 +29,7 @@ OPTIONS: Values = {
     "wait": {"type": "bool", "default": False},
     "path": {"type": "path", "default": CONFIG_FILE},
     "requests": {"type": "str", "choices": ["none", "expected", "running"], "default": "none"},
+    "watch": {"type": "dict"},
     "targets": {"type": "list", "elements": "dict"},  # from the action plugin
 }
 SETTLE_TIME = 2.0
@@ -70,10 +71,22 @@ def send_requests(params: dict[str, Any], report: Report) -> list[Measurement]:
     return client_probe.measure(targets, report["links"], vips, Patience(SETTLE_TIME * params["wait"], unsettled))
 
 
+def witness_change(params: dict[str, Any]) -> list[Measurement]:
+    """Run the client probe alone, because clients may be failing meanwhile. Raises host_io.ProbeError."""
+    from ..client_probe import director_io as client_probe  # noqa: PLC0415
+    from ..client_probe.rounds_io import Patience  # noqa: PLC0415
+
+    directors = [expected for cluster in params["expected"].values() for expected in cluster["directors"].values()]
+    vips = {item["address"] for one in directors for router in one["routers"] for item in router["addresses"]}
+    return client_probe.measure(params["targets"], host_io.read_links(), vips, Patience())
+
+
 def run(task: Task) -> Values:
     """The result of the module."""
     result = {"changed": False, "engine": task.options["engine"]}
     try:
+        if task.options.get("watch"):
+            return {**result, "measurements": witness_change(task.options)}
         result["report"] = examine_host(task.options)
         if task.options.get("targets") is not None:
             result["measurements"] = send_requests(task.options, result["report"])

@@ -112,7 +112,7 @@ def add_replacements(expected: ExpectedState, previous: ExpectedState, new: mode
     """
     vips = {item.address for router in new.vrrp_instances for item in router.virtual_ipaddress}
     vips.update(item.address for router in new.vrrp_instances for item in router.virtual_ipaddress_excluded)
-    starts_down = {server.find_address() for server in new.virtual_servers if _starts_down(server)}
+    starts_down = {server.find_address() for server in new.virtual_servers if may_start_down(server)}
     removed = [key for key in previous.servers if key.address and key not in expected.servers]
     replaces = {}
     for key, servers in expected.servers.items():
@@ -127,7 +127,8 @@ def add_replacements(expected: ExpectedState, previous: ExpectedState, new: mode
     return replace(expected, replaces=replaces, probes=expected.probes + probes, direct=expected.direct + direct)
 
 
-def _starts_down(server: model.VirtualServer) -> bool:
+def may_start_down(server: model.VirtualServer) -> bool:
+    """Return whether a service may be without servers until their first checks have passed."""
     blocks = [server, *server.all_servers, *(check for real in server.all_servers for check in real.checks)]
     return bool(server.ha_suspend or server.dns_pool) or any(getattr(block, "alpha", False) for block in blocks)
 

@@ -49,11 +49,11 @@ def dump_plan(hostvars: HostVariables, groups: Groups, play: str, position: int 
     """Return the next stage of a play, as the filter change_plan documents it."""
     change = Run(read_inventory(hostvars, groups)).read_change()
     plan = stages.plan_next(change, stages.Play(play), int(position))
-    values: dict[str, Any] = {"position": plan.position, "requests": {}, "serial": "1", "is_last": True}
+    values: dict[str, Any] = {"play": play, "position": plan.position, "requests": {}, "serial": "1", "is_last": True}
     if plan.row is not None:
         values.update(
             stage=plan.row.stage.value,
-            is_last=plan.row.is_last,
+            is_last=plan.row.is_last or plan.row.stage is Stage.JUDGE,  # that goes on by itself after a regression
             requests={host: _dump_request(change, plan.row, request) for host, request in plan.requests.items()},
             **_dump_details(change, plan.row.stage),
         )
@@ -65,6 +65,8 @@ def _dump_request(change: Change, row: stages.Row, request: Request) -> dict[str
         return {"tasks": row.tasks, **(asdict(request) if request else {})}
     options = asdict(request)
     tasks = "restore" if change.kind is Kind.ROLLBACK else row.tasks
+    if options.pop("only_reloads"):
+        tasks = "witnessed_reload" if request.witnesses else "reload"
     if options.pop("leaves"):
         tasks = "leave"
     if options.pop("hands_over"):

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Router, Standing
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.witnesses import Witnesses
 
 Membership = Mapping[str, Any]
 """What one cluster needs of a real server: an entry of the option `clusters` of the module real_server."""
@@ -96,6 +97,8 @@ class Director:
     lacks_key: it needs the key of the peer link, or has another one than its cluster.
     was_failing: its clients were not served before the play.
     regression: how the change has cut its clients off.
+    only_reloads: it needs nothing but a new file.
+    witnesses: the hosts that send requests during its turn, if it is master.
     working: the VIPs and services that it runs and that can have clients, with their open connections.
     offers: those of the cluster configuration.
     stored_offers: in a rollback, those of each stored revision.
@@ -118,6 +121,8 @@ class Director:
     lacks_key: bool = False
     was_failing: bool = False
     regression: str = ""
+    only_reloads: bool = False
+    witnesses: Witnesses = field(default_factory=dict)
     working: Mapping[Offer, int] = field(default_factory=dict)
     offers: frozenset[Offer] = frozenset()
     stored_offers: Mapping[str, frozenset[Offer]] = field(default_factory=dict)

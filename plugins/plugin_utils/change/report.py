@@ -68,6 +68,15 @@ def list_failed_clusters(change: Change) -> list[str]:
     ]
 
 
+def list_culprits(change: Change) -> list[str]:
+    """Return the hosts that the failure of a play is about, in the order of its text."""
+    hosts = [host for cluster in change.clusters.values() for host in cluster.list_rejections()]
+    hosts += [host for host, stage, outcome in change.list_outcomes() if outcome.error and stage in _FAILED_AT]
+    for name in list_failed_clusters(change):
+        hosts += change.clusters[name].directors
+    return hosts
+
+
 def format_failure(change: Change) -> str:
     """Return why the play fails, the cause first. Empty if it does not."""
     lines = []

@@ -5,11 +5,12 @@
 | variable | set by | has |
 |---|---|---|
 | lvs_change | the first play | the kind of change, the named clusters, and the time that tells it from an earlier one |
-| lvs_changes_directors, lvs_changes_servers | the first play | whether the tags allow that |
+| lvs_changes_directors, lvs_changes_servers | `rollback` | whether the tags allow that; otherwise site_check says so |
 | site_check | the check | the cluster configurations |
 | health_first, health_preflight | the preflight | the host's report, and the decision on all reports |
 | health_probed | the stages `judge` and `examine` | a later report |
 | director_inspection | the inspection | where a director stands |
+| director_committed | the turn | its outcome, unless lvs_outcomes has one |
 | lvs_outcomes | each later stage | the outcomes so far |
 | health_compared | the stage `judge` | the regressions |
 """
@@ -52,7 +53,7 @@ def dump_outcomes(result: Variables, stage: str, host: str) -> list[dict[str, An
     if "results" in result:
         return [entry for asked in result["results"] for entry in dump_outcomes(asked, stage, asked["item"])]
     entry = {key: plain(result[key]) for key in _OUTCOME_KEYS if result.get(key)}
-    entry["is_changed"] = bool(result.get("changed"))
+    entry["is_changed"] = bool(result.get("changed") or result.get("was_changed"))
     entry["is_lost"] = bool(result.get("unreachable") or result.get("lost"))
     if result.get("failed") or entry["is_lost"]:
         entry["error"] = str(result.get("msg") or "the task has failed").strip()
@@ -136,14 +137,18 @@ class Run:
         """Return the records of all hosts."""
         outcomes: dict[str, dict[Stage, Outcome]] = {}
         for host in self._selected:
-            for entry in self._read(host, "lvs_outcomes"):
+            committed = self._read(host, "director_committed")
+            entries = dump_outcomes(committed, Stage.TURN.value, host) if committed else []
+            for entry in (*entries, *self._read(host, "lvs_outcomes")):
                 outcomes.setdefault(str(entry["host"]), {})[Stage(entry["stage"])] = _load_outcome(entry["outcome"])
         members: dict[str, list[str]] = {}
         for host in self._directors:
             members.setdefault(self._inventory.cluster_name(host), []).append(host)
         settings = plain(self._check.get("real_servers", {}))
         clusters = {name: self._read_cluster(name, hosts, settings, outcomes) for name, hosts in members.items()}
-        changes_servers = bool(self._read_shared("lvs_changes_servers"))
+        changes_servers = bool(self._read_shared("lvs_changes_servers")) or "real_servers" in self._check.get(
+            "tags", ()
+        )
         servers = {
             host: self._read_server(host, outcomes.get(host, {}), is_allowed=changes_servers)
             for host in self._list_servers(clusters, settings)
@@ -164,7 +169,8 @@ class Run:
             live_hosts=tuple(host for host, first in first_reports.items() if not first or not _has_failed(first)),
             probe_hosts=tuple(host for host in self._probe_hosts if "measurements" in first_reports.get(host, ())),
             names_clusters=bool(self._named),
-            changes_directors=bool(self._read_shared("lvs_changes_directors")),
+            changes_directors=bool(self._read_shared("lvs_changes_directors"))
+            or "directors" in self._check.get("tags", ()),
             changes_servers=changes_servers,
             is_check_mode=bool(self._begun.get("is_check_mode")),
             errors=tuple(errors),
@@ -251,6 +257,8 @@ class Run:
         report = self._read(host, "health_first")["report"].get("director")
         own_key = inspection.get("key_fingerprint")
         lacks_key = own_key is not None and (not own_key or own_key != key)
+        # Requests cannot pass before BIRD has its configuration, which follows the confirmation.
+        witnesses = {} if "announce" in inspection.get("differs", ()) else self._preflight.get("witnesses", {})
         return Director(
             inspected=standing,
             needs_change=self.kind is not Kind.ROLLBACK and (lacks_key or not inspection.get("settled")),
@@ -268,6 +276,8 @@ class Run:
             overrides=frozenset(report["overrides"] or ()) if report and report["engine"] == "agent" else None,
             was_failing=host in self._preflight.get("failing", ()),
             regression=regression,
+            only_reloads="preview" in inspection and checked.get("needs", {}).get("announce") is None,
+            witnesses=plain(witnesses.get(host, {})),
             outcomes=outcomes,
         )
 

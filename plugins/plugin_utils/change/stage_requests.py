@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Union
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Hold
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Membership, Settings
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.witnesses import Witnesses
 
 
 @dataclass(frozen=True)
@@ -36,6 +37,8 @@ class CommitRequest:
     lacks_key: give it the key of the peer link.
     leaves: remove the director.
     hands_over: move its VIPs away first if its engine changes.
+    only_reloads: skip the other steps of the role.
+    witnesses: confirm only if the requests of these hosts pass.
     """
 
     revision: str
@@ -46,6 +49,8 @@ class CommitRequest:
     leaves: bool = False
     hands_over: bool = False
     lacks_key: bool = False
+    only_reloads: bool = False
+    witnesses: Witnesses = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -28,6 +28,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests 
     ServerRequest,
     SettleRequest,
 )
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.witnesses import drop_accepted
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.progress import Step
@@ -191,6 +192,10 @@ def _plan_turns(change: Change) -> Requests:
                 has_version=bool(unpacked and not unpacked.error),
                 lacks_key=director.lacks_key,
                 leaves=director.leaves,
+                only_reloads=director.only_reloads and not director.lacks_key,
+                witnesses={}
+                if step.hold or change.is_check_mode
+                else drop_accepted(director.witnesses, cluster.accepted),
                 hands_over=change.kind is Kind.UPGRADE and not is_joint and not director.leaves and director.is_holder,
             )
     return {host: requests[host] for host in steps if host in requests}
@@ -284,8 +289,14 @@ def _plan_for_first(change: Change) -> Requests:
     return dict.fromkeys(_list_played(change)[:1] or change.live_hosts[:1])
 
 
+def _plan_report(change: Change) -> Requests:
+    """Ansible marks the host of this stage as failed, so it is the one that has caused a failure."""
+    culprits = [host for host in report.list_culprits(change) if host in _list_played(change)]
+    return dict.fromkeys(culprits[:1]) or _plan_for_first(change)
+
+
 def _plan_verdict(change: Change) -> Requests:
-    return _plan_for_first(change) if _has_verdict(change) else {}
+    return _plan_report(change) if _has_verdict(change) else {}
 
 
 class Row(NamedTuple):
@@ -333,7 +344,7 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         Row(Stage.REMOVE, "real_server", _plan_removal),
         *_examine(Stage.EXAMINE, "examine", _has_outdated_reports),
         Row(Stage.VERDICT, "verdict", _plan_verdict, is_last=True),
-        Row(Stage.REPORT, "report", _plan_for_first, is_last=True),
+        Row(Stage.REPORT, "report", _plan_report, is_last=True),
     ),
 }
 

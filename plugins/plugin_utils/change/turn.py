@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.change import guard_states
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, guard_states, watch
 from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import WatchPlan
@@ -154,6 +154,19 @@ class Turn:
             expected = guard.add_replacements(expected, previous, wanted)
         return WatchPlan(math.ceil(seconds), expected, previous.interfaces), warning
 
+    def estimate_settling_time(self, plan: WatchPlan) -> float:
+        """Return the seconds for which requests may fail after a good change: for an election, or the first checks."""
+        old, wanted = self.old, self.wanted
+        election = 4 * plan.expected.advert_int + 3.0
+        if old is None or wanted is None:
+            return election
+        kept = () if self.preview.starts_engine else old.virtual_servers
+        if any(guard.may_start_down(server) for server in wanted.virtual_servers if server not in kept):
+            return plan.seconds + election
+        if self.preview.starts_engine or replace(old, virtual_servers=wanted.virtual_servers) != wanted:
+            return election
+        return 0.0
+
     def has_checks_to_try(self) -> bool:
         """Return whether the guard needs the agent's code, to try new or changed checks."""
         if self.text is None:
@@ -191,6 +204,17 @@ def make_rejection(reasons: Sequence[str]) -> TurnError:
         shown = [*shown[: MAX_REASONS - _LAST_REASONS], omitted, *shown[-_LAST_REASONS:]]
     listed = "\n  - ".join(shown)
     return TurnError(f"The change was taken back by the director itself: {listed}", reasons=shown)
+
+
+def explain_cancellation(reasons: Sequence[str], failures: Mapping[str, str], accepted: Sequence[str]) -> TurnError:
+    """Return the error for a change whose requests have failed.
+
+    reasons: those of the guard. If it has reverted the change by itself, that may be why the requests failed.
+    """
+    own = [reason for reason in reasons if not reason.startswith((watch.CANCELLED, watch.UNCONFIRMED))]
+    if len(own) == len(reasons):
+        return make_rejection(own)
+    return TurnError("\n".join([*failures.values(), *own, acceptance.format_remedy(failures, accepted)]))
 
 
 def check_confirmation(documents: Iterable[Mapping[str, Any]], token: str, quoted_output: str) -> Mapping[str, Any]:

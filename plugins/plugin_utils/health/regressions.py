@@ -92,12 +92,17 @@ def find_regressions(baseline: Mapping[str, Before], verdict: Verdict, changed: 
         directors = [host for host in health.masters if host in changed]
         if not directors:  # the change may have moved the VIP to another director, or to none
             directors = [host for host in baseline[earlier]["masters"] if host in changed]
-        headline = f"{name} worked before the change, and fails now"
-        if earlier != name:
-            headline = f"{earlier} worked, and {name}, which replaces it, fails"
+        headline = format_headline(name, earlier)
         if directors:
             regressions.append(Regression([name, earlier], directors, "\n".join([headline, *errors])))
     return regressions
+
+
+def format_headline(name: str, earlier: str) -> str:
+    """Say that a service has stopped working. earlier: its name before the change."""
+    if earlier == name:
+        return f"{name} worked before the change, and fails now"
+    return f"{earlier} worked, and {name}, which replaces it, fails"
 
 
 def format_rejections(regressions: list[Regression], accepted: Collection[str]) -> dict[str, str]:

@@ -16,5 +16,6 @@
       keepalived: "{{ director_engine == 'keepalived' and 'agent' in director_differs }}"
       install: "{{ director_service_manager != 'systemd' }}"
       commit: "{{ director_service_manager == 'systemd' }}"
+      witness: "{{ director_service_manager == 'systemd' and director_change.witnesses | default({}) | length > 0 }}"
       bird: "{{ director_description.announce is defined }}"
       announce: "{{ director_description.announce is defined or 'announce' in director_differs }}"

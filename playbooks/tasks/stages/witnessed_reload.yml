@@ -1,0 +1,19 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# reload.yml for a master.
+- name: Change the director
+  vars:
+    director_change: "{{ change_commit | combine({'preview': director_inspection.preview | default(none)}) }}"
+  block:
+    - name: Apply the revision
+      ansible.builtin.import_role:
+        name: lvs.cluster.director
+        tasks_from: commit
+
+    - name: Confirm it if clients are served
+      ansible.builtin.import_role:
+        name: lvs.cluster.director
+        tasks_from: witness
+  rescue:
+    - name: Record the failure
+      ansible.builtin.include_tasks: failed_turn.yml

@@ -1,0 +1,40 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turns the verdict and the planner's texts into the result that an operator reads; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+
+def format_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_required: bool) -> dict[str, object]:
+    """Return the result of a task that prints itself.
+
+    verdict: the result of cluster_verdict, or {}.
+    texts: `failure`, `notes`, `advice` and `warnings` from report.py, and `is_strict`: a cluster must be known to serve.
+    is_required: a cluster that does not serve fails the play.
+    """
+    dark = verdict.get("dark", ())
+    lines = [*texts.get("failure", "").splitlines(), *verdict.get("lines", ()), *texts.get("notes", ())]
+    lines += [advice for name, advice in texts.get("advice", {}).items() if name in dark]
+    warnings = [*verdict.get("warnings", ()), *texts.get("warnings", ())]
+    if texts.get("failure"):
+        headline = "the play has failed"
+    elif dark and is_required:
+        headline = "clients are not served"
+    elif texts.get("is_strict") and not verdict.get("serves"):
+        headline = "it is not known that clients are served"
+    else:
+        shown = lines if len(lines) > 1 else "".join(lines) or "done"
+        return {"changed": False, "msg": shown, "warnings": warnings, "_ansible_verbose_always": True}
+    # Ansible prints `msg` twice, so the cause is not in there.
+    return {
+        "changed": False,
+        "failed": True,
+        "msg": f"{headline}; see the report",
+        "report": lines,
+        "_ansible_verbose_always": True,
+        "warnings": warnings,
+    }

@@ -1,0 +1,147 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Plans the requests that run while a master's change is watched, and judges them; pure.
+
+A master cannot reach its own DR services, so another host, the witness, sends the requests. A failure reverts the
+change without a look at the hosts. So a service is watched only if its failure could have no excuse (excuses.py); the
+comparison after the change judges the others.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, TypedDict
+
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import NOT_MEASURED, SERVED
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured, regressions, services
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Service
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import Verdict
+
+_LASTING_FAULTS = ("no-listener", "bound-elsewhere", "udp-wildcard")
+"""The findings of the preflight about a real server that no play repairs."""
+
+
+class Watched(TypedDict):
+    """A service whose requests must pass. It travels between plays as JSON.
+
+    earlier: its name before the change.
+    may_lose_some: a server is down, and may get clients until its check has failed.
+    hints: what the play knew beforehand that would explain a failure.
+    """
+
+    earlier: str
+    may_lose_some: bool
+    hints: list[str]
+
+
+Witnesses = dict[str, dict[str, Watched]]
+"""The services that each witness watches, by their names."""
+
+
+def plan_witnesses(
+    survey: Survey, verdict: Verdict, baseline: Mapping[str, regressions.Before], warnings: Sequence[str] = ()
+) -> dict[str, Witnesses]:
+    """Return the witnesses of each master. The survey is from before the change, of the configuration to come."""
+    plans: dict[str, Witnesses] = {}
+    paths = services.index_paths(survey)
+    for name, health in verdict.services.items():
+        service = health.service
+        earlier = _find_predecessor(name, service, verdict, baseline)
+        witness = _choose_witness(survey, name, earlier, baseline[earlier]) if earlier else ""
+        if not witness or (service and _may_bypass_master(survey, service, earlier, witness)):
+            continue
+        failing = {key.rpartition(" ")[0] for report in survey.directors.values() for key in report["reasons"]}
+        if name in failing and service and not service["weights"]:
+            continue  # all requests of one source may go to the server that is down
+        hints = [*select_warnings(service, warnings), *_list_lasting_faults(survey, name, paths)]
+        for master in baseline[earlier]["masters"]:
+            watched = plans.setdefault(master, {}).setdefault(witness, {})
+            watched[name] = {"earlier": earlier, "may_lose_some": name in failing, "hints": hints}
+    return plans
+
+
+def _find_predecessor(
+    name: str, service: Service | None, verdict: Verdict, baseline: Mapping[str, regressions.Before]
+) -> str:
+    """Of several masters, those that change later lack a new service, so it cannot be watched."""
+    if name in baseline and (service is None or baseline[name]["is_running"]):
+        return name
+    for earlier, before in baseline.items():
+        has_address = service is not None and bool(service["address"]) and service["address"] == before["address"]
+        if earlier not in verdict.services and has_address and len(before["masters"]) == 1:
+            return earlier
+    return ""
+
+
+def _choose_witness(survey: Survey, name: str, earlier: str, before: regressions.Before) -> str:
+    """Prefer a probe host, because it is where the clients are. It sends nothing to a service that is replaced."""
+    served = [host for host, grade in before["grades"].items() if grade == measured.ALL_SERVED]
+    if served and earlier != name:
+        served += [host for host, one in survey.measurements.get(name, ()) if one["result"] != NOT_MEASURED]
+    return min(served, key=lambda host: host in survey.expected, default="")
+
+
+def _may_bypass_master(survey: Survey, service: Service, earlier: str, witness: str) -> bool:
+    """Return whether a NAT server may respond directly to the witness, while it serves clients."""
+    servers = [server["address"] for server in service["servers"] if server["method"] == "NAT"]
+    if service["snat"] or (witness not in survey.expected and earlier == service["name"]):
+        return False
+    if "dns_pool" in service and service["dns_pool"]["server"]["method"] == "NAT":
+        return True
+    sources = [one["source"] for host, one in survey.measurements.get(earlier, ()) if host == witness and one["source"]]
+    methods: dict[str, str] = {}
+    for report in survey.directors.values():
+        if earlier in report["running"]:
+            methods.update(report["running"][earlier]["methods"])
+    return any(not sources or methods.get(server) != "NAT" or is_within(server, sources) for server in servers)
+
+
+def select_warnings(service: Service | None, warnings: Iterable[str]) -> list[str]:
+    """Return the warnings about the configuration that name a real server of this service."""
+    addresses = {server["address"] for server in service["servers"]} if service else set()
+    return [warning for warning in warnings if addresses.intersection(re.split(r"[,:]?\s", warning))]
+
+
+def _list_lasting_faults(survey: Survey, name: str, paths: services.Paths) -> list[str]:
+    faults = []
+    for (service, _server), (host, path) in paths.items():
+        if service == name:
+            findings = survey.list_findings(path["findings"])
+            faults += [Problem(host, finding).render() for finding in findings if finding.code in _LASTING_FAULTS]
+    return faults
+
+
+def drop_accepted(witnesses: Witnesses, accepted: Collection[str]) -> Witnesses:
+    """Return the plan without the services that lvs_accept_regressions names."""
+    kept: Witnesses = {}
+    for witness, watched in witnesses.items():
+        for name, service in watched.items():
+            if not acceptance.is_accepted([name, service["earlier"]], accepted):
+                kept.setdefault(witness, {})[name] = service
+    return kept
+
+
+def describe_failures(
+    witness: str, watched: Mapping[str, Watched], measurements: Iterable[Measurement]
+) -> dict[str, str]:
+    """Return the reason to revert for each service that has failed."""
+    failures = {}
+    for measurement in measurements:
+        name = measurement["service"]
+        service = watched[name]
+        if measurement["result"] in (SERVED, NOT_MEASURED) or (service["may_lose_some"] and measurement["served"]):
+            continue
+        evidence = measured.Evidence([(witness, measurement)], "", {})
+        problems = measured.list_problems(name, evidence, is_explained=bool(service["hints"]))
+        lines = [regressions.format_headline(name, service["earlier"]), *(problem.render() for problem in problems)]
+        failures[name] = "\n".join([*lines, *service["hints"]])
+    return failures
