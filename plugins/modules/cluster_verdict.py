@@ -70,7 +70,7 @@ options:
     default: []
     version_added: 1.2.0
   show:
-    description: Print the verdict with the play's texts instead of returning it, and fail with it. The keys are internal.
+    description: Internal. Print the verdict with these texts instead of returning it, and fail with it.
     type: dict
     version_added: 1.2.0
   partial:

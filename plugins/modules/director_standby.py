@@ -42,7 +42,7 @@ options:
     default: []
   reclaim:
     description:
-      - For V(serving), virtual routers to take over at once, such as an earlier RV(mastered). Otherwise they would wait for
+      - For V(serving), virtual routers to take over at once, such as an earlier RV(mastered). Otherwise they wait for
         the failback, and with C(nopreempt) stay on the other director.
     type: list
     elements: str

@@ -13,7 +13,7 @@ def format_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_re
     """Return the result of a task that prints itself.
 
     verdict: the result of cluster_verdict, or {}.
-    texts: `failure`, `notes`, `advice` and `warnings` from report.py, and `is_strict`: a cluster must be known to serve.
+    texts: `failure`, `notes`, `advice` and `warnings` from report.py, and `is_strict`: unknown is a failure.
     is_required: a cluster that does not serve fails the play.
     """
     dark = verdict.get("dark", ())

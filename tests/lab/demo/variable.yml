@@ -27,7 +27,7 @@ all:
       virtual_servers:
         - address: "{{ service_address | default('192.168.140.140') }}"
           port: "{{ service_port | default(80) }}"
-          protocol: TCP
+          protocol: "{{ service_protocol | default('TCP') }}"
           lvs_method: "{{ service_method | default('DR') }}"
           lvs_sched: wrr
           weight: "{{ weight }}"
