@@ -67,6 +67,7 @@ class ActionModule(ActionBase):
         args = configuration.remove_texts(self._task.args)
         self._options = {name: value for name, value in args.items() if not name.startswith(("_", "private_"))}
         change = self._options["change"] = dict(args.get("change") or {})
+        self._is_checked = bool(change.get("revision"))  # the play has checked this description, and warned
         try:
             answer = self._run_state(args.get("state", "present"), variables)
         except TurnError as error:
@@ -113,7 +114,7 @@ class ActionModule(ActionBase):
         except configuration.ConfigurationError as error:
             raise TurnError(str(error)) from error
         options, change = self._options, self._options["change"]
-        if not change.get("revision"):  # otherwise the play has checked this description and warned
+        if not self._is_checked:
             self._warn(config.warnings)
         target = Target(digest(octets(config.text)))
         if options.get("host") is not None:
@@ -142,6 +143,7 @@ class ActionModule(ActionBase):
         turn = Turn.read(preview, configuration.get_path(self._options), configuration.get_config_id(variables), text)
         if "token" not in self._options["change"] and self._options.get("host") is not None:
             turn.check_alone(_list_peers(variables))
+        if text is not None and not self._is_checked:
             self._check_losses(turn, variables)
         answer["diff"] = turn.list_diffs()
         if turn.needs_table(shows_diff=shows_diff):

@@ -50,7 +50,8 @@ class Offer(NamedTuple):
         missing = self.ports[0]
         ranges = [offer.ports for offer in offers if (offer.address, offer.protocol) == (self.address, self.protocol)]
         for first, last in sorted(ranges):
-            if first <= missing <= last:
+            # A service for all ports is what a lost `port` gives, and no request can show that it works.
+            if first <= missing <= last and (first, last) != _ALL_PORTS:
                 missing = last + 1
         return missing > self.ports[1]
 

@@ -217,6 +217,8 @@ class Run:
         for host, director in directors.items():
             inspection = self._read(host, "director_inspection")
             running, stored = inspection.get("expected"), inspection.get("stored", {})
+            if self.kind is not Kind.ROLLBACK and not director.revision:
+                running = None  # its configuration is in `vars` of the play, so only its turn can compare
             report = self._read(host, "health_first").get("report", {}).get("director")
             completed[host] = replace(
                 director,
@@ -231,10 +233,8 @@ class Run:
         accepted: list[str] = []
         for host in cluster.directors:
             names = plain(self._inventory.variables(host).get(acceptance.VARIABLE) or [])
-            if not (message := acceptance.find_error(names)):
+            if not acceptance.find_error(names):  # cluster_check reports it, and it must not prevent a rollback
                 accepted += names
-            elif self.kind is not Kind.ROLLBACK:  # a wrong value must not prevent the way back
-                return replace(cluster, refusal=cluster.refusal or message)
         try:
             is_protected = any(map(self._inventory.protects_services, cluster.directors))
         except ValueError as error:

@@ -122,9 +122,15 @@ argument_specs:
           - If the director gets worse by the change, it reverts the change by itself.
         type: int
         default: 20
+      lvs_protect_services:
+        description:
+          - Refuse a change that takes away a working VIP or service, unless C(lvs_accept_regressions) names it.
+            Otherwise such a change only gets a warning.
+        type: bool
+        default: false
       lvs_accept_regressions:
         description:
-          - Services and real servers that a change may take out of service without being reverted. A name is a service
+          - VIPs, services and real servers that a change may remove or take out of service. A name is a service
             as the verdict prints it (C(TCP 192.0.2.1:80), C(FWM 5)), or the C(ADDRESS:PORT) or C(ADDRESS) of a service
             or real server.
           - A rejection prints the value that accepts it. Give it with C(-e), so that it holds for one play only.

@@ -78,7 +78,7 @@ def test_a_script_that_only_the_master_rejects_is_reverted_everywhere(site):
 
 
 def test_a_change_that_only_requests_show_to_be_harmful_is_reverted_everywhere(site):
-    """The new port works from the backup's own table, so both guards confirm it."""
+    """The new port works from the backup's own table, so neither guard rejects it."""
     before = site.revision()
     site.cluster.ssh("r1", "systemd-run web r1 0.0.0.0 8080")
     site.cluster.ssh("d1", "iptables-legacy -A OUTPUT -d 192.168.140.140 -p tcp --dport 8080 -j DROP")

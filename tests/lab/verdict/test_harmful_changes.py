@@ -58,9 +58,14 @@ def test_a_typo_never_reaches_the_master(site, typo):
 
 
 @pytest.mark.parametrize(
-    ("change", "code"), [({"service_port": BLOCKED_PORT}, "probe-failed"), ({"service_method": "NAT"}, "no-way-back")]
+    ("change", "code", "restored"),
+    [
+        ({"service_port": BLOCKED_PORT}, "probe-failed", ["d2"]),
+        ({"service_method": "NAT"}, "no-way-back", ["d1", "d2"]),
+    ],
 )
-def test_the_failing_master_is_reverted_first(site, tmp_path, change, code):
+def test_the_failing_master_is_reverted_first(site, tmp_path, change, code, restored):
+    """A master whose witness fails reverts in its own turn."""
     load = Load(site.cluster, tmp_path / "load.json", RATE)
     try:
         output = reject(site, **change)
@@ -68,7 +73,7 @@ def test_the_failing_master_is_reverted_first(site, tmp_path, change, code):
         print(f"{change}: outage of {load.stop()['pause']:.1f} s")
     assert f"error[{code}]" in output, output
     reverts = output[output.index("Restore the previous revision") :]
-    assert re.findall(r"^changed: \[(d\d)\]", reverts, re.MULTILINE)[:2] == ["d1", "d2"]
+    assert re.findall(r"^changed: \[(d\d)\]", reverts, re.MULTILINE)[:2] == restored
 
 
 def test_an_accepted_regression_stays_until_a_rollback_that_begins_with_the_master(site):

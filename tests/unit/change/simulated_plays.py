@@ -107,7 +107,7 @@ class World:
     def read_standing(self, name):
         host = self.directors[name]
         is_master = name == self.holders[host.cluster] or self.is_deaf(name)
-        holds = host.runs.routers[0].addresses if is_master else ()
+        holds = host.runs.routers[0].addresses if is_master and host.runs.routers else ()
         history = tuple(revision.entry for revision in host.history)
         return Standing(host.runs.id, "agent", holds, host.runs.routers, bool(host.pending), host.hold, history)
 

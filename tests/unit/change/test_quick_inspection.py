@@ -7,12 +7,19 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, history_io, present_io, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import (
+    adverts,
+    history_io,
+    loaded_io,
+    present_io,
+    state_io,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.original_state import read_file_state
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_io
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import choose_rollback
 
 VIP = "192.0.2.80"
 TEXT = f"vrrp_instance V {{\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {{\n{VIP}\n}}\n}}\n"
@@ -28,6 +35,7 @@ def path(monkeypatch, tmp_path):
     monkeypatch.setattr(state_io, "is_pending", lambda: False)
     monkeypatch.setattr(state_io, "is_guarded", lambda: False)
     monkeypatch.setattr(present_io, "own_addresses", lambda: {VIP})
+    monkeypatch.setattr(loaded_io, "run", lambda _words: (0, "", ""))
     path = tmp_path / "keepalived.conf"
     path.write_text(TEXT)
     routers = adverts.list_routers(present_io.parse(str(path), TEXT.encode()))
@@ -36,9 +44,15 @@ def path(monkeypatch, tmp_path):
     return path
 
 
+def read_director(path, engine="agent", loaded=TEXT):
+    before, digest = file_io.content(str(path)), file_io.digest(loaded.encode())
+    known = {"path": str(path), "before": before, "loaded_digest": digest, "stale": before != loaded.encode()}
+    return SimpleNamespace(units={"agent": None}, engine=engine, program="", **known)
+
+
 def inspect(path, engine="agent"):
     """Return the standings of the quick and of the full inspection."""
-    director = SimpleNamespace(units={"agent": None}, before=file_io.content(str(path)), engine=engine, program="")
+    director = read_director(path, engine)
     return look_io.read_standing(director, {VIP}), present_io.read_standing(director, str(path))
 
 
@@ -84,5 +98,31 @@ def test_an_engine_that_has_lost_its_file_still_has_its_virtual_routers(path, lo
 def test_a_revert_gives_such_an_engine_the_file_that_it_ran(path, lose):
     lose(path)
     history = history_io.read_history()
-    director = SimpleNamespace(units={}, engine="agent", program="")
-    assert present_io.capture(director, history, history[0]).data == TEXT.encode()
+    assert present_io.capture(read_director(path), history, history[0])[0].data == TEXT.encode()
+
+
+EDITED = TEXT.replace("51", "52")
+
+
+def test_an_edit_that_was_not_loaded_is_not_what_runs(path):
+    path.write_text(EDITED)
+    history = history_io.read_history()
+    running, edit = present_io.capture(read_director(path), history, history[0])
+    assert running.id == "one"
+    assert running.data == TEXT.encode()
+    assert edit.data == EDITED.encode()
+    assert choose_rollback({"d1": inspect(path)[1]}) == "one"
+
+
+def test_an_edit_that_was_loaded_is(path):
+    path.write_text(EDITED)
+    assert loaded_io.find_loaded(read_director(path, loaded=EDITED), history_io.read_history()) is None
+
+
+@pytest.mark.parametrize(
+    ("until", "since", "loaded"), [("a", "", TEXT.encode()), ("a", "Reloading ...", None), ("", "", None)]
+)
+def test_the_journal_tells_whether_keepalived_has_loaded_an_edit(path, monkeypatch, until, since, loaded):
+    path.write_text(EDITED)
+    monkeypatch.setattr(loaded_io, "run", lambda words: (0, since if "--since" in words[-1] else until, ""))
+    assert loaded_io.find_loaded(read_director(path, "keepalived"), history_io.read_history()) == loaded

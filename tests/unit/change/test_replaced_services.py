@@ -15,10 +15,10 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 VIP, SECOND_VIP, TYPO = "192.0.2.80", "192.0.2.81", "192.0.2.8"
 
 
-def read(address, port, extra=""):
+def read(address, port, extra="", protocol="TCP"):
     text = (
         f"vrrp_instance V {{;interface eth0;virtual_router_id 51;virtual_ipaddress {{;{VIP};{SECOND_VIP};}};}};"
-        f"virtual_server {address} {port} {{;protocol TCP;lvs_method DR;{extra};"
+        f"virtual_server {address} {port} {{;protocol {protocol};lvs_method DR;{extra};"
         f"real_server 192.0.2.11 {port} {{;TCP_CHECK {{;}};}};}};"
     )
     return conf.read(text.replace(";", "\n"), "keepalived.conf").document
@@ -37,6 +37,7 @@ def observe(expected, *, has_server=True, responds=True):
         (read(VIP, 81), {}, {"has_server": False}, "has no server"),
         (read(VIP, 81), {}, {"responds": False}, "accepts no connection"),
         (read(TYPO, 80), {}, {}, "is on an address that no host has"),
+        (read(VIP, 80, protocol="UDP"), {}, {}, "serves none of its TCP clients"),
         (read(SECOND_VIP, 80), {}, {}, ""),
         (read(VIP, 81, "alpha"), {}, {"has_server": False}, ""),
         (read(VIP, 81), {"has_server": False}, {"has_server": False}, ""),

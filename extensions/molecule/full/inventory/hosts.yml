@@ -23,6 +23,7 @@ all:
     # What the scenario starts on the real servers, and how it asks as a client.
     full_web_unit: web
     full_client: ["{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/tests/lab/hosts/lab", exec]
+    lvs_protect_services: true
     lvs_cluster:
       vrrp_instances:
         - name: VI_1
