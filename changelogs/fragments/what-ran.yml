@@ -4,7 +4,7 @@ minor_changes:
     names it. Without it the play warns. The verdict lists what was removed or replaced."
   - A master confirms a change only if the requests of a backup or a probe host pass meanwhile, and otherwise reverts it at once.
   - "``maintain`` and a change of engine send requests after each handover, and hand back if they fail. ``maintain`` also uses probe hosts."
-  - Plays print fewer tasks. The director that rejects a change is the host that fails, and the cause is printed once, under ``report``.
+  - Plays print fewer tasks. The director that rejects a change is the host that fails, and the cause is printed once, above the error.
 bugfixes:
   - A revert returns to the file that the engine had loaded, not to an edit without a reload. The edit is kept as a revision.
   - A TCP service that is replaced by a UDP service on its port is rejected, and a TCP check no longer hides a missing UDP listener.

@@ -52,7 +52,7 @@ class ActionModule(ActionBase):
         result: dict[str, object] = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
         if args["step"] == "text":
-            return ending.format_result({}, args["show"] or {}, is_required=False)
+            return ending.show_result({}, args["show"] or {}, is_required=False)
         reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
         unprivileged = preflight.check_privileges(reports)
         if unprivileged and (not args["partial"] or len(unprivileged) == len(reports)):
@@ -79,7 +79,7 @@ class ActionModule(ActionBase):
             result["maintenance"] = {host: turn._asdict() for host, turn in turns.items()}
             result["probe_hosts"] = {host: of_task(task_vars or {}).list_probe_hosts(host) for host in turns}
         if args["show"] is not None:
-            return ending.format_result(result, args["show"], is_required=args["required"])
+            return ending.show_result(result, args["show"], is_required=args["required"])
         return {"changed": False, **result}
 
 

@@ -181,7 +181,7 @@ class ActionModule(ActionBase):
 
     def _conclude(self, applied: Values, witnessed: list[Values]) -> Values:
         """Confirm a change if its guard and its witnesses have found it good, and otherwise have it reverted."""
-        answer = {
+        answer: Values = {
             name: applied[name] for name in ("revision", "standing", "rejection", "lost", "msg") if name in applied
         }
         answer.update(changed=False, was_changed=applied.get("changed"))

@@ -42,7 +42,7 @@ class ActionModule(ActionBase):
         self.fault = self.own.get("stand_in_fault")
         if name == "cluster_verdict":
             verdict = {} if args.get("step") == "text" else self.judge(args)
-            return ending.format_result(verdict, args["show"], is_required=False) if "show" in args else verdict
+            return ending.show_result(verdict, args["show"], is_required=False) if "show" in args else verdict
         if self.fault == "dead":
             return {"unreachable": True, "msg": "no route to host"}
         if self.fault == "broken":

@@ -164,7 +164,8 @@ def test_a_rejection_reverts_its_own_cluster_only_and_is_reported_once(site, ins
     assert site.play("site") == 2
     assert [site.read(host) == installed[host] for host in ("a1", "a2", "b1", "b2")] == [True, True, False, False]
     assert site.list_vips() == [["80"], ["80"], ["90"]]
-    (error,) = re.findall(r"^fatal: .*?^}", site.output, re.MULTILINE | re.DOTALL)
+    assert site.output.count("fatal: ") == 1
+    error = site.output.rpartition("TASK [")[2]
     assert re.search(r"a1 rejected the change: [a-z ]* \{\{ 1 \+ 1 \}\}", error)
     assert "verdict on b1 b2 r1 r2 r3" in error
     assert site.output.count("rejected the change:") == 1

@@ -1,16 +1,19 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turns the verdict and the planner's texts into the result that an operator reads; pure."""
+"""Shows the verdict and the planner's texts to the operator."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import Any
 
+from ansible.constants import config
+from ansible.utils.display import Display
 
-def format_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_required: bool) -> dict[str, object]:
-    """Return the result of a task that prints itself.
+
+def show_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_required: bool) -> dict[str, object]:
+    """Return the result of a task that prints itself, and fails if the play has.
 
     verdict: the result of cluster_verdict, or {}.
     texts: `failure`, `notes`, `advice` and `warnings` from report.py, and `is_strict`: unknown is a failure.
@@ -29,12 +32,9 @@ def format_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_re
     else:
         shown = lines if len(lines) > 1 else "".join(lines) or "done"
         return {"changed": False, "msg": shown, "warnings": warnings, "_ansible_verbose_always": True}
-    # Ansible prints `msg` twice, so the cause is not in there.
-    return {
-        "changed": False,
-        "failed": True,
-        "msg": f"{headline}; see the report",
-        "report": lines,
-        "_ansible_verbose_always": True,
-        "warnings": warnings,
-    }
+    text = "\n".join(lines)
+    # Ansible's own callback prints `msg` twice, and quotes it so that a remedy cannot be pasted. Others feed programs.
+    if config.get_config_value("DEFAULT_STDOUT_CALLBACK") in ("default", "ansible.builtin.default"):
+        Display().display(text, color=config.get_config_value("COLOR_ERROR"))
+        text = f"{headline}; the reason stands above"
+    return {"changed": False, "failed": True, "msg": text, "warnings": warnings}

@@ -196,6 +196,7 @@ class Run:
             silent=tuple(self._preflight.get("silent", {}).get(name, ())),
             pooled=self._list_pooled(name, hosts),
         )
+        return self._add_protection(cluster)
 
     def _list_pooled(self, name: str, directors: Sequence[str]) -> tuple[str, ...]:
         if not any(self._read(host, "director_inspection").get("keeps_pools") for host in directors):
@@ -206,7 +207,6 @@ class Run:
         return tuple(
             host for host in self._servers if named.isdisjoint(map(normalise, self._inventory.addresses(host)))
         )
-        return self._add_protection(cluster)
 
     def _add_offers(self, cluster: str, directors: Mapping[str, Director]) -> dict[str, Director]:
         configured = self._check.get("expected", {}).get(cluster, {}).get("directors", {})

@@ -190,7 +190,7 @@ def test_one_arm_serves_from_hosts_that_no_play_knows(site):
 
 
 def test_passive_ftp_stays_on_one_server(site):
-    play(site, shown("ports", "lvs_cluster:") + f"lvs_accept_regressions: [{WEB[4]}, FWM 1]\n")
+    play(site, shown("ports", "lvs_cluster:") + f"lvs_accept_regressions: [{WEB[4]}, 192.0.2.21]\n")
     becomes(lambda: len(ask_ftp(site)), 1, SETTLED)
     assert list_tables(site) == [["lvs_ports"]] * 2
 

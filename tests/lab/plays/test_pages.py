@@ -74,9 +74,9 @@ def user(cluster, tmp_path_factory):
 
 
 def play(user, page):
-    """Set up the cluster that a page describes. Only active-active has the second VIP, which the next page removes."""
+    """Set up the cluster that a page describes. nat and active-active have a second VIP, which the next page removes."""
     (user.folder / "group_vars/all.yml").write_text(
-        shown(page, "lvs_cluster:") + VAULT + "lvs_accept_regressions: [192.0.2.81]\n"
+        shown(page, "lvs_cluster:") + VAULT + "lvs_accept_regressions: [192.0.2.81, 10.0.0.1]\n"
     )
     return user.type(f"{SITE} --diff")
 
