@@ -59,15 +59,15 @@ def list_losses(cluster: Cluster) -> list[Loss]:
             keeps_clients = is_master and Offer(offer.address, offer.address) in targets[host]
             if offer.address not in unheld and not offer.is_among(targets[host] if keeps_clients else remaining):
                 lost.add(offer)
-    # The backups count the master's connections too if they are synchronised.
-    return [
-        Loss(
-            offer,
-            max(one.working.get(offer, 0) for one in directors.values()),
-            _list_successors(offer, remaining - working),
-        )
-        for offer in sorted(lost)
-    ]
+    new = remaining - working
+    return [Loss(offer, _count_connections(cluster, offer), _list_successors(offer, new)) for offer in sorted(lost)]
+
+
+def _count_connections(cluster: Cluster, offer: Offer) -> int:
+    """Backups have copies of the master's connections, or stale ones of their own."""
+    directors = list(cluster.directors.values())
+    masters = [one for one in directors if one.initial and offer.address in one.initial.holds]
+    return max(director.working.get(offer, 0) for director in masters or directors)
 
 
 def _list_unheld(cluster: Cluster) -> set[str]:
