@@ -7,10 +7,12 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import ending
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import PROTECT
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import of_task, plain
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import (
     handover,
@@ -145,7 +147,8 @@ def _judge_change(surveys: list[Survey], args: dict[str, Any], hostvars: Any) ->
             accepted = plain(hostvars[found[0].directors[0]].get(acceptance.VARIABLE) or [])
             if acceptance.find_error(accepted):  # a wrong value must not prevent a revert
                 accepted = []
-            rejections.update(regressions.format_rejections(found, accepted))
+            is_protected = boolean(hostvars[found[0].directors[0]].get(PROTECT), strict=False)  # type: ignore[no-untyped-call]
+            rejections.update(regressions.format_rejections(found, accepted, is_protected=is_protected))
         if rejections.keys() & survey.directors.keys():
             to_revert += survey.directors
     return {"rejections": rejections, "to_revert": to_revert}

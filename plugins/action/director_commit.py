@@ -144,7 +144,7 @@ class ActionModule(ActionBase):
         if "token" not in self._options["change"] and self._options.get("host") is not None:
             turn.check_alone(_list_peers(variables))
         if text is not None and not self._is_checked:
-            self._check_losses(turn, variables)
+            self._check_losses(turn)
         answer["diff"] = turn.list_diffs()
         if turn.needs_table(shows_diff=shows_diff):
             answer["diff"] += self._compare_table(turn, target)
@@ -206,11 +206,15 @@ class ActionModule(ActionBase):
             answer["standing"] = self._run_step(None)["standing"]
         return answer
 
-    def _check_losses(self, turn: Turn, variables: Values) -> None:
+    def _is_protected(self) -> bool:
+        value = self._templar.template((self._variables or {}).get(losses.PROTECT) or False)
         try:
-            is_protected = boolean(self._templar.template(variables.get(losses.PROTECT) or False))  # type: ignore[no-untyped-call]
+            return bool(boolean(value))  # type: ignore[no-untyped-call]
         except TypeError as error:
-            raise TurnError(f"{losses.PROTECT}: the value is neither true nor false") from error
+            raise TurnError(f"{losses.PROTECT}: {value!r} is neither true nor false") from error
+
+    def _check_losses(self, turn: Turn) -> None:
+        is_protected = self._is_protected()
         text = losses.describe_unaccepted(turn.list_losses(), self._accepted, is_protected=is_protected)
         if text and is_protected:
             raise TurnError(f"Nothing was changed: {text}")
@@ -236,7 +240,8 @@ class ActionModule(ActionBase):
         limit = int(self._options.get("watch", 20))
         plan, warning = turn.plan_watch(limit, self._accepted, is_revert=bool(change.get("discard")))
         self._warn([warning])
-        plan = replace(plan, is_witnessed=bool(self._witnesses))
+        expected = replace(plan.expected, is_protected=self._is_protected())
+        plan = replace(plan, expected=expected, is_witnessed=bool(self._witnesses))
         self._result["watched"] = float(plan.seconds)
         if self._task.check_mode or not turn.has_checks_to_try():
             return plan

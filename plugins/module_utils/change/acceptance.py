@@ -28,6 +28,14 @@ def is_accepted(names: Iterable[str], accepted: Iterable[str]) -> bool:
     return any(given.intersection(_list_forms(name)) for name in names)
 
 
+def name_replacement(new: str, old: str, *, is_protected: bool) -> list[str]:
+    """Return the names that accept the failure of a service which replaces another.
+
+    With lvs_protect_services every move has to name the old service, so that does not accept a mistyped new one.
+    """
+    return [new] if is_protected else [new, old]
+
+
 def format_remedy(names: Iterable[str], accepted: Iterable[str] = ()) -> str:
     """Say how to accept the regressions of `names`. accepted: the variable's present value, which has to stay."""
     value = json.dumps({VARIABLE: list(dict.fromkeys([*accepted, *names]))})

@@ -89,6 +89,7 @@ class ExpectedState:
     removed: the servers that only the previous configuration has.
     replaces: for a new service, the one whose place it takes. That is among the probes too.
     accepted: the value of lvs_accept_regressions.
+    is_protected: that of lvs_protect_services.
     from_dns: the services with a dns_pool, whose servers may come and go during a change; each with its sorry server.
     was_confirmed: the revision has run before, so it may return with the problems that the agent listed then.
     """
@@ -108,6 +109,7 @@ class ExpectedState:
     replaces: Mapping[ServiceKey, ServiceKey] = field(default_factory=dict)
     was_confirmed: bool = False
     from_dns: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
+    is_protected: bool = False
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> ExpectedState:
@@ -123,6 +125,7 @@ class ExpectedState:
             direct=tuple(map(ServiceKey.parse, data.get("direct", ()))),
             removed={ServiceKey.parse(name): frozenset(servers) for name, servers in data.get("removed", {}).items()},
             replaces={ServiceKey.parse(new): ServiceKey.parse(old) for new, old in data.get("replaces", {}).items()},
+            is_protected=bool(data.get("is_protected")),
             was_confirmed=bool(data.get("was_confirmed")),
             from_dns={ServiceKey.parse(name): frozenset(sorry) for name, sorry in data.get("from_dns", {}).items()},
             accepted=tuple(data.get("accepted", ())),
@@ -142,6 +145,7 @@ class ExpectedState:
             "direct": list(map(str, self.direct)),
             "removed": {str(key): sorted(servers) for key, servers in self.removed.items()},
             "replaces": {str(new): str(old) for new, old in self.replaces.items()},
+            "is_protected": self.is_protected,
             "was_confirmed": self.was_confirmed,
             "from_dns": {str(key): sorted(sorry) for key, sorry in self.from_dns.items()},
             "accepted": list(self.accepted),
@@ -263,7 +267,8 @@ def _services(before: View, after: View, expected: ExpectedState) -> Iterator[tu
     found += [(complaint, [complaint.subject]) for complaint in _find_silent_services(before, after, expected)]
     for new, old in expected.replaces.items():
         fault = _compare_replacement(before, after, expected, new)
-        if fault and not acceptance.is_accepted([str(old)], expected.accepted):
+        names = acceptance.name_replacement(str(new), str(old), is_protected=expected.is_protected)
+        if fault and not acceptance.is_accepted(names, expected.accepted):
             text = f"{old} worked, and {new}, which replaces it, {fault}"
             found.append((make_finding("service-lost", str(new), text), [str(new)]))
     for complaint, names in found:
@@ -284,7 +289,8 @@ def _compare_replacement(before: View, after: View, expected: ExpectedState, new
     if new.address != old.address:
         is_unowned = holders(before, old.address) and not holders(after, new.address)
         return "is on an address that no host has" if is_unowned else ""
-    if new.protocol != old.protocol and new.port == old.port and before.reached.get(old):
+    changes_protocol = new.protocol != old.protocol and new.port == old.port
+    if changes_protocol and before.reached.get(old) and not acceptance.is_accepted([str(old)], expected.accepted):
         return f"serves none of its {old.kind} clients"  # its servers may still pass a TCP_CHECK
     is_comparable = (new in expected.direct) == (old in expected.direct) and old not in before.local
     if is_comparable and before.reached.get(old) and after.reached.get(new) is False:

@@ -19,6 +19,7 @@ from ..text import from_octets
 from . import adverts, history_io, loaded_io, state_io
 from .revision import MARKER, Revision, make_unique
 from .snapshot_io import own_addresses
+from .standing import UNLOADED
 
 if TYPE_CHECKING:
     from ..conf import model
@@ -31,11 +32,11 @@ def parse(path: str, data: bytes | None) -> model.Document | None:
     return read_file(path, ask_machine=False, text=from_octets(data)).served if data else None
 
 
-def _name(revision: Revision, others: Sequence[Revision]) -> Revision:
+def _name(revision: Revision, others: Sequence[Revision], suffix: str = "") -> Revision:
     """A revision that no play has named, with an id and its routers."""
     document = parse(revision.path, revision.data)
     name = adverts.name_by_content(document, revision.engine)
-    name = name if name == "none" else make_unique(name, others)
+    name = name if name == "none" else make_unique(name + suffix, others)
     return replace(revision, id=name, routers=adverts.list_routers(document))
 
 
@@ -78,12 +79,12 @@ def capture(director: DirectorState, history: Sequence[Revision], wanted: Revisi
     edit = None
     if loaded := loaded_io.find_loaded(director, history):
         if present.data:
-            edit = _name(present, history)
+            edit = _name(present, history, UNLOADED)
         present = replace(present, files={**files, last.path: last.with_data(loaded).files[last.path]})
     is_confirmed = all(present.files[path].content == file.content for path, file in last.files.items())
     if is_confirmed and director.before and director.engine == last.engine:
         return replace(present, id=last.id, created=last.created, routers=last.routers), edit
-    return _name(present, [*history, edit] if edit else history), edit
+    return _name(present, history), edit
 
 
 def read_standing(director: DirectorState, path: str) -> Standing:

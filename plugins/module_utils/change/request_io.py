@@ -21,7 +21,7 @@ from ..host.learned_routes_io import keep_learned_routes
 from . import adverts, install_io, present_io
 from .director_io import Change
 from .revision import HISTORY_LENGTH, MARKER, Revision, format_marker, make_unique
-from .standing import Hold
+from .standing import UNLOADED, Hold
 from .state_io import ChangeError
 
 if TYPE_CHECKING:
@@ -83,7 +83,11 @@ def find_previous(options: Options, director: DirectorState) -> Revision:
     standing = present_io.read_standing(director, options["path"])
     present = standing.on_disk
     for revision in history:
-        if revision.id == name if name else revision.id != present and revision.entry.runs:
+        if (
+            revision.id == name
+            if name
+            else revision.id != present and revision.entry.runs and UNLOADED not in revision.id
+        ):
             return revision
     if name:
         raise ChangeError(f"revision {name} is not stored on this director")

@@ -19,6 +19,8 @@ _SALT_WORDS = ("virtual_router_id", "virtual_ipaddress")
 """A new salt looks like a new secret, so it is made of values whose change is a joint one anyway."""
 _SALTED = "pbkdf2:"
 _ROUNDS = 20_000
+UNLOADED = "unloaded"
+"""Part of the id of an edit that no engine had loaded."""
 
 
 @dataclass(frozen=True)

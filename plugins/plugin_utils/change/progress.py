@@ -97,7 +97,8 @@ def find_rollback_entries(cluster: Cluster) -> dict[str, Entry]:
     standings = {host: director.initial for host, director in cluster.directors.items() if director.initial}
     if not standings:
         return {}
-    revision = transaction.choose_rollback(standings)
+    is_for_one = sum(director.is_selected for director in cluster.directors.values()) == 1 < len(cluster.directors)
+    revision = transaction.choose_rollback(standings, with_edits=is_for_one)
     return {host: entry for host, standing in standings.items() for entry in standing.history if entry.id == revision}
 
 

@@ -184,6 +184,7 @@ def _plan_turns(change: Change) -> Requests:
             if step.restore:
                 requests[host] = CommitRequest(step.restore.id, step.hold)
                 continue
+            witnesses = drop_accepted(director.witnesses, cluster.accepted, is_protected=cluster.is_protected)
             unpacked = director.outcomes.get(Stage.UNPACK)
             requests[host] = CommitRequest(
                 director.revision,
@@ -193,9 +194,7 @@ def _plan_turns(change: Change) -> Requests:
                 lacks_key=director.lacks_key,
                 leaves=director.leaves,
                 only_reloads=director.only_reloads and not director.lacks_key,
-                witnesses={}
-                if step.hold or change.is_check_mode
-                else drop_accepted(director.witnesses, cluster.accepted),
+                witnesses={} if step.hold or change.is_check_mode else witnesses,
                 hands_over=change.kind is Kind.UPGRADE and not is_joint and not director.leaves and director.is_holder,
             )
     return {host: requests[host] for host in steps if host in requests}

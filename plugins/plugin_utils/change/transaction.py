@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from typing import Optional
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import (
+    UNLOADED,
     Entry,
     Hold,
     Router,
@@ -138,15 +139,19 @@ def find_reverts(before: Standings, now: Standings, changed: Collection[str], re
     return reverts
 
 
-def choose_rollback(standings: Standings) -> str:
+def choose_rollback(standings: Standings, *, with_edits: bool = False) -> str:
     """The id of the revision that a rollback goes to. Raises RefusalError.
 
     If the directors run different revisions or files that were changed by hand, it is the last one that all have
     confirmed. Otherwise it is the one that was in use before. An engine that does not run is no difference.
+
+    with_edits: it may be an edit that has never run.
     """
     known = {host: standing for host, standing in standings.items() if standing and standing.history}
     histories = [{entry.id: entry for entry in one.history if entry.runs} for one in known.values()]
     common = [name for name in (histories[0] if histories else ()) if all(name in other for other in histories)]
+    if not with_edits:
+        common = [name for name in common if UNLOADED not in name]
     running = {one.on_disk for one in known.values()}
     if len(running) == 1:
         common = [name for name in common if name not in running]

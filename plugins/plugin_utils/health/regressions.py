@@ -105,9 +105,15 @@ def format_headline(name: str, earlier: str) -> str:
     return f"{earlier} worked, and {name}, which replaces it, fails"
 
 
-def format_rejections(regressions: list[Regression], accepted: Collection[str]) -> dict[str, str]:
+def format_rejections(
+    regressions: list[Regression], accepted: Collection[str], *, is_protected: bool = False
+) -> dict[str, str]:
     """Return why each director rejects the change. accepted: lvs_accept_regressions."""
-    rejected = [regression for regression in regressions if not acceptance.is_accepted(regression.names, accepted)]
+    rejected = []
+    for regression in regressions:
+        names = acceptance.name_replacement(*regression.names, is_protected=is_protected)
+        if not acceptance.is_accepted(names, accepted):
+            rejected.append(regression)
     remedy = acceptance.format_remedy([regression.names[0] for regression in rejected], accepted)
     texts: dict[str, list[str]] = {}
     for regression in rejected:

@@ -120,12 +120,13 @@ def _list_lasting_faults(survey: Survey, name: str, paths: services.Paths) -> li
     return faults
 
 
-def drop_accepted(witnesses: Witnesses, accepted: Collection[str]) -> Witnesses:
+def drop_accepted(witnesses: Witnesses, accepted: Collection[str], *, is_protected: bool = False) -> Witnesses:
     """Return the plan without the services that lvs_accept_regressions names."""
     kept: Witnesses = {}
     for witness, watched in witnesses.items():
         for name, service in watched.items():
-            if not acceptance.is_accepted([name, service["earlier"]], accepted):
+            names = acceptance.name_replacement(name, service["earlier"], is_protected=is_protected)
+            if not acceptance.is_accepted(names, accepted):
                 kept.setdefault(witness, {})[name] = service
     return kept
 

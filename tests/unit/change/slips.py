@@ -201,4 +201,6 @@ class Change(Playbook):
     def judge(self, _name, _request, _stage):
         verdict = judge_cluster(self.network.survey(self.new.expected), after_change=True)
         found = regressions.find_regressions(self.baseline, verdict, stages.list_changed(self.read_change()))
-        self.regressions = regressions.format_rejections(found, self.protection.get("accepted", ()))
+        self.regressions = regressions.format_rejections(
+            found, self.protection.get("accepted", ()), is_protected=self.protection["is_protected"]
+        )

@@ -15,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import (
     state_io,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.original_state import read_file_state
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_io
@@ -126,3 +126,12 @@ def test_the_journal_tells_whether_keepalived_has_loaded_an_edit(path, monkeypat
     path.write_text(EDITED)
     monkeypatch.setattr(loaded_io, "run", lambda words: (0, since if "--since" in words[-1] else until, ""))
     assert loaded_io.find_loaded(read_director(path, "keepalived"), history_io.read_history()) == loaded
+
+
+def test_a_rollback_of_the_cluster_passes_over_an_edit_that_never_ran(path):
+    path.write_text(EDITED)
+    history = history_io.read_history()
+    running, edit = present_io.capture(read_director(path), history, history[0])
+    standings = {"d1": Standing("one", "agent", history=(running.entry, edit.entry, Entry("earlier", 0)))}
+    assert choose_rollback(standings) == "earlier"
+    assert choose_rollback(standings, with_edits=True) == edit.id

@@ -111,3 +111,10 @@ def test_a_list_of_ports_is_compared_port_by_port(ports, lost):
     change = plan(describe({**listed, "ports": [80, 443]}), describe({**listed, "ports": ports}))
     change.run()
     assert [loss.offer.ports for loss in losses.list_losses(change.read_cluster("default"))] == lost
+
+
+@pytest.mark.parametrize("typo", [{"port": 8088}, {"port": 8080, "lvs_method": "NAT"}])
+def test_a_named_move_does_not_accept_a_replacement_that_fails(typo):
+    change = plan(describe(SERVICE), describe({**SERVICE, **typo}), accepted=[f"{VIP}:80"])
+    assert "rejected the change" in change.run()
+    assert change.network is change.old
