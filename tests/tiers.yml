@@ -170,7 +170,7 @@ tiers:
   tests/scenarios/test_able_master.py: {"*": ci, test_it_fails_back_*: quick}
   tests/scenarios/test_degraded.py: ci
   tests/scenarios/test_yield_on_failure.py: {"*": ci, test_a_failing_backup_*: quick}
-  tests/scenarios/test_lease.py: {"*": ci, test_the_status_says_why: quick, test_a_lease_does_not_outlast_*: quick}
+  tests/scenarios/test_lease.py: {"*": ci, test_the_status_says_why: quick, test_the_moves_stop_*: all, "test_the_moves_stop_*[-priorities0*": ci}
   tests/scenarios/test_cluster.py:
     "*": all
     test_a_schedule_that_revealed_a_fault: ci

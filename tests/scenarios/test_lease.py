@@ -243,6 +243,18 @@ def test_the_vip_goes_back_when_the_tracking_of_the_holder_fails(line):
         assert site.list_masters() == ["d2", "d1"]
 
 
+@pytest.mark.parametrize(("seconds", "masters"), [(15, ["d3"]), (30, ["d3", "d1"])])
+def test_a_holder_that_serves_all_waits_longer_for_a_silent_grantor(seconds, masters):
+    with start(priorities=THREE) as site:
+        d1, d2, d3 = site.directors
+        for director in (d2, d1):
+            faults.cut_back_end(director)
+            site.run(BOUND)
+        site.cut_link(d1, d3)
+        site.run(seconds)
+        assert site.list_masters() == masters
+
+
 def test_the_status_says_why():
     with start() as site:
         d1, d2 = site.directors

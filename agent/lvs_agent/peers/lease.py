@@ -17,6 +17,8 @@ from . import ability
 from .ability import Ability, Reports, Role, Unit
 from .yielding import GRACE
 
+LONG_GRACE = 20.0
+"""Instead of GRACE, while every service works here. On a busy host the restart of the grantor takes many seconds."""
 HAND_BACK_TIME = 5.0
 """Seconds for which the VIPs are offered to a lender that can get no lease."""
 
@@ -38,7 +40,8 @@ class Lease:
     """By virtual router, this director's priority without the lease when it was last confirmed."""
     claims: bool = False
     """Whether the grantor is still master."""
-    expires_at: float = math.inf
+    silent_since: float = math.inf
+    """Since when the grantor does not answer, or does not take part."""
 
 
 @dataclass(frozen=True)
@@ -94,8 +97,9 @@ def _accept_lease(
 ) -> tuple[Lease | None, Debt]:
     unit, here, debt = reports.unit, reports.here, state.debt
     offers = {name: terms for name, terms in granted.items() if _may_accept(reports, name, terms)}
-    if not offers:
-        return _outlast_silence(state.lease, reports, now), debt
+    kept = _outlast_silence(state.lease, reports, now)
+    if not offers or (kept is not None and ability.is_serving(unit, here)):  # another grantor may rank lower
+        return kept, debt
     grantor = max(offers, key=lambda name: (name in reports.masters, offers[name][unit.routers[0]], name))
     bases = {router: here.ranks[router].priority for router in unit.routers}
     priorities = dict(bases)
@@ -126,8 +130,9 @@ def _outlast_silence(lease: Lease | None, reports: Reports, now: float) -> Lease
     unit, grantor = reports.unit, reports.others.get(lease.grantor)
     if grantor is not None and ability.takes_part(unit, grantor) and ability.takes_part(unit, reports.here):
         return None
-    expires_at = min(lease.expires_at, now + GRACE)
-    return replace(lease, expires_at=expires_at) if now < expires_at else None
+    since = min(lease.silent_since, now)
+    grace = LONG_GRACE if reports.here.failed.isdisjoint(unit.services) else GRACE
+    return replace(lease, silent_since=since) if now < since + grace else None
 
 
 def _keeps_part(reports: Reports, name: str) -> bool:
