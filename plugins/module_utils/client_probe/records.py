@@ -29,6 +29,7 @@ class Request(TypedDict):
     tls_name: None without TLS, '' for TLS without a server name.
     statuses: the ranges of HTTP statuses that the service's check accepts.
     timeout: the seconds that the service's check waits for a response.
+    is_checked: the health checks may take out a server that gives a bad response.
     """
 
     kind: str
@@ -36,6 +37,7 @@ class Request(TypedDict):
     tls_name: str | None
     statuses: list[tuple[int, int]]
     timeout: float
+    is_checked: bool
 
 
 class Target(TypedDict):
@@ -93,7 +95,7 @@ class Measurement(TypedDict):
 
 def make_request(kind: str = HANDSHAKE) -> Request:
     """Return a request without data."""
-    return {"kind": kind, "payload": "", "tls_name": None, "statuses": [], "timeout": 0.0}
+    return {"kind": kind, "payload": "", "tls_name": None, "statuses": [], "timeout": 0.0, "is_checked": True}
 
 
 def summarize(target: Target, source: str, outcomes: Sequence[Outcome]) -> Measurement:

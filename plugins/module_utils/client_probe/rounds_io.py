@@ -69,11 +69,13 @@ class Patience(NamedTuple):
     seconds: float = 0.0
     unsettled: Collection[str] = ()
 
-    def allows_retry(self, measurement: Measurement, rounds: int, elapsed: float) -> bool:
+    def allows_retry(self, measurement: Measurement, rounds: int, elapsed: float, *, is_checked: bool = True) -> bool:
         """Whether to try a failed target again. elapsed: seconds from its first round to its last."""
         if rounds == 2 and measurement["served"] and measurement["result"] == TIMEOUT:
             return True  # a peak of load delays some requests once, a broken server in every round
-        may_be_removed = measurement["service"] in self.unsettled or measurement["result"] == BAD_RESPONSE
+        may_be_removed = measurement["service"] in self.unsettled or (
+            is_checked and measurement["result"] == BAD_RESPONSE
+        )
         if measurement["served"] and may_be_removed:
             return elapsed < max(self.seconds, REMOVAL_TIME)
         return elapsed < self.seconds
@@ -107,7 +109,8 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
         failed = []
         for index, measurement in retried.items():
             measurements[index] = measurement
-            if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed):
+            is_checked = targets[index]["request"].get("is_checked", True)
+            if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed, is_checked=is_checked):
                 failed.append(index)
     return measurements
 

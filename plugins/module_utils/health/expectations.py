@@ -11,9 +11,12 @@ from dataclasses import replace
 
 from ..conf import model
 from ..conf.model import effective, track_check
+from ..conf.model.members import expand_member
 from ..service_key import ServiceKey
 from . import client_checks
 from .records import MASQUERADE, Address, DnsPool, Requirements, Router, Server, Service, name_service
+
+MAX_RANGE_SIZE = 1024
 
 
 def derive(document: model.Document) -> Requirements:
@@ -31,6 +34,7 @@ def derive(document: model.Document) -> Requirements:
             if block.unit
         },
         "scripts": effective.script_programs(document),
+        "ranges": list(_list_ranges(document)),
         "modules": _list_modules(document),
         "gateways": [_normalise(route.via) for route in routes if route.via],
         "routed": settings.announce_table is not None,
@@ -122,6 +126,15 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
         if server.probe is not None:
             service["page"] = client_checks.describe_page(server, server.probe)
         yield service
+
+
+def _list_ranges(document: model.Document) -> Iterator[tuple[str, str, int]]:
+    groups = {group.name: group.members for group in document.virtual_server_groups}
+    for server in document.virtual_servers:
+        for member in groups.get(server.group or "", ()):
+            if member.end is not None or member.prefixlen is not None:
+                for address in expand_member(member, MAX_RANGE_SIZE):
+                    yield effective.protocol(server) or "UDP", address, member.port or 0
 
 
 def _derive_pool(server: model.VirtualServer, pool: model.DnsPool, service_port: int, key: str) -> DnsPool:

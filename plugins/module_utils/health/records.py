@@ -92,12 +92,16 @@ class DnsPool(TypedDict):
 
 
 class Page(TypedDict):
-    """The request that a service names in `probe`. tls None: the port decides. port 0: all ports."""
+    """The request that a service names in `probe`. tls None: the port decides. port 0: all ports.
+
+    is_checked: a server has a check that may notice a bad response.
+    """
 
     path: str
     host: str
     statuses: list[tuple[int, int]]
     tls: bool | None
+    is_checked: bool
     port: int
     timeout: float
 
@@ -137,10 +141,12 @@ class Requirements(TypedDict):
     interfaces, sources, units: the keyword that names each. gateways: of the file's routes. routed: routers learn the
     addresses from announcements. needs_clock: adverts carry the time. namespace: net_namespace, which is not examined.
     scripts: the program of each vrrp_script, if it is given by its full path.
+    ranges: protocol, address and port of all services in the ranges of groups, of which `services` has the first only.
     """
 
     routers: list[Router]
     services: list[Service]
+    ranges: list[tuple[str, str, int]]
     interfaces: dict[str, str]
     sources: dict[str, str]
     units: dict[str, str]

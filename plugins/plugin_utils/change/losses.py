@@ -89,12 +89,12 @@ def _list_successors(lost: Offer, new: Collection[Offer]) -> list[Offer]:
 
 def describe_unaccepted(losses: Sequence[Loss], accepted: Sequence[str], *, is_protected: bool) -> str:
     """Return the refusal or the warning for the losses that the operator has not named, or ''."""
-    names = {loss.offer: [loss.offer.name, loss.offer.address] for loss in losses}
+    names = {loss.offer: [loss.offer.name, loss.offer.exact_name, loss.offer.address] for loss in losses}
     unnamed = [loss for loss in losses if not acceptance.is_accepted(names[loss.offer], accepted)]
     if not unnamed:
         return ""
     lines = ["the change takes away what works now:", *(f"  {loss}" for loss in unnamed)]
     if not is_protected:
         return "\n".join([*lines, f"  help: `{PROTECT}: true` refuses such a change"])
-    remedy = acceptance.format_remedy([loss.offer.name for loss in unnamed], accepted)
+    remedy = acceptance.format_remedy([loss.offer.exact_name for loss in unnamed], accepted)
     return "\n".join([*lines, f"  help: {PROTECT} is set. Check the configuration and its indentation; {remedy}"])

@@ -9,7 +9,9 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import REFUSED
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import name_service
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
@@ -33,6 +35,13 @@ class Offer(NamedTuple):
     @property
     def is_vip(self) -> bool:
         return self.name == self.address
+
+    @property
+    def exact_name(self) -> str:
+        """The name that accepts its loss. That of a firewall mark would accept the loss of all its ports."""
+        if self.protocol and self.ports[0] == self.ports[1]:
+            return name_service(ServiceKey.for_endpoint(self.protocol, self.address, self.ports[0]))
+        return self.name
 
     def __str__(self) -> str:
         if self.is_vip:
@@ -65,6 +74,9 @@ def list_offers(expected: Requirements) -> frozenset[Offer]:
         ranges = [(service["port"], service["port"])] if service["port"] else service["ports"]
         for first, last in ranges or [_ALL_PORTS]:
             offers.add(Offer(service["name"], service["address"], service["protocol"], (first, last)))
+    for protocol, address, port in expected["ranges"]:
+        name = name_service(ServiceKey.for_endpoint(protocol, address, port))
+        offers.add(Offer(name, address, protocol, (port, port) if port else _ALL_PORTS))
     return frozenset(offers)
 
 

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, own_check
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.members import expand_member
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
@@ -52,7 +53,9 @@ def list_stated_endpoints(
     endpoints += of_ports(server)
     for member in _members(document, server):
         if member.address is not None:
-            endpoints += [Endpoint(address, protocol, str(member.port or "")) for address in _expand(member)]
+            endpoints += [
+                Endpoint(address, protocol, str(member.port or "")) for address in expand_member(member, MAX_ADDRESSES)
+            ]
     for number, family in () if server.ports else marks_of(document, server):
         for mark in marks:
             addresses = [one for one in mark.addresses if mark.fwmark == number and family_of(one) == family]
@@ -185,19 +188,3 @@ def _mark_family(server: model.VirtualServer, family: str | None) -> int:
     servers = list(destinations(server))
     plain = [one for one in servers if one.forwarding.method != "TUN"]
     return 6 if {family_of(one.address) for one in plain[:1] or servers} == {6} else 4
-
-
-def _expand(member: model.GroupMember) -> list[str]:
-    address = str(member.address)
-    if member.prefixlen is not None:
-        network = ipaddress.ip_network(f"{address}/{member.prefixlen}", strict=False)
-        return [str(network[at]) for at in range(min(network.num_addresses, MAX_ADDRESSES))]
-    if member.end is None:
-        return [address]
-    first = ipaddress.ip_address(address)
-    if any(sign in member.end for sign in ".:"):
-        last = int(ipaddress.ip_address(member.end))
-    else:
-        part = int(member.end, 10 if first.version == 4 else 16)
-        last = int(first) - int(first) % (256 if first.version == 4 else 65536) + part
-    return [str(first + at) for at in range(min(last - int(first) + 1, MAX_ADDRESSES))]

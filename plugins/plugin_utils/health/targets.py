@@ -199,6 +199,7 @@ def _plan_page_request(address: str, port: int, page: Page) -> Request:
         "tls_name": name if is_tls else None,
         "statuses": page["statuses"],
         "timeout": page["timeout"],
+        "is_checked": page["is_checked"],
     }
 
 
@@ -214,4 +215,5 @@ def _make_checked_request(kind: str, payload: bytes, check: ClientCheck) -> Requ
         "tls_name": check.get("tls_name"),
         "statuses": check.get("statuses", []),
         "timeout": check["timeout"],
+        "is_checked": True,
     }

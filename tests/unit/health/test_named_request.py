@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import page, records
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import page, records, rounds_io
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.dialogue import Dialogue
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.tls_dialogue import TlsDialogue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
@@ -114,3 +114,10 @@ def test_the_verdict_says_what_was_proved(keys, proof):
     survey = Cluster().survey()
     survey.add_measurements("d2", [records.summarize(plan(**keys)[0], "192.0.2.2/24", [records.Outcome("served")])])
     assert judge_cluster(survey).lines[-1] == f"measured from d2: 1 of 1 {proof}"
+
+
+@pytest.mark.parametrize(("check", "waits"), [({"TCP_CHECK": {}}, False), ({"HTTP_GET": {"url": {"path": "/"}}}, True)])
+def test_the_probe_waits_only_for_a_check_that_can_take_a_bad_server_out(check, waits):
+    (target,) = plan(probe={}, real_servers=[{**SERVERS[0], **check}])
+    half = records.summarize(target, "", [records.Outcome("served"), records.Outcome("bad-response")])
+    assert rounds_io.Patience().allows_retry(half, 2, 1.0, is_checked=target["request"]["is_checked"]) == waits

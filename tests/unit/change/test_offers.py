@@ -1,0 +1,30 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The protection of services compares ranges address by address, and lists of ports port by port."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import Loss, describe_unaccepted
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer, list_offers
+from health.clusters import expect, service
+
+
+def offer_group(members):
+    lines = "".join(f"192.0.2.{member} 80\n" for member in members.split())
+    return list_offers(expect(f"virtual_server_group g {{\n{lines}}}\n" + service(head="group g")))
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "lost"),
+    [("80-81", "80", ["192.0.2.81"]), ("80/31", "81", ["192.0.2.80"]), ("80 81", "80-81", []), ("81-82", "80-82", [])],
+)
+def test_each_address_of_a_range_counts(old, new, lost):
+    assert [offer.address for offer in offer_group(old) if not offer.is_among(offer_group(new))] == lost
+
+
+def test_one_port_of_a_list_is_named_like_a_service():
+    lost = [Loss(Offer("FWM 5", "192.0.2.80", "TCP", (port, port))) for port in (80, 443)]
+    refusal = describe_unaccepted(lost, ["192.0.2.80:443"], is_protected=True)
+    assert refusal.endswith("""["192.0.2.80:443", "TCP 192.0.2.80:80"]}'""")
