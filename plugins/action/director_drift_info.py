@@ -53,7 +53,10 @@ class ActionModule(ActionBase):
         pools = _find_wanted_pools(variables) if args.get("revision") and result["differs"] else set()
         if "preview" in result:
             result["expected"] = _derive_running(Preview.load(result["preview"]), args, variables)
-        replaces_file = result["director"]["engine"] and "file" in result["differs"] and not result["leaves"]
+        is_unmanaged = args.get("service_manager") == "none"  # something else may run its engine
+        replaces_file = (
+            (result["director"]["engine"] or is_unmanaged) and "file" in result["differs"] and not result["leaves"]
+        )
         if result["standing"] is None or pools or (replaces_file and not result.get("expected")):
             info: dict[str, Any] = self._execute_module(
                 module_name="lvs.cluster.director_info",
@@ -64,7 +67,9 @@ class ActionModule(ActionBase):
                 return info
             if pools and runs_confirmed(info):
                 result["keeps_pools"] = pools <= summarize_pools(info["expected"])
-            result.update(standing=info["standing"], expected=info["expected"])
+            result["expected"] = info["expected"]
+            if result["standing"] is None or not is_unmanaged:
+                result["standing"] = info["standing"]
         if "file" in result["differs"]:  # the addresses that count are those of the file that the host has
             result["director"] = {**result["director"], "holds": result["standing"]["holds"]}
         result["token"] = secrets.token_hex(8)

@@ -71,11 +71,11 @@ def _count_connections(cluster: Cluster, offer: Offer) -> int:
 
 
 def _list_unheld(cluster: Cluster) -> set[str]:
-    """Return the VIPs that no director has. One that the play does not reach may have any."""
+    """Return the VIPs that no director has. One that the play does not reach or does not start may have any."""
     vips: set[str] = set()
     held: set[str] = set()
     for director in cluster.directors.values():
-        if director.initial is None:
+        if director.initial is None or not director.is_guarded:
             return set()
         vips.update(offer.address for offer in director.working if offer.is_vip)
         held.update(director.initial.holds)

@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import Loss, describe_unaccepted
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import Loss, describe_unaccepted, list_losses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer, list_offers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster, Director
 from health.clusters import expect, service
 
 
@@ -28,3 +30,9 @@ def test_one_port_of_a_list_is_named_like_a_service():
     lost = [Loss(Offer("FWM 5", "192.0.2.80", "TCP", (port, port))) for port in (80, 443)]
     refusal = describe_unaccepted(lost, ["192.0.2.80:443"], is_protected=True)
     assert refusal.endswith("""["192.0.2.80:443", "TCP 192.0.2.80:80"]}'""")
+
+
+def test_a_director_without_a_service_manager_is_protected():
+    vip = Offer("192.0.2.80", "192.0.2.80")
+    director = Director(inspected=Standing("none"), needs_change=True, is_guarded=False, working={vip: 0})
+    assert [loss.offer for loss in list_losses(Cluster({"d1": director}))] == [vip]
