@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An agent from before the comparison of services links with the present one, and VRRP alone decides."""
+"""Earlier agents link with the present one. They compare their services if both can; otherwise VRRP alone decides."""
 
 from __future__ import annotations
 
@@ -38,14 +38,18 @@ def segment():
     segment.close()
 
 
-def test_the_link_works_in_both_directions(segment, tmp_path) -> None:
-    root = previous_release.checkout(tmp_path, previous_release.WITH_REVISIONS)
+def install_commit(director, folder, commit: str) -> None:
+    root = previous_release.checkout(folder, commit)
     paths = ":".join(map(str, [root / "agent", root / ".ansible" / "collections", *root.glob("agent/*.whl")]))
-    present, earlier = segment.add(), segment.add()
-    earlier.command = lambda *words: (
+    director.command = lambda *words: (
         *("env", f"PYTHONPATH={paths}", sys.executable, "-m", "lvs_agent"),
-        *(*words, "--socket", earlier.socket),
+        *(*words, "--socket", director.socket),
     )
+
+
+def test_the_link_works_in_both_directions(segment, tmp_path) -> None:
+    present, earlier = segment.add(), segment.add()
+    install_commit(earlier, tmp_path, previous_release.WITH_REVISIONS)
     earlier.web()
     earlier.up(configure(1, 100))
     earlier.expect(lambda: segment.holders() == [earlier])
@@ -75,3 +79,25 @@ def test_the_link_works_in_both_directions(segment, tmp_path) -> None:
     )
     assert present.ask("reload")["ok"]
     present.expect(lambda: segment.holders() == [present] and "serves-less" not in present.problems())
+
+
+@pytest.mark.parametrize("earlier", ["preferred", "backup"])
+def test_a_pair_with_version_1_1_hands_over_and_fails_back(segment, tmp_path, earlier) -> None:
+    preferred, backup = segment.add(), segment.add()
+    install_commit(preferred if earlier == "preferred" else backup, tmp_path, previous_release.WITH_COMPARISON)
+    backup.web()
+    preferred.up(configure(2, 150))
+    preferred.expect(lambda: segment.holders() == [preferred])
+    backup.up(configure(1, 100))
+    preferred.expect(lambda: segment.holders() == [backup], 30)
+    preferred.expect(lambda: "serves-less" in preferred.problems())
+    assert "cannot serve" in backup.ask("standby", names=[], seconds=60)["error"]
+
+    preferred.web()
+    preferred.expect(lambda: segment.holders() == [preferred], 30)
+
+    assert preferred.ask("standby", names=[], seconds=60)["ok"]
+    assert segment.holders() == [backup]
+    assert preferred.ask("end", names=[], seconds=60)["ok"]
+    preferred.expect(lambda: segment.holders() == [preferred])
+    assert "malformed" not in preferred.log() + backup.log()
