@@ -51,6 +51,8 @@ class Peer:
     refused: str = ""
     served_at: float = float("-inf")
     has_stalled: bool = False
+    returning_at: float = float("-inf")
+    """When it last reported that it returns."""
 
 
 def is_alive(peer: Peer, now: float) -> bool:
@@ -85,7 +87,7 @@ def takeover_blockers(
                 blockers.append(f"the same virtual services as {name} has")
             elif not peer.has_sent_connections and not peer.refused and here.syncid >= 0:
                 blockers.append(f"the connections of {name}")
-        elif not (serving or here.master or peer.state.returning) and now - since < SILENT_MASTER_TIMEOUT:
+        elif not (serving or here.master) and _should_be_elected(peer, peers, since, now):
             blockers.append("the election of a MASTER")
     if serving and pings:
         blockers.append("the responses of the ping nodes")
@@ -94,6 +96,15 @@ def takeover_blockers(
     if serving and not here.settled:
         blockers.insert(0, "the first results of all checks")
     return tuple(dict.fromkeys(blockers))
+
+
+def _should_be_elected(backup: Peer, peers: Mapping[str, Peer], since: float, now: float) -> bool:
+    """Whether a backup may have the connections of a failed master.
+
+    One that has started together with this director has none. Waiting would let it win against a higher priority.
+    """
+    has_started_too = backup.returning_at >= since and all(peer.served_at < since for peer in peers.values())
+    return not (backup.state.returning or has_started_too) and now - since < SILENT_MASTER_TIMEOUT
 
 
 def may_have_missed_connections(before: PeerState, state: PeerState, *, interrupted: bool) -> bool:

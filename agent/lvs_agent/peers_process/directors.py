@@ -429,7 +429,10 @@ class Directors:
         now, before = self.loop.now(), self.cluster.peers[name]
         interrupted = name in self._silent or now >= self._expect_report(name)
         served_at = now if report.state.master else before.served_at
-        self.cluster.peers[name] = replace(before, state=report.state, heard_at=now, served_at=served_at)
+        returning_at = now if report.state.returning else before.returning_at
+        self.cluster.peers[name] = replace(
+            before, state=report.state, heard_at=now, served_at=served_at, returning_at=returning_at
+        )
         since = self.revision_differs.pop(name, now)
         if len({report.state.revision, self.cluster.here.revision} - {""}) > 1:
             self.revision_differs[name] = since

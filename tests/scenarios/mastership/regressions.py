@@ -39,5 +39,6 @@ REGRESSIONS = {
     "debt lost at a stop": _make(
         Site("one", 3, 2, ("nopreempt",)), _LEASE, Fault(9, "lose_path", 3), Fault(10, "stop", 2)
     ),
+    "joint start elects the backup": Schedule(14, Site(features=("nopreempt",)), (_LEASE, Fault(0, "lose_path", 2))),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
