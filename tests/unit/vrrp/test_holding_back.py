@@ -9,12 +9,12 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Hashable
 from pathlib import Path
 from types import SimpleNamespace
-from typing import Any, Callable
+from typing import Any
 
 import pytest
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.ipc import messages
@@ -51,9 +51,9 @@ class Host:
             "advert_int": 1.0,
             "source": b"\xc0\x00\x02\x01",
         }
-        self.at, self.outbox, self.due = 0.0, [], {}
+        self.at, self.outbox = 0.0, []
         self.one = SimpleNamespace(router=create(Settings(**{**usual, "addresses": ("a",), **settings})))
-        loop: Any = SimpleNamespace(now=lambda: self.at, wake=self.wake, cancel=lambda key: self.due.pop(key, None))
+        loop = self.loop = LoneLoop()
         self.one.plan, self.routers = self.one.router, {"V": self.one}
         ports = Ports(self.routers, lambda name: (name,), self.give, self.fail_back, lambda _name: None, tuple)
         self.arbiter = Arbiter(loop, ports)
@@ -62,11 +62,6 @@ class Host:
         self.sent = []
         self.returning.wait = 20.0
         self.serves = True
-
-    def wake(self, key: Hashable, when: float | None, call: Callable[[float], None]) -> None:
-        self.due.pop(key, None)
-        if when is not None:
-            self.due[key] = (when, call)
 
     def fail_back(self, name, failback) -> None:
         self.returning.hold(name, failback)
@@ -82,12 +77,9 @@ class Host:
     def run(self, until: float, step: float = 0.01) -> State:
         while self.at < until:
             self.at = round(self.at + step, 2)
+            self.loop.advance(self.at - self.loop.now())
             if self.serves and round(self.at * 100) % 100 == 0:
                 self.give("V", AdvertReceived(100, 1.0, OTHER))
-            for key, (when, call) in list(self.due.items()):
-                if when <= self.at and key in self.due:
-                    del self.due[key]
-                    call(self.at)
             self.give("V", TimerExpired())
         return self.one.router.state
 
