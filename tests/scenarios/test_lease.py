@@ -58,14 +58,16 @@ def test_a_lease_does_not_outlast_the_link(line, priorities):
 
 
 @PREEMPTION
-@pytest.mark.parametrize("mishap", [None, faults.restart, faults.kill_peers])
-def test_the_file_decides_where_neither_is_better(line, mishap):
+@pytest.mark.parametrize(
+    ("mishap", "victim"), [(None, 0), (faults.restart, 0), (faults.restart, 1), (faults.kill_peers, 1)]
+)
+def test_the_file_decides_where_neither_is_better(line, mishap, victim):
     with start(line) as site:
         d1, d2 = site.directors
         lose(d1, R2)
         site.run(BOUND)
         if mishap:
-            mishap(d2)
+            mishap(site.directors[victim])
             site.run(5)
         lose(d2, R1, R3)
         site.run(BOUND + 1)
@@ -205,8 +207,8 @@ def test_a_rolling_change_gives_nothing_to_a_director_without_services(command):
         assert site.list_masters() == ["d2"]
 
 
-@pytest.mark.parametrize(("fault", "seconds"), [(faults.stop, 6), (faults.cut_power, 25)])
-def test_a_holder_that_reboots_gets_the_lease_again(fault, seconds):
+@pytest.mark.parametrize("fault", [faults.stop, faults.cut_power])
+def test_a_holder_that_reboots_gets_the_lease_again(fault):
     with start() as site:
         d1, d2 = site.directors
         faults.cut_back_end(d1)
@@ -215,7 +217,7 @@ def test_a_holder_that_reboots_gets_the_lease_again(fault, seconds):
             boot = fault(d2)
             site.run(5)
             boot()
-            site.run(seconds)
+            site.run(6)
             assert site.list_served() == [MAIL, WEB]
 
 
@@ -253,6 +255,15 @@ def test_a_holder_that_serves_all_waits_longer_for_a_silent_grantor(seconds, mas
         site.cut_link(d1, d3)
         site.run(seconds)
         assert site.list_masters() == masters
+
+
+def test_a_master_that_serves_nothing_hands_over_amid_a_rolling_change():
+    with start() as site:
+        d1, d2 = site.directors
+        d2.reload(d2.text.replace("80/24\n", "80/24\n192.0.2.81/24\n"))
+        faults.cut_back_end(d1)
+        site.run(BOUND)
+        assert site.list_served() == [MAIL, WEB]
 
 
 def test_the_status_says_why():

@@ -17,6 +17,8 @@ from lvs_agent.parent import start
 from lvs_agent.peers import takeover_filter_io
 from lvs_agent.peers_process import sharing_io
 
+sys.path.append(str(Path(__file__).parents[1]))  # for the simulator's loop, also when a single file is run
+
 # ansible-test imports tests as packages, takes the wheels below the collection for folders, and ignores pyproject.toml.
 if __name__.startswith("ansible_collections."):
     sys.path += sorted({str(test.parent) for test in Path(__file__).parent.rglob("test_*.py")})

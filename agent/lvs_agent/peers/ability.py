@@ -153,15 +153,13 @@ def takes_part(unit: Unit, director: Ability) -> bool:
     return all(router in director.roles for router in unit.routers)
 
 
-def has_unit(unit: Unit, director: Ability) -> bool:
-    """Return whether a director's file moves the same VIPs together, as far as it says so."""
-    return unit.shape in director.shapes or not director.takes_leases
+def has_unit(unit: Unit, holder: Ability, grantor: Ability) -> bool:
+    """Return whether both files move the same VIPs together, as far as they say so.
 
-
-def may_keep_unit(unit: Unit, holder: Ability, grantor: Ability) -> bool:
-    """As `has_unit`. But a VIP that a rolling change adds does not bring the others to a director without services."""
+    That does not count if the grantor serves nothing: a rolling change must not keep the VIPs there.
+    """
     is_working = any(grantor.services.get(service) in WORKING for service in unit.services)
-    return has_unit(unit, holder) or (has_role(unit, holder, Role.SERVING) and not is_working)
+    return not (is_working and holder.takes_leases) or (unit.shape in holder.shapes and unit.shape in grantor.shapes)
 
 
 def has_any_role(unit: Unit, director: Ability, roles: Role) -> bool:
@@ -264,7 +262,7 @@ def _find_lasting_obstacle(reports: Reports, name: str) -> str:
     unit, here, other = reports.unit, reports.here, reports.others[name]
     if not takes_part(unit, other):
         return "it is in FAULT"
-    if not may_keep_unit(unit, other, here):
+    if not has_unit(unit, other, here):
         return "its file has other VIPs or sync groups"
     if find_losses(unit, other, here):
         return "it fails another service"

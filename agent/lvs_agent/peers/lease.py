@@ -117,7 +117,7 @@ def _may_accept(reports: Reports, name: str, terms: Mapping[str, Terms]) -> bool
     unit, here, grantor = reports.unit, reports.here, reports.others[name]
     if not (terms.keys() >= set(unit.routers) and ability.takes_part(unit, here)):
         return False
-    if not (ability.has_unit(unit, grantor) or ability.has_role(unit, here, Role.SERVING)):
+    if not (ability.has_unit(unit, here, grantor) or ability.has_role(unit, here, Role.SERVING)):
         return False
     if terms[unit.routers[0]].is_return and ability.is_fit(unit, here):
         return True
@@ -162,7 +162,8 @@ def _follow_lender(debt: Debt, reports: Reports, now: float, *, has_lease: bool)
         return debt if now < debt.hands_back_until else Debt()
     lender = reports.others.get(debt.lender)
     if lender is not None:
-        return Debt() if _would_have_left(unit, lender) else Debt(debt.lender)
+        has_rebooted = not ability.has_any_role(unit, lender, Role.LENDER | Role.SERVING)
+        return Debt() if has_rebooted or _would_have_left(unit, lender) else Debt(debt.lender)
     lost_at = min(debt.lost_at, now + GRACE)
     may_offer = reports.peers == 1 or not unit.preempts  # else the lender preempts, and no third director gets them
     if now >= lost_at and may_offer and not here.failed.isdisjoint(unit.services):

@@ -222,7 +222,7 @@ def _find_remaining_time(grant: Grant, reports: Reports, hold_down: float, *, is
     if ability.find_losses(unit, holder, here):
         return 0.0 if ability.has_any_role(unit, holder, Role.YIELDING) else LOSS_DELAY
     may_be_better = any(_may_gain(here.services, holder.services, each) for each in grant.causes & unit.services)
-    return math.inf if may_be_better and ability.may_keep_unit(unit, holder, here) else hold_down
+    return math.inf if may_be_better and ability.has_unit(unit, holder, here) else hold_down
 
 
 def _is_about_to_take(reports: Reports, holder: Ability) -> bool:
@@ -267,6 +267,11 @@ def _list_unrepaired(moved_for: frozenset[str], reports: Reports) -> frozenset[s
     return frozenset(unrepaired)
 
 
+def _reports_fault(reports: Reports, other: Ability) -> bool:
+    """The last report of a director that has stopped or lost power shows none."""
+    return not ability.is_fit(reports.unit, other) or ability.has_worse_tracking(reports.unit, other, reports.here)
+
+
 def _is_planned_move(reports: Reports) -> bool:
     """Return whether an operator moves the VIPs. A master that stops is not ready, and gives no reason for that."""
     for master in reports.masters.values():
@@ -285,7 +290,8 @@ def _detect_futile_move(history: History, reports: Reports, now: float, *, is_ba
         return replace(history, moved_for=frozenset())
     followed = _list_unrepaired(history.moved_for, reports) if is_back and age < PROBATION else frozenset()
     if followed and unit.services <= here.failed:  # another try cannot lose anything, so it comes soon
-        return replace(history, futile=followed, paused_until=now + history.hold_down)
+        has_fault = any(_reports_fault(reports, other) for other in reports.others.values())
+        return replace(history, futile=followed, paused_until=now + history.hold_down) if has_fault else history
     for master in reports.masters.values():
         followed |= history.moved_for & ability.find_lacking(reports.unit, master, reports.here)
     if not followed:

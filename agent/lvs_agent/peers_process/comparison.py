@@ -47,6 +47,8 @@ class Ports:
     """Returns the reports of the directors that answer."""
     find_role: Callable[[str], tuple[Role, Rank] | None]
     """Returns this director's part in an instance, without YIELDING; None if it is in FAULT or not running."""
+    has_begun: Callable[[], bool]
+    """Whether those parts are known. Before that a report would look like a FAULT, and end the leases."""
     find_stream: Callable[[str], Stream | None]
     protect: Callable[[str, Callable[[], None]], None]
     """Fetches the connections of a director, and calls back when those that are still missing are protected."""
@@ -63,7 +65,7 @@ class Comparison:
         self._units: tuple[Unit, ...] = ()
         """Those of the plan, and one without services for each other virtual router."""
         self.report: Ability | None = None
-        """For the other directors; None if there are too many virtual routers."""
+        """For the other directors; None at the start, and if there are too many virtual routers."""
         self.grants: Mapping[str, Mapping[str, lease.Terms]] = {}
         """By director and virtual router."""
         self.decision = messages.Compared()
@@ -218,6 +220,8 @@ class Comparison:
     # the decision
 
     def _update(self, _now: float) -> None:
+        if not self._ports.has_begun():
+            return
         now, units = self._loop.now(), self._list_reports()
         granted = {name: report.grants for name, report in self._ports.find_others().items() if report.grants}
         before = dict(self._states)

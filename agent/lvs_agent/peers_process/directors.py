@@ -94,6 +94,7 @@ class Directors:
             send,
             self._find_reports,
             self._find_role,
+            lambda: bool(self._standings) and not self._is_starting(),
             host.streams.find_stream,
             lambda name, done: self.handover.fetch([name], done),
             self._on_compared,
