@@ -52,6 +52,10 @@ class Debt:
     lost_at: float = math.inf
     """When the lender counts as out of reach, if it is silent; or the unit as split, if only a part of it is here."""
     hands_back_until: float = -math.inf
+    is_outranked: bool = True
+    """Whether the lender had the higher priority at its last report."""
+    penalty: int = 0
+    """What failed tracking cost the lender then."""
 
 
 @dataclass(frozen=True)
@@ -149,6 +153,10 @@ def _keeps_part(reports: Reports, name: str) -> bool:
     return (has_equal_rank or not unit.preempts) and not _would_have_left(unit, lender)
 
 
+def _find_penalty(unit: Unit, director: Ability) -> int:
+    return max(director.ranks[router].penalty for router in unit.routers)
+
+
 def _follow_lender(debt: Debt, reports: Reports, now: float, *, has_lease: bool) -> Debt:
     unit, here = reports.unit, reports.here
     if debt.lender and _keeps_part(reports, debt.lender):
@@ -163,9 +171,14 @@ def _follow_lender(debt: Debt, reports: Reports, now: float, *, has_lease: bool)
     lender = reports.others.get(debt.lender)
     if lender is not None:
         has_rebooted = not ability.has_any_role(unit, lender, Role.LENDER | Role.SERVING)
-        return Debt() if has_rebooted or _would_have_left(unit, lender) else Debt(debt.lender)
+        if has_rebooted or _would_have_left(unit, lender) or not lender.takes_leases:
+            return Debt()
+        is_outranked = all(lender.ranks[router].priority > here.ranks[router].priority for router in unit.routers)
+        return Debt(debt.lender, is_outranked=is_outranked, penalty=_find_penalty(unit, lender))
     lost_at = min(debt.lost_at, now + GRACE)
-    may_offer = reports.peers == 1 or not unit.preempts  # else the lender preempts, and no third director gets them
-    if now >= lost_at and may_offer and not here.failed.isdisjoint(unit.services):
+    # An offer may go to a third director, so a lender that preempts gets none.
+    may_offer = reports.peers == 1 or not (unit.preempts and debt.is_outranked)
+    has_fault = not here.failed.isdisjoint(unit.services) or _find_penalty(unit, here) > debt.penalty
+    if now >= lost_at and may_offer and has_fault:
         return Debt(hands_back_until=now + HAND_BACK_TIME)
     return replace(debt, lost_at=lost_at)

@@ -157,7 +157,8 @@ class Handover:
     def _is_stalled(self, name: str, now: float) -> bool:
         """Whether a silent director's host still responds. A connection to one that does not is closed by now."""
         is_overdue = now - self._cluster.peers[name].heard_at >= returning.SILENT_MASTER_TIMEOUT
-        is_open = self._cluster.peers[name].state.master and self._streams.find_stream(name) is not None
+        stream = self._streams.find_stream(name)  # it may be an attempt that gets no response
+        is_open = self._cluster.peers[name].state.master and stream is not None and stream.proved
         return (is_overdue and is_open) or self._streams.is_stalled(name)
 
     def _step_gate(self, event: gate.Event) -> gate.Effect | None:

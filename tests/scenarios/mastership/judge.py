@@ -34,10 +34,19 @@ def _check_services(linked, plain):
     for name in (*(service.name for service in linked.site.list_services()), APPLICATION):
         since = WARM_UP
         for ours, theirs in zip(linked.samples, plain.samples):
-            if name not in theirs.served - theirs.excused - ours.served:
+            if name not in theirs.served - theirs.excused - ours.served or _may_stay(linked, plain, ours, theirs):
                 since = ours.time
             elif ours.time - max(since, *(at for at in linked.events if at <= ours.time)) > SETTLING_TIME:
                 yield f"unserved: from {since:.1f} to {ours.time:.1f}, only plain VRRP serves {name}"
+
+
+def _may_stay(linked, plain, ours, theirs):
+    """The exception for files that prefer no director: a failover has elected another, which is not known to be worse."""
+    if {"nopreempt", "equal"}.isdisjoint(linked.site.features) or None in ours.receivers.values():
+        return False
+    has_failed_over = any(move.time <= ours.time for address in ours.receivers for move in plain.list_moves(address))
+    has_lost_node = any(fault.kind == "lose_ping_node" for fault in linked.schedule.faults)
+    return (has_failed_over or has_lost_node) and bool(ours.served - theirs.served or linked.unlinked)
 
 
 def _check_failovers(linked, plain):
@@ -62,6 +71,9 @@ def _list_receivers(run, address, since):
 
 def _is_failover(run, address, move):
     """Whether the master fell silent or lowered its priority. Otherwise it is a failback, which the link may delay."""
+    for fault in run.schedule.faults:
+        if fault.kind == "takeover" and fault.duration and 0 <= move.time - WARM_UP - fault.at - fault.duration < 1.5:
+            return False  # the end of a takeover hands back by priority 0
     vrid = int(address.rpartition(".")[2])
     adverts = [each for each in run.cluster.adverts if (each.director.name, each.vrid) == (move.source, vrid)]
     recent = [each.priority for each in adverts if move.time - 1.4 < each.time <= move.time]

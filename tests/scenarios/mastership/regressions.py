@@ -40,5 +40,14 @@ REGRESSIONS = {
         Site("one", 3, 2, ("nopreempt",)), _LEASE, Fault(9, "lose_path", 3), Fault(10, "stop", 2)
     ),
     "joint start elects the backup": Schedule(14, Site(features=("nopreempt",)), (_LEASE, Fault(0, "lose_path", 2))),
+    "borrower's script fails without the link": _make(
+        Site(features=("nopreempt", "script", "weight")), _LEASE, Fault(9, "cut_link"), Fault(18, "fail_script", 2)
+    ),
+    "lender with an equal priority": _make(
+        Site("one", 3, 2, ("equal", "back_link")), _LEASE, Fault(0, "lose_path", 3, 1), Fault(10, "lose_back_end", 2)
+    ),
+    "failback waits for a lost link": _make(
+        Site(), Fault(0, "stop", duration=4), Fault(2, "add_service", 2), Fault(8, "cut_link"), Fault(9, "lose_path", 2)
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
