@@ -55,8 +55,15 @@ def _check_failovers(linked, plain):
             if not _is_failover(plain, address, move) or _may_go_unnoticed(plain, move):
                 continue
             ours, theirs = (_list_receivers(run, address, move.time) for run in (linked, plain))
-            if theirs == {move.destination} and ours <= {move.source, None}:
+            if theirs == {move.destination} and ours <= {move.source, None} and not _is_needed(linked, plain, move):
                 yield f"late: only plain VRRP moves {address} from {move.source} at {move.time:.1f}"
+
+
+def _is_needed(linked, plain, move):
+    """The exception for a master in standby: it stays while its successor would serve less."""
+    stands_by = any((each.kind, f"d{each.director}") == ("standby", move.source) for each in linked.schedule.faults)
+    pairs = zip(linked.samples, plain.samples)
+    return stands_by and any(ours.served > theirs.served for ours, theirs in pairs if theirs.time == move.time)
 
 
 def _may_go_unnoticed(run, move):
