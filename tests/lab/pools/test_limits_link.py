@@ -17,8 +17,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 from limit_trials import Row, edge_and_beyond, rest, trying
 from netns import wait
 
+from lvs_agent.checker_process import dns_doubt
 from lvs_agent.loop import Loop
 from lvs_agent.peers import session, stream_io
+from lvs_agent.peers.ability import Health
 from lvs_agent.peers_process import ledgers, wire
 from lvs_agent.plan import peers as plan_peers
 
@@ -152,8 +154,15 @@ def test_records_of_another_director(times):
 def test_compared_services(count):
     text = f"global_defs {{\n@lvs_agent peer {PEER}\n@lvs_agent peer_key {KEY.decode()}\n}}\n"
     text += "vrrp_instance V {\ninterface lo\nvirtual_router_id 51\nvirtual_ipaddress {\n192.0.2.80\n}\n}\n"
-    for port in range(1, count):
+    for port in range(1, count - 3):  # the instance counts four times
         text += f"virtual_server 192.0.2.80 {port} {{\nprotocol TCP\nreal_server 10.0.0.1 80 {{\n}}\n}}\n"
     with trying(Row("link", "virtual servers and instances that are compared"), 1):
         compared = plan_peers.plan(conf.read(text, "x").document).compared
-        assert len(compared.services) + len(compared.routers) == (count if count == 4000 else 0)
+        assert len(compared.services) == (count - 4 if count == 4000 else 0)
+
+
+@pytest.mark.parametrize(("seconds", "expected"), [(0.99, Health.CHANGING), (1.0, Health.DOWN)])
+def test_the_wait_for_a_lookup(seconds, expected):
+    with trying(Row("link", "a comparison's wait for the lookup of a failed `dns_pool`"), 1):
+        doubt = dns_doubt.begin_lookup(dns_doubt.Doubt(), 0.0)
+        assert dns_doubt.judge(doubt, Health.DOWN, seconds, responded_at=-1.0, has_newcomer=False)[0] is expected

@@ -11,6 +11,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import directo
 
 from lvs_agent.checks.outcome import NO_ROW
 from lvs_agent.checks.protocols import http
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.plan import track_checks
 from lvs_agent.tracker_process.units_io import object_path
 from lvs_agent.tracker_process.verdicts import SILENCE_LIMIT, Verdicts
@@ -149,7 +150,15 @@ def test_a_master_counts_until_it_resigns_or_falls_silent(priority, interval, si
     assert overheard.Overheard(AdvertReceived(priority, interval, b""), 0.0).has_master(silence) is present
 
 
-@pytest.mark.parametrize("causes", [(), ("script a",), ("check a not known yet",), ("check a", "interface eth0")])
+@pytest.mark.parametrize(
+    "causes",
+    [
+        (),
+        (Cause(CauseKind.SCRIPT, "a"),),
+        (Cause(CauseKind.CHECK, "a", is_pending=True),),
+        (Cause(CauseKind.CHECK, "a"), Cause(CauseKind.INTERFACE, "eth0")),
+    ],
+)
 def test_after_other_faults_a_router_listens_for_the_full_time(causes):
     assert not overheard.are_failed_checks(causes)
 
