@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
 
-from lvs_agent.vrrp.group import CAUSE, UNKNOWN
+from lvs_agent.fault_cause import GROUP_FAULT, GROUP_PENDING
 
 HOLD = f"file {judge.HOLD_NAME}"
 
@@ -15,11 +15,11 @@ HOLD = f"file {judge.HOLD_NAME}"
 @pytest.mark.parametrize(
     ("first", "second", "held", "faulty"),
     [
-        ([HOLD, CAUSE], [HOLD, CAUSE], ("A", "B"), []),
-        ([HOLD], [CAUSE], ("A",), []),
-        ([HOLD + UNKNOWN], [CAUSE + UNKNOWN], ("A",), []),
-        ([HOLD, CAUSE], ["script db", CAUSE], ("A",), ["B"]),
-        ([CAUSE], ["script db"], (), ["A", "B"]),
+        ([HOLD, str(GROUP_FAULT)], [HOLD, str(GROUP_FAULT)], ("A", "B"), []),
+        ([HOLD], [str(GROUP_FAULT)], ("A",), []),
+        ([f"{HOLD} not known yet"], [str(GROUP_PENDING)], ("A",), []),
+        ([HOLD, str(GROUP_FAULT)], ["script db", str(GROUP_FAULT)], ("A",), ["B"]),
+        ([str(GROUP_FAULT)], ["script db"], (), ["A", "B"]),
     ],
 )
 def test_only_a_fault_of_its_own_counts_during_a_hold(first, second, held, faulty, monkeypatch):
