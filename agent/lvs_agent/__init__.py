@@ -33,12 +33,12 @@ them on to the children that subscribe to them:
     parent -> peers        LoadedFile, a fact
     facts                  Journal, VrrpStates, BfdStates, MastershipRequests: kept, and given to a child at its start
     checker -> parent      TableState, of which the parent makes the fact Impaired for vrrp and peers
-    vrrp -> peers          Returning, TakingOver, Released; Degraded, a fact
+    vrrp -> peers          Returning, TakingOver, Released; Standings, a fact
     peers -> vrrp          Returned, ExtendReturn, GiveWay, Advertise, Announce, MayYield, HandedOver
-    vrrp <-> peers         PrepareStandby; StandbyPrepared
+    vrrp <-> peers         PrepareStandby, PrepareTakeover; StandbyPrepared
     vrrp <-> peers         the reports of shares/fallback.py, on a line of their own (ipc/direct_io.py)
     peers <-> checker      AskSettled, PeerLedger, Examine; Settled, Examined, the facts OwnLedger and ServiceHealth
-    peers -> vrrp, peers   Yielding, a fact: the next peers process continues from it
+    peers -> vrrp          Compared, a fact
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform
 """
 

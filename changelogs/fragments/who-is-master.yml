@@ -18,3 +18,5 @@ bugfixes:
   - peer link - the end of a ``takeover`` does not give the VIP to a director that cannot serve.
   - peer link - ``standby`` is refused if the other director has lost its ping nodes.
   - peer link - a director in standby replaces a master that has lost all its servers.
+  - peer link - the priorities decide when all directors start at the same time.
+  - agent - ``reload`` and ``restart`` are refused while the agent stops. They could leave it master without an IPVS table.

@@ -397,6 +397,9 @@ class Parent:
         command = request["command"]
         if command == "status":
             self.status(lambda status: answer(f'{{"ok":true,"status":{status}}}'))
+        elif command in ("reload", "restart") and self.stopping:
+            # A reload would start the children again, and VRRP would take the VIPs without an IPVS table.
+            answer({"ok": False, "findings": [], "error": "the agent is stopping; its next start reads the file"})
         elif command == "reload":
             refused = self.reloads["refused"]
             findings = self.reload()

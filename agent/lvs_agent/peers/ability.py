@@ -283,6 +283,15 @@ def find_doubts(reports: Reports) -> frozenset[str]:
     return frozenset(doubts)
 
 
+def _has_lost_by_tracking(unit: Unit, master: Ability, here: Ability) -> bool:
+    """If tracking fails on both, the priorities say which failure counts more."""
+    for router in unit.routers:
+        theirs, ours = master.ranks.get(router), here.ranks.get(router)
+        if theirs is not None and ours is not None and theirs.penalty and theirs.priority < ours.priority:
+            return True
+    return has_worse_tracking(unit, master, here)
+
+
 def judge_masters(units: Iterable[Reports]) -> Masters | None:
     """Compare this director with the masters of the units for which it is backup; None if the link shows none."""
     result = None
@@ -291,7 +300,7 @@ def judge_masters(units: Iterable[Reports]) -> Masters | None:
         if not takes_part(unit, here) or has_role(unit, here, Role.SERVING):
             continue
         for master in reports.masters.values():
-            has_fault = has_any_role(unit, master, Role.IMPAIRED) or has_worse_tracking(unit, master, here)
+            has_fault = has_any_role(unit, master, Role.IMPAIRED) or _has_lost_by_tracking(unit, master, here)
             if (has_fault or find_lacking(unit, master, here)) and not has_any_role(unit, here, Role.IMPAIRED):
                 return Masters.WORSE
             result = Masters.SOUND

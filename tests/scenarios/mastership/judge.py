@@ -67,7 +67,12 @@ def _is_needed(linked, plain, move):
 
 
 def _may_go_unnoticed(run, move):
-    """Whether a fault ends so soon that the tracked quorum depends on the moments of the checks, which the link shifts."""
+    """Whether a fault ends so soon that the tracked quorum depends on the moments of the checks, which the link shifts.
+
+    One that follows the VIP ends at each move. The file's own tracking then moves the VIP for ever, in both runs.
+    """
+    if "quorum_of" in run.site.features and any(fault.kind == "follow_vip" for fault in run.schedule.faults):
+        return True
     ends = (WARM_UP + fault.at + fault.duration for fault in run.schedule.faults if fault.duration is not None)
     return "quorum_of" in run.site.features and any(abs(end - move.time) < FAILOVER_WAIT for end in ends)
 

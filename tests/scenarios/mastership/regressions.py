@@ -49,5 +49,17 @@ REGRESSIONS = {
     "failback waits for a lost link": _make(
         Site(), Fault(0, "stop", duration=4), Fault(2, "add_service", 2), Fault(8, "cut_link"), Fault(9, "lose_path", 2)
     ),
+    "return blocks a failover while both scripts fail": _make(
+        Site(features=("script", "weight")),
+        Fault(0, "start_with_service"),
+        Fault(5, "fail_script"),
+        Fault(12, "fail_script", 2),
+    ),
+    "reload during a stop": _make(
+        Site(),
+        Fault(1.66, "start_with_service"),
+        Fault(8.13, "start_with_service", 2, duration=1.01),
+        Fault(8.3, "stop"),
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
