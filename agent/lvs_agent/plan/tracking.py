@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..vrrp.process import Pattern, Quorum
 from ..vrrp.track import Tracked
@@ -201,7 +201,7 @@ def list_tracked_objects(
         ("check", block.track_check, document.vrrp_track_checks[::-1], model.TrackWeight(0)),
         ("bfd", block.track_bfd, document.bfd_instances, model.TrackWeight(0)),
     )
-    yielding = track_check.list_yielding(document)
+    yielding = effective.list_yielding(document)
     for kind, lines, declared, otherwise in kinds:
         weights = {each.name: each.weight for each in declared}
         for line in lines:

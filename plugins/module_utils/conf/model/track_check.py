@@ -28,12 +28,6 @@ def list_tracked_checks(document: Document) -> list[VrrpTrackCheck]:
     return list({block.name: block for block in reversed(document.vrrp_track_checks) if block.name in used}.values())
 
 
-def list_yielding(document: Document) -> set[tuple[str, str]]:
-    """The kind and the name of each script and check with yield_on_failure."""
-    scripts = {("script", block.name) for block in document.vrrp_scripts if block.yield_on_failure}
-    return scripts | {("check", block.name) for block in document.vrrp_track_checks if block.yield_on_failure}
-
-
 def interval(block: VrrpTrackCheck) -> float:
     """The seconds between two runs."""
     return block.interval or 1.0

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING
 
 from .. import model
 from ..model import effective
-from ..model.track_check import list_yielding
 
 if TYPE_CHECKING:
     from ..kinds.fields import Declared
@@ -49,10 +48,10 @@ def nopreempt_keeps_a_broken_master(context: RuleContext) -> None:
         if not effective.nopreempt(instance):
             continue
         for attribute, position, name, _weight in list_weighted_objects(context.document, instance):
-            if (attribute.removeprefix("track_"), name) in list_yielding(context.document):
+            if (attribute.removeprefix("track_"), name) in effective.list_yielding(context.document):
                 continue
             message = f"when {name} fails, this director keeps the addresses: with nopreempt nobody takes over from it"
-            help_text = "weight 0, so that the instance goes to FAULT, and a backup takes over; or yield_on_failure"
+            help_text = "weight 0, so that the instance goes to FAULT, and a backup takes over"
             context.warning(
                 "nopreempt-weight", message, instance, attribute, help_text=help_text, item=position, word=0
             )
