@@ -223,7 +223,7 @@ def vrrp_smtp_alert(document: model.Document, block: model.VrrpInstance | model.
     return _first(block.smtp_alert, glob.smtp_alert_vrrp, glob.smtp_alert, otherwise=False)
 
 
-def list_yielding(document: Document) -> set[tuple[str, str]]:
+def list_yielding(document: model.Document) -> set[tuple[str, str]]:
     """The kind and the name of each script and check with yield_on_failure."""
     scripts = {("script", block.name) for block in document.vrrp_scripts if block.yield_on_failure}
     return scripts | {("check", block.name) for block in document.vrrp_track_checks if block.yield_on_failure}
