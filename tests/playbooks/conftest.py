@@ -4,7 +4,12 @@
 
 from __future__ import annotations
 
+import sys
+from pathlib import Path
+
 import pytest
+
+sys.path.append(str(Path(__file__).parents[1] / "unit"))  # for its sample clusters and inventories
 
 
 @pytest.fixture(autouse=True)
