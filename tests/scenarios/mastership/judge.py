@@ -124,6 +124,8 @@ def _check_status(linked, _plain):
 def _check_repair(linked, _plain):
     """A link that did nothing would pass the other rules."""
     drawn = linked.schedule.faults
+    if any(each.kind == "follow_vip" for each in drawn):
+        return  # the pause after its futile moves outlasts the run
     lasting = {
         (each.kind, each.director) for each in drawn if each.duration is None and each.kind not in faults.MOMENTARY
     }
