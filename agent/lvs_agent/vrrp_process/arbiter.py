@@ -136,8 +136,8 @@ class Arbiter:
         try:
             yield
             while self._pending:
-                name = next(iter(self._pending))
-                self._step(name, self._pending.pop(name))
+                for name in list(self._pending):
+                    self._step(name, self._pending.pop(name))
         finally:
             self._is_gathering = False
 
