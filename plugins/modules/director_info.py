@@ -29,7 +29,7 @@ options:
     type: path
     default: /etc/keepalived/keepalived.conf
   revisions:
-    description: Also return RV(stored).
+    description: Return RV(stored) instead of the agent's status.
     type: bool
     default: false
     version_added: 1.2.0
@@ -174,7 +174,8 @@ def main() -> None:
     except (OSError, ServiceError, HostError, RecordError) as error:
         module.warn(f"the revision is not known: {error}")
         standing = Standing(engine=engine or "", holds=tuple(holds), routers=list_routers(document))
-    agent_status = ask_agent("status") if engine == "agent" else None
+    # A rollback prints this result with -v, and the status has a fast hash of the file with its secrets.
+    agent_status = ask_agent("status") if engine == "agent" and not module.params["revisions"] else None
     module.exit_json(
         changed=False,
         standing=standing.dump(),

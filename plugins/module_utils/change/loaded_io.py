@@ -34,7 +34,7 @@ def find_loaded(director: DirectorState, history: Sequence[Revision]) -> bytes |
     if director.before and _has_loaded_file(director):
         return None
     for revision in history:
-        if file_io.digest(revision.data or b"") == director.loaded_digest:
+        if file_io.checksum(revision.data or b"") == director.loaded_digest:
             return revision.data
     return history[0].data
 

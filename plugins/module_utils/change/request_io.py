@@ -94,8 +94,8 @@ def find_previous(options: Options, director: DirectorState) -> Revision:
     raise ChangeError("nothing else than the present configuration was ever confirmed on this director")
 
 
-def make_change(options: Options, director: DirectorState, wanted: Revision, digest: str) -> Change:
-    """The change from what the director runs to `wanted`. digest: that of its configuration file."""
+def make_change(options: Options, director: DirectorState, wanted: Revision) -> Change:
+    """The change from what the director runs to `wanted`."""
     history, request = present_io.read_history(wanted.path), options["change"]
     before, edit = present_io.capture(director, history, wanted)
     if not wanted.id:
@@ -111,7 +111,7 @@ def make_change(options: Options, director: DirectorState, wanted: Revision, dig
             program=wanted.program or package.read_installed_digest() or "",
         )
     if wanted.entry.runs and wanted.keepalived is None:
-        marker = install_io.make_file(format_marker(wanted.id, digest).encode(), 0o644)
+        marker = install_io.make_file(format_marker(wanted.id, file_io.checksum(wanted.data or b"")).encode(), 0o644)
         wanted = replace(wanted, own_files={**wanted.own_files, MARKER: marker})
     hold, discard = Hold.load(request.get("hold")), bool(request.get("discard"))
     if edit and edit.data == wanted.data:

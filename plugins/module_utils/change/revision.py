@@ -15,7 +15,7 @@ from ..paths import REVISION_FILE
 from .standing import Entry, Router, dump_routers, load_routers
 
 MARKER = REVISION_FILE
-"""The file from which the agent reads the id. It has one line: the id and the digest of the configuration file."""
+"""The file from which the agent reads the id. It has one line: the id and the SHA-256 of the configuration file."""
 HISTORY_LENGTH = 5
 
 
@@ -96,6 +96,6 @@ def make_unique(name: str, history: Sequence[Revision]) -> str:
     return name
 
 
-def format_marker(revision_id: str, digest: str) -> str:
+def format_marker(revision_id: str, checksum: str) -> str:
     """The content of MARKER."""
-    return f"{revision_id} {digest}\n"
+    return f"{revision_id} {checksum}\n"

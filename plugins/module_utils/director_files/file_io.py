@@ -9,12 +9,14 @@ import hashlib
 import os
 import stat
 import time
+from functools import lru_cache
 
 from ..atomic_io import replace_file, stage_file
 from ..paths import CONFIG_FILE
 
 PATH = CONFIG_FILE
 MODE = 0o640  # the file can contain passwords
+_ROUNDS = 20_000
 KEEPALIVED = ("/usr/sbin/keepalived", "/usr/local/sbin/keepalived", "/sbin/keepalived")
 
 
@@ -35,9 +37,23 @@ def consume(path: str) -> bytes:
         return file.read()
 
 
+def checksum(data: bytes) -> str:
+    """The SHA-256 by which the agent knows its file. It stays on the director."""
+    return hashlib.sha256(data).hexdigest()
+
+
 def digest(data: bytes) -> str:
     """The digest of a file's content. The controller compares it with that of its text, without copying the file."""
-    return hashlib.sha256(data).hexdigest()
+    return stretch(checksum(data))
+
+
+@lru_cache(maxsize=64)
+def stretch(plain: str) -> str:
+    """Turn a checksum into a digest. Plays print it with -v, and a fast hash would let a reader try all passwords.
+
+    Controller and directors must agree without a message, so only the rest of the file varies the salt.
+    """
+    return hashlib.pbkdf2_hmac("sha256", plain.encode(), b"lvs.cluster file", _ROUNDS).hex()
 
 
 def is_private(path: str) -> bool:

@@ -163,7 +163,7 @@ def _read_revision(path: str, digest: str) -> tuple[str, list[Finding]]:
     if revision and not os.path.exists(path):
         cause = f"{path} is missing, so the engine cannot reload or start"
         return "", [Finding(WARNING, "file-edited", cause, "run lvs.cluster.site, which writes it again")]
-    if revision and digest != confirmed:
+    if revision and digest != file_io.stretch(confirmed):
         cause = f"{path} was changed after revision {revision}, and the next play will overwrite it"
         return "", [Finding(WARNING, "file-edited", cause, "put the change into the cluster configuration, or drop it")]
     return revision, []

@@ -126,7 +126,7 @@ def preview_change(task: Task, request: PreviewRequest, director: DirectorState)
         texts = {path: records_io.text(path) or "" for path in service_options.FILES}
         if warning := service_options.other_file(texts, options["path"]):
             task.warn(warning)
-    preview = summarize(request_io.make_change(options, director, wanted, target.digest), director, target)
+    preview = summarize(request_io.make_change(options, director, wanted), director, target)
     table = None
     if preview.orders and request.reads_table:
         table = KernelTable(snapshot_io.saved_table(), snapshot_io.read_weights() if wanted.engine == "agent" else ())
@@ -156,7 +156,7 @@ def summarize(change: director_io.Change, director: DirectorState, target: Targe
         wants_archive=bool(target.version) and (target.version != package.read_installed_digest() or not is_running),
         hand_edit=find_hand_edit(change),
     )
-    return replace(summary, fingerprint=file_io.digest(json.dumps(summary.dump(), sort_keys=True).encode()))
+    return replace(summary, fingerprint=file_io.checksum(json.dumps(summary.dump(), sort_keys=True).encode()))
 
 
 def find_hand_edit(change: director_io.Change) -> HandEdit | None:
@@ -193,7 +193,7 @@ def read_change(options: Values, request: ApplyRequest, director: DirectorState)
         from ..engine import unpack_io  # noqa: PLC0415 - most changes keep the version
 
         unpack_io.unpack(request.archive, target.version)
-    return replace(request_io.make_change(options, director, wanted, target.digest), token=request.token)
+    return replace(request_io.make_change(options, director, wanted), token=request.token)
 
 
 def apply_change(task: Task, request: ApplyRequest) -> ApplyResult:

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 
 from ..change import history_io, state_io
 from ..change.install_io import run_tool
-from ..change.revision import MARKER, format_marker
+from ..change.revision import MARKER
 from ..change.snapshot_io import DirectorState
 from ..change.standing import Standing
-from ..director_files import bird_io, peer_key_io, scripts
+from ..director_files import bird_io, file_io, peer_key_io, scripts
 from ..engine import commands
 from ..engine import install_io as package
 from ..engine import systemd_io as service
@@ -59,8 +59,9 @@ def differing(task: Task, record: Record, present: DirectorState) -> Iterator[st
     engine, digest = options["engine"], options["digest"]
     if state_io.is_pending():
         yield "change"
-    marker = format_marker(options["revision"], digest)
-    if options["revision"] and options["service_manager"] == "systemd" and package.content(MARKER) != marker:
+    revision, _space, checksum = (package.content(MARKER) or "").strip().partition(" ")
+    is_recorded = revision == options["revision"] and file_io.stretch(checksum) == digest
+    if options["revision"] and options["service_manager"] == "systemd" and not is_recorded:
         yield "revision"
     if present.differs(digest) or not present.private:
         yield "file"

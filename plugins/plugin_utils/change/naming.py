@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
@@ -45,7 +44,7 @@ def name_revision(action: ActionBase, task_vars: Mapping[str, Any], digests: Map
         values["director_scripts"] = with_content(action, values["director_scripts"], known.variables(host))
         parts[host] = [digest, values, values["director_engine"]]
     version = archive.build().digest if any(part[-1] == "agent" for part in parts.values()) else ""
-    return hashlib.sha256(json.dumps([parts, version], sort_keys=True).encode()).hexdigest()[:12]
+    return file_io.digest(json.dumps([parts, version], sort_keys=True).encode())[:12]
 
 
 def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> str:

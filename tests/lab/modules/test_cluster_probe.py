@@ -169,7 +169,7 @@ def test_the_preflight_finds_the_owner_of_a_new_address(hosts, text, codes):
 def test_a_file_that_was_edited_by_hand_is_no_revision(hosts, tmp_path, monkeypatch, edit, revision):
     text, file, marker = router(VIP[4]), tmp_path / "keepalived.conf", tmp_path / "revision"
     file.write_text(text + edit)
-    marker.write_text(format_marker("abc", file_io.digest(text.encode())))
+    marker.write_text(format_marker("abc", file_io.checksum(text.encode())))
     monkeypatch.setattr(director_io, "REVISION_FILE", str(marker))
     options = director_io.Options(str(file), [], [], wait=False)
     with hosts[0]:

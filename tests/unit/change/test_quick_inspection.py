@@ -45,7 +45,7 @@ def path(monkeypatch, tmp_path):
 
 
 def read_director(path, engine="agent", loaded=TEXT):
-    before, digest = file_io.content(str(path)), file_io.digest(loaded.encode())
+    before, digest = file_io.content(str(path)), file_io.checksum(loaded.encode())
     known = {"path": str(path), "before": before, "loaded_digest": digest, "stale": before != loaded.encode()}
     return SimpleNamespace(units={"agent": None}, engine=engine, program="", **known)
 
