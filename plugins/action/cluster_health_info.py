@@ -62,7 +62,7 @@ class ActionModule(ActionBase):
         """Send requests until the time `until`. Failures count from the time `settled` on, and end the watch."""
         watch = inventory.plain(args["watch"])
         watched = watch["witnesses"][args["host"]]
-        targets = [target for target in targets if target["service"] in watched]
+        targets = witnesses.select_targets(targets, watched)
         if not targets:
             return {"failures": {}}
         while True:

@@ -38,12 +38,13 @@ def choose_check(document: model.Document, server: model.VirtualServer, port: in
 def describe_page(server: model.VirtualServer, probe: model.Probe) -> Page:
     """Return the request that a service names in place of its check's."""
     checks = [check for real in server.server_blocks for check in real.checks]
+    paths = [url.path or "/" for check in checks if isinstance(check, model.HttpGet) for url in check.urls]
     return {
         "path": probe.path or "/",
         "host": probe.virtualhost or server.virtualhost or "",
         "statuses": list(probe.status_code or [(200, 299)]),
         "tls": probe.tls,
-        "is_checked": not all(isinstance(check, model.TcpCheck) for check in checks),
+        "is_checked": (probe.path or "/") in paths,
         "port": probe.port or 0,
         "timeout": probe.timeout or 0.0,
     }

@@ -94,7 +94,7 @@ class DnsPool(TypedDict):
 class Page(TypedDict):
     """The request that a service names in `probe`. tls None: the port decides. port 0: all ports.
 
-    is_checked: a server has a check that may notice a bad response.
+    is_checked: a check requests the same path, so it will notice a bad response.
     """
 
     path: str

@@ -21,7 +21,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
+    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement, Target
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import Verdict
@@ -129,6 +129,17 @@ def drop_accepted(witnesses: Witnesses, accepted: Collection[str], *, is_protect
             if not acceptance.is_accepted(names, accepted):
                 kept.setdefault(witness, {})[name] = service
     return kept
+
+
+def select_targets(targets: Iterable[Target], watched: Collection[str]) -> list[Target]:
+    """Return a witness's targets. It does not wait for a check to take a bad server out: clients fail meanwhile."""
+    selected: list[Target] = []
+    for target in targets:
+        if target["service"] in watched:
+            request = target["request"].copy()
+            request["is_checked"] = False
+            selected.append({**target, "request": request})
+    return selected
 
 
 def describe_failures(

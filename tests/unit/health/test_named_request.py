@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.tls_dialo
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import plan_targets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.witnesses import select_targets
 
 from .clusters import VIP, WEB, Cluster, expect, router
 
@@ -116,8 +117,21 @@ def test_the_verdict_says_what_was_proved(keys, proof):
     assert judge_cluster(survey).lines[-1] == f"measured from d2: 1 of 1 {proof}"
 
 
-@pytest.mark.parametrize(("check", "waits"), [({"TCP_CHECK": {}}, False), ({"HTTP_GET": {"url": {"path": "/"}}}, True)])
+@pytest.mark.parametrize(
+    ("check", "waits"),
+    [
+        ({"TCP_CHECK": {}}, False),
+        ({"HTTP_GET": {"url": {"path": "/"}}}, True),
+        ({"HTTP_GET": {"url": {"path": "/health"}}}, False),
+        ({"PING_CHECK": {}}, False),
+    ],
+)
 def test_the_probe_waits_only_for_a_check_that_can_take_a_bad_server_out(check, waits):
     (target,) = plan(probe={}, real_servers=[{**SERVERS[0], **check}])
     half = records.summarize(target, "", [records.Outcome("served"), records.Outcome("bad-response")])
     assert rounds_io.Patience().allows_retry(half, 2, 1.0, is_checked=target["request"]["is_checked"]) == waits
+
+
+def test_a_witness_waits_for_no_check():
+    (target,) = select_targets(plan(real_servers=[{**SERVERS[0], "HTTP_GET": {"url": {"path": "/"}}}]), [WEB])
+    assert not target["request"]["is_checked"]
