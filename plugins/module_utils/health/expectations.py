@@ -35,6 +35,7 @@ def derive(document: model.Document) -> Requirements:
         },
         "scripts": effective.script_programs(document),
         "ranges": list(_list_ranges(document)),
+        "static_addresses": [_normalise(item.address) for item in document.static_ipaddress],
         "modules": _list_modules(document),
         "gateways": [_normalise(route.via) for route in routes if route.via],
         "routed": settings.announce_table is not None,
@@ -161,6 +162,7 @@ def _list_weights(server: model.VirtualServer) -> list[int]:
 def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[Server]:
     for position, real in enumerate(server.all_servers):
         derived = _derive_server(real.address, real.port, effective.forwarding(server, real), service_port)
+        derived["has_check"] = bool(real.checks)
         derived["label"] = real.snmp_name or ""
         yield {**derived, "backup": position >= len(server.real_servers), "check_port": _find_check_port(server, real)}
     sorry = server.sorry_server
@@ -178,6 +180,7 @@ def _derive_server(address: str, port: int | None, forwarding: model.Forwarding,
         "sorry": False,
         "backup": False,
         "check_port": 0,
+        "has_check": False,
         "tunnel_type": forwarding.tunnel_type or "ipip",
         "tunnel_port": forwarding.tunnel_port or 0,
     }

@@ -46,7 +46,7 @@ class Router(TypedDict):
 
 class Server(TypedDict):
     """A real server. port 0: that of the client's packet. check_port: where a health check connects by TCP, or 0.
-    tunnel_type, tunnel_port: for TUN. label: its snmp_name, or ''."""
+    tunnel_type, tunnel_port: for TUN. label: its snmp_name, or ''. has_check: of any kind."""
 
     label: str
     address: str
@@ -55,6 +55,7 @@ class Server(TypedDict):
     sorry: bool
     backup: bool
     check_port: int
+    has_check: bool
     tunnel_type: str
     tunnel_port: int
 
@@ -142,10 +143,12 @@ class Requirements(TypedDict):
     addresses from announcements. needs_clock: adverts carry the time. namespace: net_namespace, which is not examined.
     scripts: the program of each vrrp_script, if it is given by its full path.
     ranges: protocol, address and port of all services in the ranges of groups, of which `services` has the first only.
+    static_addresses: those of static_ipaddress.
     """
 
     routers: list[Router]
     services: list[Service]
+    static_addresses: list[str]
     ranges: list[tuple[str, str, int]]
     interfaces: dict[str, str]
     sources: dict[str, str]

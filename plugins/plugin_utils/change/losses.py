@@ -27,14 +27,18 @@ class Loss(NamedTuple):
 
     connections: those that were open before the change.
     successors: the new offers of its kind that have its address or its ports.
+    untested: the offer stays, but its clients move to these servers, which nothing tests.
     """
 
     offer: Offer
     connections: int = 0
     successors: Sequence[Offer] = ()
+    untested: Sequence[str] = ()
 
     def __str__(self) -> str:
         fate = f"replaced by {', '.join(map(str, self.successors))}" if self.successors else "removed"
+        if self.untested:
+            fate = f"moved to {', '.join(self.untested)}, which no check and no request tests"
         if self.offer.is_vip:
             return f"{self.offer}: {fate}"
         return f"{self.offer}: {fate}, with {self.connections} open connection{'' if self.connections == 1 else 's'}"
@@ -50,17 +54,21 @@ def list_losses(cluster: Cluster) -> list[Loss]:
     remaining = {offer for offers in targets.values() for offer in offers}
     working = {offer for director in directors.values() for offer in director.working}
     unheld = _list_unheld(cluster)
-    lost = set()
+    new = remaining - working
+    lost = {}
     for host in turns.keys() & targets.keys():
         director = directors[host]
         for offer in director.working:
             # Clients stay with a master that keeps the VIP, whatever the other directors offer.
             is_master = director.initial is not None and offer.address in director.initial.holds
             keeps_clients = is_master and Offer(offer.address, offer.address) in targets[host]
-            if offer.address not in unheld and not offer.is_among(targets[host] if keeps_clients else remaining):
-                lost.add(offer)
-    new = remaining - working
-    return [Loss(offer, _count_connections(cluster, offer), _list_successors(offer, new)) for offer in sorted(lost)]
+            if offer.address in unheld:
+                continue
+            if not offer.is_among(targets[host] if keeps_clients else remaining):
+                lost[offer] = Loss(offer, _count_connections(cluster, offer), _list_successors(offer, new))
+            elif offer.name in director.untested:
+                lost[offer] = Loss(offer, _count_connections(cluster, offer), untested=director.untested[offer.name])
+    return [lost[offer] for offer in sorted(lost)]
 
 
 def _count_connections(cluster: Cluster, offer: Offer) -> int:
@@ -77,7 +85,7 @@ def _list_unheld(cluster: Cluster) -> set[str]:
     for director in cluster.directors.values():
         if director.initial is None or not director.is_guarded:
             return set()
-        vips.update(offer.address for offer in director.working if offer.is_vip)
+        vips.update(address for router in director.initial.routers for address in router.addresses)
         held.update(director.initial.holds)
     return vips - held
 

@@ -9,13 +9,18 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import REFUSED
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import name_service
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint, name_service
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport, Requirements
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+        DirectorReport,
+        Requirements,
+        Server,
+        Service,
+    )
 
 _ALL_PORTS = (1, 65535)
 
@@ -68,6 +73,7 @@ class Offer(NamedTuple):
 def list_offers(expected: Requirements) -> frozenset[Offer]:
     """Return the offers of one director's file. A service without a real server offers nothing."""
     offers = {Offer(item["address"], item["address"]) for router in expected["routers"] for item in router["addresses"]}
+    offers.update(Offer(address, address) for address in expected["static_addresses"])
     for service in expected["services"]:
         if "dns_pool" not in service and all(server["sorry"] for server in service["servers"]):
             continue
@@ -98,3 +104,31 @@ def select_working(
         if offer.is_vip or connections or (has_server and (offer.name, offer.ports[0]) not in refusing):
             working[offer] = connections
     return working
+
+
+def find_untested(
+    running: Requirements, wanted: Requirements, probed: Collection[str], examined: Collection[tuple[str, str]] = ()
+) -> dict[str, list[str]]:
+    """Return, by service, the new servers that take the place of others although nothing would show that they fail.
+
+    That is what a mistyped server of a UDP service without a check looks like.
+
+    probed: the services whose requests are served.
+    examined: service and server of each data path on which a real server has reported.
+    """
+    earlier = {service["name"]: _index_servers(service) for service in running["services"]}
+    untested: dict[str, list[str]] = {}
+    for service in wanted["services"]:
+        name = service["name"]
+        old, new = earlier.get(name, {}), _index_servers(service)
+        if name in probed or old.keys() <= new.keys():
+            continue
+        for endpoint, server in new.items():
+            if endpoint not in old and not server["has_check"] and (name, endpoint) not in examined:
+                untested.setdefault(name, []).append(endpoint)
+    return untested
+
+
+def _index_servers(service: Service) -> dict[str, Server]:
+    servers = [server for server in service["servers"] if not server["sorry"]]
+    return {format_endpoint(server["address"], server["port"]): server for server in servers}

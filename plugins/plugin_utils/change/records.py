@@ -101,6 +101,7 @@ class Director:
     witnesses: the hosts that send requests during its turn, if it is master.
     working: the VIPs and services that it runs and that can have clients, with their open connections.
     offers: those of the cluster configuration.
+    untested: see offers.find_untested.
     stored_offers: in a rollback, those of each stored revision.
     """
 
@@ -125,6 +126,7 @@ class Director:
     witnesses: Witnesses = field(default_factory=dict)
     working: Mapping[Offer, int] = field(default_factory=dict)
     offers: frozenset[Offer] = frozenset()
+    untested: Mapping[str, Sequence[str]] = field(default_factory=dict)
     stored_offers: Mapping[str, frozenset[Offer]] = field(default_factory=dict)
     outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)
 

@@ -213,17 +213,24 @@ class Run:
         measurements = []
         for host in (*directors, *self._probe_hosts):
             measurements += self._read(host, "health_first").get("measurements", ())
+        probed = {measurement["service"] for measurement in measurements if measurement["served"]}
+        examined: set[tuple[str, str]] = set()
+        for host in self._selected:
+            paths = self._read(host, "health_first").get("report", {}).get("paths", {}).get(cluster, ())
+            examined.update((path["service"], path["address"]) for path in paths)
         completed = {}
         for host, director in directors.items():
             inspection = self._read(host, "director_inspection")
-            running, stored = inspection.get("expected"), inspection.get("stored", {})
+            running, stored = plain(inspection.get("expected")), inspection.get("stored", {})
+            wanted = plain(configured.get(host))
             if self.kind is not Kind.ROLLBACK and not director.revision:
                 running = None  # its configuration is in `vars` of the play, so only its turn can compare
             report = self._read(host, "health_first").get("report", {}).get("director")
             completed[host] = replace(
                 director,
-                working=offers.select_working(plain(running), report, measurements) if running and report else {},
-                offers=offers.list_offers(plain(configured[host])) if host in configured else frozenset(),
+                working=offers.select_working(running, report, measurements) if running and report else {},
+                offers=offers.list_offers(wanted) if wanted else frozenset(),
+                untested=offers.find_untested(running, wanted, probed, examined) if running and wanted else {},
                 stored_offers={name: offers.list_offers(plain(expected)) for name, expected in stored.items()},
             )
         return completed

@@ -92,12 +92,16 @@ class Turn:
         for destination, (active, _inactive) in self.preview.connections.items():
             service = destination.partition(" -> ")[0].removesuffix(":0")
             connections[service] = connections.get(service, 0) + active
-        remaining = offers.list_offers(expectations.derive(self.wanted))
+        running, wanted = expectations.derive(self.old), expectations.derive(self.wanted)
+        remaining = offers.list_offers(wanted)
+        untested = offers.find_untested(running, wanted, probed=())
         lost = []
-        for offer in sorted(offers.list_offers(expectations.derive(self.old))):
+        for offer in sorted(offers.list_offers(running)):
             is_working = self.preview.has_engine and (offer.is_vip or offer.name in connections)
             if is_working and not offer.is_among(remaining):
                 lost.append(losses.Loss(offer, connections.get(offer.name, 0)))
+            elif is_working and offer.name in untested:
+                lost.append(losses.Loss(offer, connections[offer.name], untested=untested[offer.name]))
         return lost
 
     def list_diffs(self) -> list[Mapping[str, str]]:

@@ -26,6 +26,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import offers, 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import regressions, witnesses
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import index_paths
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import plan_targets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 from health.clusters import MACS, Cluster
@@ -43,6 +44,8 @@ def draw_configuration(rng):
     for protocol, port in rng.sample(LISTENERS, rng.randint(1, 3)):
         service = {**SERVICE, "address": rng.choice(vips), "protocol": protocol, "port": port, "weight": 1}
         service["TCP_CHECK"] = {"connect_port": 80}
+        if rng.random() < 0.3:
+            del service["TCP_CHECK"]
         if rng.random() < 0.5:
             service["real_servers"] = [{"address": address, "port": port} for address in SERVERS[: rng.randint(1, 2)]]
         services.append(service)
@@ -177,6 +180,8 @@ class Change(Playbook):
         self.baseline = regressions.record_baseline(survey, verdict)
         self.witnesses = witnesses.plan_witnesses(survey, verdict, self.baseline)
         self.working = offers.select_working(old.expected, survey.directors["d1"], old.measure(new.expected))
+        probed = [one["service"] for one in old.measure(new.expected) if one["served"]]
+        self.untested = offers.find_untested(old.expected, new.expected, probed, index_paths(survey))
 
     @property
     def network(self):
@@ -184,7 +189,7 @@ class Change(Playbook):
 
     def read_cluster(self, name):
         cluster = super().read_cluster(name)
-        known = {"working": self.working, "offers": offers.list_offers(self.new.expected)}
+        known = {"untested": self.untested, "working": self.working, "offers": offers.list_offers(self.new.expected)}
         directors = {
             host: replace(one, witnesses=self.witnesses.get(host, {}), **known)
             for host, one in cluster.directors.items()

@@ -10,7 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import Loss, describe_unaccepted, list_losses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer, list_offers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster, Director
-from health.clusters import expect, service
+from health.clusters import expect, router, service
 
 
 def offer_group(members):
@@ -36,3 +36,11 @@ def test_a_director_without_a_service_manager_is_protected():
     vip = Offer("192.0.2.80", "192.0.2.80")
     director = Director(inspected=Standing("none"), needs_change=True, is_guarded=False, working={vip: 0})
     assert [loss.offer for loss in list_losses(Cluster({"d1": director}))] == [vip]
+
+
+@pytest.mark.parametrize(("new", "lost"), [("", ["VIP 192.0.2.80: removed"]), (router(), [])])
+def test_a_static_address_is_protected(new, lost):
+    working = dict.fromkeys(list_offers(expect("static_ipaddress {\n192.0.2.80/24 dev eth0\n}\n" + service())), 0)
+    offers = list_offers(expect(new + service()))
+    director = Director(inspected=Standing("old", "agent"), needs_change=True, working=working, offers=offers)
+    assert list(map(str, list_losses(Cluster({"d1": director})))) == lost

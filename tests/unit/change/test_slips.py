@@ -118,3 +118,22 @@ def test_a_named_move_does_not_accept_a_replacement_that_fails(typo):
     change = plan(describe(SERVICE), describe({**SERVICE, **typo}), accepted=[f"{VIP}:80"])
     assert "rejected the change" in change.run()
     assert change.network is change.old
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_refused"),
+    [
+        ([11], [111], True),
+        ([11, 12], [11, 112], True),
+        ([11], [12], False),
+        ([11, 12], [11], False),
+        ([11], [11, 13], False),
+    ],
+)
+def test_clients_do_not_move_unasked_to_a_server_that_nothing_tests(old, new, is_refused):
+    def describe_dns(numbers):
+        servers = [{"address": f"192.0.2.{number}", "port": 53} for number in numbers]
+        return describe({"address": VIP, "port": 53, "protocol": "UDP", "lvs_method": "DR", "real_servers": servers})
+
+    assert ("no check and no request tests" in plan(describe_dns(old), describe_dns(new)).run()) == is_refused
+    assert plan(describe_dns(old), describe_dns(new), accepted=[f"{VIP}:53"]).run() == ""
