@@ -101,7 +101,7 @@ class Director:
         """The trial, if the change was reverted before its result."""
         self._prompt_until = 0.0
         old, new = change.before.routers, change.wanted.routers
-        changed = compare_routers(old, new)
+        changed = compare_routers(old, new, changes_engine=change.before.engine != change.wanted.engine)
         kept = {address for one in new if one.name in changed for address in one.addresses}
         kept &= {address for one in old for address in one.addresses}
         self._bridge = addresses_io.Bridge(() if change.hold else kept)

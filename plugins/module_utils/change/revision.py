@@ -48,7 +48,9 @@ class Revision:
     @property
     def entry(self) -> Entry:
         """What the controller needs to know of it."""
-        return Entry(self.id, self.created, bool(self.engine and self.data), self.routers, self.real_servers)
+        return Entry(
+            self.id, self.created, bool(self.engine and self.data), self.routers, self.real_servers, self.engine or ""
+        )
 
     def with_data(self, data: bytes) -> Revision:
         """The revision with another configuration file."""

@@ -83,14 +83,21 @@ def digest_routers(routers: Sequence[Router]) -> str:
     return hashlib.sha256(json.dumps([dict(one.values) for one in routers], sort_keys=True).encode()).hexdigest()[:16]
 
 
-def compare_routers(old: Sequence[Router], new: Sequence[Router]) -> dict[str, tuple[str, ...]]:
-    """The keywords that directors must change together, by the new name of each instance in which some differ."""
+def compare_routers(
+    old: Sequence[Router], new: Sequence[Router], *, changes_engine: bool = False
+) -> dict[str, tuple[str, ...]]:
+    """The keywords that directors must change together, by the new name of each instance in which some differ.
+
+    changes_engine: keepalived has no peer link, so the directors are not linked meanwhile whatever their keys.
+    """
     changed = {}
     for router in new:
         earlier = [one for one in old if router.matches(one)]
         words = {word for one in earlier for word, value in router.values.items() if one.values.get(word) != value}
         if words.intersection(_SALT_WORDS):
             words.difference_update(SECRET_WORDS)
+        if changes_engine:
+            words.discard("peer_key")
         if words:
             changed[router.name] = tuple(sorted(words))
     return changed
@@ -134,6 +141,7 @@ class Entry:
     runs: bool = True
     routers: tuple[Router, ...] = ()
     real_servers: Mapping[str, Sequence[Any]] | None = None
+    engine: str = ""
 
 
 @dataclass(frozen=True)
@@ -143,7 +151,7 @@ class Standing:
     revision: the id of what it runs. holds: its virtual addresses at the moment. pending: whether a change is neither
     confirmed nor reverted. history: the confirmed revisions, the one that was in use last comes first. stopped: if no
     engine runs, the id of the confirmed revision whose files are in place. edit: the id of an edit by hand that the
-    engine has not loaded.
+    engine has not loaded. held_on: the id of the revision on which it is held.
     """
 
     revision: str = ""
@@ -155,6 +163,7 @@ class Standing:
     history: tuple[Entry, ...] = ()
     stopped: str = ""
     edit: str = ""
+    held_on: str = ""
 
     @property
     def on_disk(self) -> str:
@@ -165,13 +174,21 @@ class Standing:
     def load(cls, data: Mapping[str, Any]) -> Standing:
         """The value of a JSON document."""
         history = tuple(
-            Entry(str(row["id"]), row["created"], row["runs"], load_routers(row["routers"]), row["real_servers"])
+            Entry(
+                str(row["id"]),
+                row["created"],
+                row["runs"],
+                load_routers(row["routers"]),
+                row["real_servers"],
+                str(row.get("engine", "")),
+            )
             for row in data["history"]
         )
         routers, hold = load_routers(data["routers"]), Hold.load(data["hold"])
         revision, engine, holds = str(data["revision"]), str(data["engine"]), tuple(data["holds"])
         stopped, edit = str(data["stopped"]), str(data.get("edit", ""))
-        return cls(revision, engine, holds, routers, bool(data["pending"]), hold, history, stopped, edit)
+        held_on = str(data.get("held_on", ""))
+        return cls(revision, engine, holds, routers, bool(data["pending"]), hold, history, stopped, edit, held_on)
 
     def dump(self) -> dict[str, object]:
         """The JSON document that `load` reads."""

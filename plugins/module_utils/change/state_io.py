@@ -100,13 +100,15 @@ def is_pending() -> bool:
 def make_standing(present: Revision, history: Sequence[Revision], addresses: Collection[str]) -> Standing:
     """Where the director stands. present: what it runs. addresses: all that it has."""
     virtual = dict.fromkeys(address for router in present.routers for address in router.addresses)
+    state = read_state() if is_guarded() else {}
     return Standing(
         revision=present.id,
         engine=present.engine or "",
         holds=tuple(address for address in virtual if address in addresses),
         routers=present.routers,
         pending=is_pending(),
-        hold=Hold.load(read_state().get("hold")) if is_guarded() else None,
+        hold=Hold.load(state.get("hold")),
+        held_on=str(state.get("revision", "")) if state.get("hold") else "",
         history=tuple(revision.entry for revision in history),
     )
 

@@ -52,7 +52,21 @@ def describe_losses(change: Change, cluster: Cluster) -> str:
     """Say which working VIPs and services the play takes from a cluster unasked, or return ''."""
     if not change.changes_directors:
         return ""
-    return losses.describe_unaccepted(losses.list_losses(cluster), cluster.accepted, is_protected=cluster.is_protected)
+    lost = losses.describe_unaccepted(losses.list_losses(cluster), cluster.accepted, is_protected=cluster.is_protected)
+    return "\n".join(filter(None, [lost, _describe_interruption(cluster)]))
+
+
+def _describe_interruption(cluster: Cluster) -> str:
+    """The master of a joint change keeps its VIPs, but an engine that stops empties the IPVS table."""
+    holders = {step.hold.holder for step in progress.plan_turns(cluster).values() if step.hold}
+    for host, director in cluster.directors.items():
+        if host in holders and director.changes_engine and not cluster.force:
+            words = ", ".join(director.joint_keywords)
+            return (
+                f"clients fail while {host} changes its engine: no director can take over, because {words} changes too\n"
+                f"  help: change the engine in a play of its own; {FORCE}=true accepts the interruption"
+            )
+    return ""
 
 
 def _select_rollback(

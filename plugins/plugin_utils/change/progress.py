@@ -11,7 +11,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import compare_routers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import transaction
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import RefusalError, Turn
@@ -48,7 +47,7 @@ def may_release(cluster: Cluster, host: str) -> bool:
     """Return whether this director's pending change is to be finished. Otherwise it is reverted."""
     standings = {name: director.latest for name, director in cluster.directors.items()}
     standing = standings[host]
-    return standing is not None and transaction.may_release(standing.hold, standings)
+    return standing is not None and transaction.may_release(standing, standings)
 
 
 def may_finish(cluster: Cluster) -> bool:
@@ -85,8 +84,9 @@ def plan_turns(cluster: Cluster) -> dict[str, Step]:
             masters.append(host)
         if director.initial and director.needs_change:
             targets[host] = director.target
-            is_joint = is_joint or bool(compare_routers(director.initial.routers, director.target))
-    turns = transaction.plan_turns(standings, targets, masters, force=cluster.force)
+            is_joint = is_joint or bool(director.joint_keywords)
+    switching = [host for host, director in cluster.directors.items() if director.changes_engine]
+    turns = transaction.plan_turns(standings, targets, masters, force=cluster.force, switching=switching)
     # A master that leaves goes before a joint change, which it would not understand, and otherwise last.
     rest = (*leaving_masters, *turns) if is_joint else (*turns, *leaving_masters)
     return {turn.host: Step(turn.hold) for turn in (*leaving_backups, *rest)}
@@ -186,7 +186,9 @@ def _restore(
     discard: bool,
 ) -> dict[str, Step]:
     targets = {host: entry.routers for host, entry in entries.items()}
-    turns = transaction.plan_turns(standings, targets, (), force=force, failing=failing)
+    engines = {host: standing.engine for host, standing in standings.items() if standing}
+    switching = [host for host, entry in entries.items() if entry.engine not in ("", engines.get(host))]
+    turns = transaction.plan_turns(standings, targets, (), force=force, failing=failing, switching=switching)
     return {turn.host: Step(turn.hold, entries[turn.host], discard) for turn in turns}
 
 

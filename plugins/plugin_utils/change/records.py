@@ -9,6 +9,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import compare_routers
+
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Router, Standing
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer
@@ -92,6 +94,7 @@ class Director:
     is_guarded: it has a service manager, without which no change is watched or reverted.
     is_idle: it has no engine, no VIP and no IPVS service, not even another tool's.
     lacks_version: it needs the agent's files.
+    changes_engine: it runs another engine than the cluster configuration gives it.
     wants_agent: the cluster configuration gives it the agent.
     overrides: its drains and run-time weights in words. None if no agent runs.
     lacks_key: it needs the key of the peer link, or has another one than its cluster.
@@ -117,6 +120,7 @@ class Director:
     is_guarded: bool = True
     is_idle: bool = False
     lacks_version: bool = False
+    changes_engine: bool = False
     wants_agent: bool = False
     overrides: frozenset[str] | None = None
     lacks_key: bool = False
@@ -158,6 +162,13 @@ class Director:
     def is_holder(self) -> bool:
         """Whether it had a VIP before the turns."""
         return bool(self.initial and self.initial.holds)
+
+    @property
+    def joint_keywords(self) -> list[str]:
+        """Those of its change that the directors must change together."""
+        routers = self.initial.routers if self.initial else ()
+        changes = compare_routers(routers, self.target, changes_engine=self.changes_engine)
+        return sorted({word for words in changes.values() for word in words})
 
     @property
     def turn_rejection(self) -> str:

@@ -279,6 +279,8 @@ class Run:
             is_guarded=bool(inspection.get("is_guarded", True)),
             is_idle=bool(report) and not (report["engine"] or report["holds"] or report["table"] or standing.engine),
             lacks_version=bool(inspection.get("lacks_version")),
+            changes_engine=self.kind is not Kind.ROLLBACK
+            and standing.engine not in ("", self._read(host, "health_first").get("engine")),
             wants_agent=bool(inspection.get("version")),
             overrides=frozenset(report["overrides"] or ()) if report and report["engine"] == "agent" else None,
             was_failing=host in self._preflight.get("failing", ()),

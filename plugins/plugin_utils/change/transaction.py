@@ -51,16 +51,22 @@ def plan_turns(
     *,
     force: bool,
     failing: Collection[str] = (),
+    switching: Collection[str] = (),
 ) -> tuple[Turn, ...]:
     """The turns of the directors that need a change. Raises RefusalError.
 
     targets: the routers that each of those will have. masters: the directors that are master when all run.
     failing: those whose clients are not served. They come first, unless the change is joint.
+    switching: those that get another engine.
     """
     known = {host: standing for host, standing in standings.items() if standing}
     holders = [host for host, standing in known.items() if standing.holds] or masters
     order = sorted(targets, key=lambda host: host in holders)
-    changes = {host: compare_routers(known[host].routers, targets[host]) for host in order if known[host].engine}
+    changes = {
+        host: compare_routers(known[host].routers, targets[host], changes_engine=host in switching)
+        for host in order
+        if known[host].engine
+    }
     routers = [router for host, names in changes.items() for router in targets[host] if router.name in names]
     addresses = {address for router in routers for address in router.addresses}
     addresses |= {address for one in known.values() for old in one.routers for address in old.addresses
@@ -106,10 +112,16 @@ def _check_holder(targets: Mapping[str, Sequence[Router]], holder: str, held: Ma
                 )
 
 
-def may_release(hold: Hold | None, standings: Standings) -> bool:
-    """Whether the holder has confirmed the adverts for which a director is held."""
-    holder = standings.get(hold.holder) if hold else None
-    return bool(hold and holder and not holder.pending and digest_routers(holder.routers) == hold.expects)
+def may_release(held: Standing, standings: Standings) -> bool:
+    """Whether the holder has confirmed the adverts for which a director is held.
+
+    Version 1.1 has computed `expects` from unsalted secrets, so only the revision tells for its holds.
+    """
+    holder = standings.get(held.hold.holder) if held.hold else None
+    if not held.hold or not holder or holder.pending:
+        return False
+    has_revision = bool(held.held_on) and holder.revision == held.held_on
+    return has_revision or digest_routers(holder.routers) == held.hold.expects
 
 
 def find_reverts(before: Standings, now: Standings, changed: Collection[str], rejecter: str) -> dict[str, Entry]:

@@ -426,3 +426,30 @@ def test_only_a_real_server_that_has_changed_is_examined_again():
     assert stages.list_kept_reports(replace(play.change, probe_hosts=("r2",))) == []
     play.record("r2", Stage.REMOVE, is_changed=True)
     assert stages.list_kept_reports(play.change) == []
+
+
+def change_engine(target, **cluster):
+    play = Play(target=target, **cluster)
+    for host in ("d1", "d2"):
+        play.set(host, changes_engine=True)
+    return play
+
+
+def test_the_peer_link_comes_and_goes_with_the_engine_without_a_hold():
+    linked = tuple(replace(router, values={**router.values, "peer_key": "other"}) for router in ROUTERS)
+    turns = change_engine(linked, kind=Kind.UPGRADE, is_protected=True).ask(Stage.TURN)
+    assert turns["d2"].hold is None
+    assert turns["d1"].hands_over
+
+
+def test_a_joint_change_with_a_change_of_engine_is_an_interruption():
+    assert "clients fail while d1 changes its engine" in change_engine(JOINT, is_protected=True).failure
+    assert "virtual_router_id changes too" in report.list_warnings(change_engine(JOINT).change)[0]
+    assert change_engine(JOINT, is_protected=True, force=True).failure == ""
+
+
+@pytest.mark.parametrize(("holder", "is_released"), [(NEW, True), (OLD, False)])
+def test_a_hold_with_the_digest_of_an_earlier_version_follows_its_holder(holder, is_released):
+    play = Play(holder)
+    play.set("d2", inspected=replace(OLD, pending=True, hold=Hold(("V",), "d1", "unsalted"), held_on="new"))
+    assert play.ask(Stage.END_PENDING)["d2"].release == is_released
