@@ -17,6 +17,8 @@
     health_first: {}
     health_probed: {}
     health_preflight: {}
+    health_again: {}
+    health_renewed: {}
     health_compared: {}
     director_inspection: {}
     director_committed: {}

@@ -8,6 +8,7 @@ health_expected: >-
   and (inventory_hostname not in site_check.directors or director_config | default(lvs_cluster | default(none))
   == hostvars[inventory_hostname].director_config | default(hostvars[inventory_hostname].lvs_cluster | default(none)))
   else {} }}
+health_baseline: "{{ health_preflight.baseline | default({}) | combine(health_renewed.baseline | default({})) }}"
 health_ignored: "{{ lvs_ignore_findings | default([]) }}"
 health_ports: "{{ lvs_verify_ports | default([]) }}"
 health_warnings: "{{ [] if lvs_change.kind == 'rollback' else site_check.warned | default([]) }}"

@@ -66,7 +66,7 @@ class ActionModule(ActionBase):
         if args["step"] == "preflight":
             result.update(_run_preflight(surveys, engines, args["warned"], is_partial=args["partial"]), broken=broken)
         elif args["step"] == "baseline":
-            result.update(_record_baseline(surveys, []), broken=broken)
+            result.update(_record_baseline(surveys, args["warned"]), broken=broken)
         elif args["step"] == "change":
             result.update(_judge_change(surveys, args, (task_vars or {})["hostvars"]))
         elif args["step"] == "handover":

@@ -62,13 +62,15 @@ class ActionModule(ActionBase):
             [host for host, one in args["results"].items() if "report" in one],
         )
         harmed = [host for host in args.get("directors", ()) if hostvars[host].get("stand_in_fault") == "harms"]
+        has_witness = "a2" in examined
         return {
             "rejections": dict.fromkeys(harmed, "its clients fail {{ 1 + 1 }}"),
             "moves": [{"host": "a2", "command": "takeover", "instances": ["V"], "successor": "a2"}],
             "lines": [f"verdict on {' '.join(sorted(examined))}"],
             "maintenance": {host: self.plan_maintenance(host, examined) for host in examined},
             "serves": not any(result.get("is_missed") for result in args["results"].values()),
-            "witnesses": {"a1": {"a2": {"TCP 192.0.2.80:80": {"earlier": "TCP 192.0.2.80:80"}}}},
+            "witnesses": {"a1": {"a2": {"TCP 192.0.2.80:80": {"earlier": "TCP 192.0.2.80:80"}}}} if has_witness else {},
+            "baseline": {name: {} for name in args["expected"]},
             "election_time": 0,
             "dark": [],
         }
@@ -110,6 +112,7 @@ class ActionModule(ActionBase):
                 else {}
             }
         result = {"report": {"director": None}, "engine": "agent", "is_missed": self.state.get("is_missed")}
+        result["measurements"] = []
         wanted = args.get("real_server")
         if wanted and self.state["addresses"] and self.state["addresses"] == list_addresses(wanted["clusters"]):
             outdated = [name for name, _vip in self.state["addresses"] if wanted["state"] == "absent"]

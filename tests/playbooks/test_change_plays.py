@@ -289,3 +289,15 @@ def test_the_change_of_an_interrupted_play_ends_first(site, installed):
     assert site.play("site") == 0
     assert site.list_commits() == ["a2 settled"]
     assert site.read("a2") == state
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+@pytest.mark.parametrize("command", ["site --limit a1", "rollback --limit a"])
+def test_requests_watch_the_master_under_a_limit_and_in_a_rollback(site, command, oldest):
+    site.oldest = oldest
+    site.set("a", port=81)
+    if command.startswith("rollback"):
+        assert site.play("site", "--limit", "a") == 0
+    site.set("a1", stand_in_fault="fails-requests")
+    assert site.play(*command.split()) == 2
+    assert "a1 rejected the change: its requests fail" in site.output

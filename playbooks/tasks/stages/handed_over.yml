@@ -19,7 +19,7 @@
     step: change
     expected: "{{ health_expected }}"
     results: "{{ dict(upgrade_probed.results | map(attribute='item') | zip(upgrade_probed.results)) }}"
-    baseline: "{{ health_preflight.baseline | default({}) }}"
+    baseline: "{{ health_baseline }}"
     directors: ["{{ inventory_hostname }}"]
     ignore: "{{ health_ignored }}"
     partial: true

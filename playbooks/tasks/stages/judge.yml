@@ -17,7 +17,7 @@
     step: change
     expected: "{{ health_expected }}"
     results: "{{ health_results }}"
-    baseline: "{{ health_preflight.baseline | default({}) }}"
+    baseline: "{{ health_baseline }}"
     directors: "{{ lvs_plan.changed }}"
     ignore: "{{ health_ignored }}"
     warned: "{{ health_warnings }}"

@@ -5,7 +5,7 @@
     expected: "{{ health_expected }}"
     results: "{{ health_results }}"
     after_change: "{{ lvs_plan.has_changed | default(false) }}"
-    baseline: "{{ health_preflight.baseline | default({}) }}"
+    baseline: "{{ health_baseline }}"
     ignore: "{{ health_ignored }}"
     partial: "{{ not health_strict | default(false) }}"
     required: "{{ health_strict | default(false) or lvs_require_serving | default(false) | bool }}"

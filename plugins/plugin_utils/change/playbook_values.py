@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import report, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, renewal, report, stages
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import Run
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests import CommitRequest, Request
@@ -47,7 +47,8 @@ def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> lis
 
 def dump_plan(hostvars: HostVariables, groups: Groups, play: str, position: int = 0) -> dict[str, Any]:
     """Return the next stage of a play, as the filter change_plan documents it."""
-    change = Run(read_inventory(hostvars, groups)).read_change()
+    run = Run(read_inventory(hostvars, groups))
+    change = run.read_change()
     plan = stages.plan_next(change, stages.Play(play), int(position))
     values: dict[str, Any] = {"play": play, "position": plan.position, "requests": {}, "serial": "1", "is_last": True}
     if plan.row is not None:
@@ -57,6 +58,10 @@ def dump_plan(hostvars: HostVariables, groups: Groups, play: str, position: int 
             requests={host: _dump_request(change, plan.row, request) for host, request in plan.requests.items()},
             **_dump_details(change, plan.row.stage),
         )
+        if plan.row.stage is Stage.RENEW:
+            values.update(wanted=run.describe_wanted(renewal.list_clusters(change)), examined=change.live_hosts)
+        elif plan.row.stage is Stage.TURN and change.kind is Kind.ROLLBACK:
+            values.update(wanted=run.describe_wanted(admission.list_admitted(change)[0]))
     return dict(inventory.plain(values))
 
 
@@ -64,7 +69,9 @@ def _dump_request(change: Change, row: stages.Row, request: Request) -> dict[str
     if not isinstance(request, CommitRequest):
         return {"tasks": row.tasks, **(asdict(request) if request else {})}
     options = asdict(request)
-    tasks = "restore" if change.kind is Kind.ROLLBACK else row.tasks
+    tasks = row.tasks
+    if change.kind is Kind.ROLLBACK:
+        tasks = "witnessed_restore" if request.witnesses else "restore"
     if options.pop("only_reloads"):
         tasks = "witnessed_reload" if request.witnesses else "reload"
     if options.pop("leaves"):

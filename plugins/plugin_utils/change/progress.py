@@ -56,6 +56,8 @@ def may_finish(cluster: Cluster) -> bool:
     A joint change is not finished in this way, because only a play can tell whether the held directors still wait.
     """
     directors = cluster.directors.values()
+    if any(director.has_failed_unconfirmed for director in directors):
+        return False  # its guard may have missed what only requests show
     return not any(director.leaves or (director.initial and director.initial.hold) for director in directors)
 
 

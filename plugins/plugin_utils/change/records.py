@@ -36,6 +36,7 @@ class Stage(enum.Enum):
     """A step of a change. stages.py has their order."""
 
     END_PENDING = "end_pending"
+    RENEW = "renew"
     ASK_DIRECTORS = "ask_directors"
     ASK_SERVERS = "ask_servers"
     PREPARE = "prepare"
@@ -99,6 +100,7 @@ class Director:
     overrides: its drains and run-time weights in words. None if no agent runs.
     lacks_key: it needs the key of the peer link, or has another one than its cluster.
     was_failing: its clients were not served before the play.
+    was_pending: the preflight has found an unconfirmed change on it.
     regression: how the change has cut its clients off.
     only_reloads: it needs nothing but a new file.
     witnesses: the hosts that send requests during its turn, if it is master.
@@ -125,6 +127,7 @@ class Director:
     overrides: frozenset[str] | None = None
     lacks_key: bool = False
     was_failing: bool = False
+    was_pending: bool = False
     regression: str = ""
     only_reloads: bool = False
     witnesses: Witnesses = field(default_factory=dict)
@@ -169,6 +172,11 @@ class Director:
         routers = self.initial.routers if self.initial else ()
         changes = compare_routers(routers, self.target, changes_engine=self.changes_engine)
         return sorted({word for words in changes.values() for word in words})
+
+    @property
+    def has_failed_unconfirmed(self) -> bool:
+        """Whether its clients failed under an interrupted play's change, and it has a revision to return to."""
+        return self.was_pending and self.was_failing and bool(self.inspected and self.inspected.history)
 
     @property
     def turn_rejection(self) -> str:
@@ -228,6 +236,7 @@ class Cluster:
     is_excluded: the operator has named other clusters.
     pooled: the servers that only DNS can name, if the change leaves the DNS pools as they are.
     silent: the VIPs for which no host responded in the preflight.
+    senders: its directors and probe hosts, also those that --limit leaves out, but no dead ones.
     is_protected: lvs_protect_services.
     accepted: lvs_accept_regressions.
     """
@@ -240,6 +249,7 @@ class Cluster:
     is_excluded: bool = False
     silent: tuple[str, ...] = ()
     pooled: tuple[str, ...] = ()
+    senders: tuple[str, ...] = ()
     is_protected: bool = False
     accepted: tuple[str, ...] = ()
 

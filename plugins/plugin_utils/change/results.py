@@ -8,6 +8,7 @@
 | lvs_changes_directors, lvs_changes_servers | `rollback` | whether the tags allow that; otherwise site_check says so |
 | site_check | the check | the cluster configurations |
 | health_first, health_preflight | the preflight | the host's report, and the decision on all reports |
+| health_again, health_renewed | the stage `renew` | the same, for some clusters |
 | health_probed | the stages `judge` and `examine` | a later report |
 | director_inspection | the inspection | where a director stands |
 | director_committed | the turn | its outcome, unless lvs_outcomes has one |
@@ -25,7 +26,7 @@ from typing import TYPE_CHECKING, Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import offers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import offers, progress
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS, parse_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
     Change,
@@ -92,6 +93,7 @@ class Run:
         self._named = parse_names(self._begun.get("clusters"))
         self._check = {} if self.kind is Kind.ROLLBACK else self._read_shared("site_check")
         self._preflight = self._read_shared("health_preflight")
+        self._renewed = self._read_shared("health_renewed")
         self._broken = {**self._check.get("left_out", {}), **self._preflight.get("broken", {})}
 
     def _list_probe_hosts(self) -> list[str]:
@@ -112,6 +114,28 @@ class Run:
             if value:
                 return value
         return {}
+
+    def _read_before(self, cluster: str, host: str) -> Any:
+        """A host's last report and measurements before the turns."""
+        if cluster in self._renewed.get("baseline", ()):
+            for result in self._read_shared("health_again")["results"]:
+                if result["item"] == host and "measurements" in result:
+                    return result
+        return self._read(host, "health_first")
+
+    def describe_wanted(self, clusters: Mapping[str, Cluster]) -> dict[str, Any]:
+        """Return the descriptions of these clusters after their turns."""
+        if self.kind is not Kind.ROLLBACK:
+            return {name: self._check["expected"][name] for name in clusters}
+        running = plain(self._read_shared("lvs_running_clusters"))
+        wanted = {name: running[name] for name in clusters if name in running}
+        for name, description in wanted.items():
+            stored = {}
+            for host, entry in progress.find_rollback_entries(clusters[name]).items():
+                stored[host] = self._read(host, "director_inspection")["stored"][entry.id]
+            sample = next(iter(stored.values()))
+            description["directors"] = {host: stored.get(host, sample) for host in description["directors"]}
+        return wanted
 
     def _is_excluded(self, host: str) -> bool:
         return bool(self._named) and host in self._directors and self._inventory.cluster_name(host) not in self._named
@@ -194,9 +218,17 @@ class Run:
             refusal=self._find_refusal(name),
             is_excluded=self._is_excluded(hosts[0]),
             silent=tuple(self._preflight.get("silent", {}).get(name, ())),
+            senders=self._list_senders(hosts),
             pooled=self._list_pooled(name, hosts),
         )
         return self._add_protection(cluster)
+
+    def _list_senders(self, directors: Sequence[str]) -> tuple[str, ...]:
+        """There are none without the probe, or if the configuration is in `vars` of the play."""
+        if not any("measurements" in self._read(host, "health_first") for host in directors):
+            return ()
+        hosts = (*directors, *self._inventory.list_probe_hosts(directors[0]))
+        return tuple(host for host in hosts if not _has_failed(self._read(host, "health_first")))
 
     def _list_pooled(self, name: str, directors: Sequence[str]) -> tuple[str, ...]:
         if not any(self._read(host, "director_inspection").get("keeps_pools") for host in directors):
@@ -212,7 +244,7 @@ class Run:
         configured = self._check.get("expected", {}).get(cluster, {}).get("directors", {})
         measurements = []
         for host in (*directors, *self._probe_hosts):
-            measurements += self._read(host, "health_first").get("measurements", ())
+            measurements += self._read_before(cluster, host).get("measurements", ())
         probed = {measurement["service"] for measurement in measurements if measurement["served"]}
         examined: set[tuple[str, str]] = set()
         for host in self._selected:
@@ -225,7 +257,7 @@ class Run:
             wanted = plain(configured.get(host))
             if self.kind is not Kind.ROLLBACK and not director.revision:
                 running = None  # its configuration is in `vars` of the play, so only its turn can compare
-            report = self._read(host, "health_first").get("report", {}).get("director")
+            report = self._read_before(cluster, host).get("report", {}).get("director")
             completed[host] = replace(
                 director,
                 working=offers.select_working(running, report, measurements) if running and report else {},
@@ -264,8 +296,10 @@ class Run:
         report = self._read(host, "health_first")["report"].get("director")
         own_key = inspection.get("key_fingerprint")
         lacks_key = own_key is not None and (not own_key or own_key != key)
+        is_renewed = self._inventory.cluster_name(host) in self._renewed.get("baseline", ())
+        baseline = self._renewed if is_renewed else self._preflight
         # Requests cannot pass before BIRD has its configuration, which follows the confirmation.
-        witnesses = {} if "announce" in inspection.get("differs", ()) else self._preflight.get("witnesses", {})
+        witnesses = {} if "announce" in inspection.get("differs", ()) else baseline.get("witnesses", {})
         return Director(
             inspected=standing,
             needs_change=self.kind is not Kind.ROLLBACK and (lacks_key or not inspection.get("settled")),
@@ -284,6 +318,7 @@ class Run:
             wants_agent=bool(inspection.get("version")),
             overrides=frozenset(report["overrides"] or ()) if report and report["engine"] == "agent" else None,
             was_failing=host in self._preflight.get("failing", ()),
+            was_pending=host in self._preflight.get("pending", ()),
             regression=regression,
             only_reloads="preview" in inspection and checked.get("needs", {}).get("announce") is None,
             witnesses=plain(witnesses.get(host, {})),

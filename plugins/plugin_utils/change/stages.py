@@ -18,6 +18,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     progress,
     real_servers,
     removal,
+    renewal,
     report,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome, Stage
@@ -91,6 +92,10 @@ def _list_askable(cluster: Cluster) -> dict[str, list[Membership]]:
 def _ask(change: Change, hosts: Mapping[str, Sequence[Membership]]) -> Requests:
     """One host of the play asks for all."""
     return {host: AskRequest(hosts) for host in _list_played(change)[:1] if hosts}
+
+
+def _plan_renewal(change: Change) -> Requests:
+    return _ask(change, dict.fromkeys(renewal.list_senders(change), ()))
 
 
 def _list_questions(change: Change, cluster: Cluster) -> list[str]:
@@ -181,10 +186,12 @@ def _plan_turns(change: Change) -> Requests:
         is_joint = any(steps[host].hold for host in cluster.directors if host in steps)
         for host in cluster.directors.keys() & steps.keys():
             director, step = cluster.directors[host], steps[host]
-            if step.restore:
-                requests[host] = CommitRequest(step.restore.id, step.hold)
-                continue
             witnesses = drop_accepted(director.witnesses, cluster.accepted, is_protected=cluster.is_protected)
+            if step.hold or change.is_check_mode:
+                witnesses = {}
+            if step.restore:
+                requests[host] = CommitRequest(step.restore.id, step.hold, witnesses=witnesses)
+                continue
             unpacked = director.outcomes.get(Stage.UNPACK)
             requests[host] = CommitRequest(
                 director.revision,
@@ -194,7 +201,7 @@ def _plan_turns(change: Change) -> Requests:
                 lacks_key=director.lacks_key,
                 leaves=director.leaves,
                 only_reloads=director.only_reloads and not director.lacks_key,
-                witnesses={} if step.hold or change.is_check_mode else witnesses,
+                witnesses=witnesses,
                 hands_over=change.kind is Kind.UPGRADE and not is_joint and not director.leaves and director.is_holder,
             )
     return {host: requests[host] for host in steps if host in requests}
@@ -323,6 +330,7 @@ def _examine(stage: Stage, tasks: str, is_needed: Callable[[Change], bool]) -> l
 PLAYS: Mapping[Play, Sequence[Row]] = {
     Play.PREPARE: (
         *[Row(Stage.END_PENDING, "end_pending", _plan_pending)] * 2,
+        Row(Stage.RENEW, "renew", _plan_renewal),
         Row(Stage.ASK_DIRECTORS, "ask_directors", _plan_director_questions),
         Row(Stage.ASK_SERVERS, "ask_servers", _plan_server_questions),
         Row(Stage.PREPARE, "real_server", _plan_preparation),

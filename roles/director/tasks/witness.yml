@@ -3,7 +3,7 @@
 # For the playbooks, after commit.yml on a master: its guard still watches, and other hosts act as clients meanwhile.
 - name: Send requests while the change is watched
   lvs.cluster.cluster_health_info:
-    expected: "{{ site_check.expected }}"
+    expected: "{{ lvs_plan.wanted if lvs_change.kind == 'rollback' else site_check.expected }}"
     host: "{{ item }}"
     version: "{{ site_check.directors[item].version | default(omit) }}"
     ports: "{{ health_ports }}"

@@ -453,3 +453,10 @@ def test_a_hold_with_the_digest_of_an_earlier_version_follows_its_holder(holder,
     play = Play(holder)
     play.set("d2", inspected=replace(OLD, pending=True, hold=Hold(("V",), "d1", "unsalted"), held_on="new"))
     assert play.ask(Stage.END_PENDING)["d2"].release == is_released
+
+
+def test_the_harm_of_an_interrupted_play_is_neither_confirmed_nor_the_baseline():
+    play = Play(senders=("d1", "d2"))
+    play.set("d1", inspected=replace(OLD, pending=True), was_pending=True, was_failing=True)
+    assert play.ask(Stage.END_PENDING)["d1"].wanted == ""
+    assert list(play.ask(Stage.RENEW)["d1"].hosts) == ["d1", "d2"]

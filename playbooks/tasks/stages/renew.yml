@@ -1,0 +1,31 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# plugins/plugin_utils/change/renewal.py says when the preflight is not enough.
+- name: Send requests before the change
+  lvs.cluster.cluster_health_info:
+    expected: "{{ lvs_plan.wanted }}"
+    host: "{{ item }}"
+    version: "{{ site_check.directors[item].version | default(omit) }}"
+    ports: "{{ health_ports }}"
+    modules: "{{ hostvars[item].director_kernel_modules | default(omit) }}"
+    requests: running
+  loop: "{{ change_request.hosts | list }}"
+  delegate_to: "{{ item }}"
+  register: health_again
+  no_log: true # one unreachable host would make Ansible print the results of all
+  ignore_errors: true # a dead host is no witness
+
+- name: Record which services work
+  lvs.cluster.cluster_verdict:
+    step: baseline
+    expected: "{{ lvs_plan.wanted }}"
+    results: >-
+      {{ dict(lvs_plan.examined | zip(lvs_plan.examined | map('extract', hostvars, 'health_first')))
+      | combine(dict(change_sent | map(attribute='item') | zip(change_sent))) }}
+    ignore: "{{ health_ignored }}"
+    warned: "{{ health_warnings }}"
+    partial: true
+  vars:
+    change_sent: "{{ health_again.results | selectattr('measurements', 'defined') | list }}"
+  register: health_renewed
+  run_once: true

@@ -1,0 +1,22 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# restore.yml for the master in a rollback.
+- name: Change the director
+  vars:
+    director_change: "{{ change_commit }}"
+  block:
+    - name: Restore the previous revision
+      lvs.cluster.director_commit:
+        state: previous
+        change: "{{ director_change }}"
+        watch: "{{ director_watch | default(omit) }}"
+        confirm_within: "{{ director_confirm_within | default(omit) }}"
+      register: director_committed
+
+    - name: Confirm it if clients are served
+      ansible.builtin.import_role:
+        name: lvs.cluster.director
+        tasks_from: witness
+  rescue:
+    - name: Record the failure
+      ansible.builtin.include_tasks: failed_turn.yml
