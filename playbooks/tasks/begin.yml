@@ -13,6 +13,9 @@
     lvs_changes_directors: false
     lvs_changes_servers: false
     lvs_outcomes: []
+    lvs_asked: {}
+    lvs_unpacked: {}
+    lvs_shared: {}
     lvs_planned: {}
     health_first: {}
     health_probed: {}

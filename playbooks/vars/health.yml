@@ -26,3 +26,8 @@ change_next: "{{ change_request.tasks if lvs_plan.is_last else 'dispatch' }}"
 change_commit: >-
   {{ change_request.change | combine({'token': director_inspection.token, 'version': director_inspection.version | default(''),
   'returns_rejection': true}) }}
+change_failure: # in the rescue of a turn
+  failed: true
+  lost: "{{ ansible_failed_result.lost | default(false) }}"
+  msg: "{{ ansible_failed_result.msg | default(ansible_failed_task.name, true) }}"
+  diff: "{{ ansible_failed_result.diff | default({}) }}"

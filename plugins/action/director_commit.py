@@ -36,7 +36,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, losses, naming
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, ending, losses, naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
@@ -82,9 +82,8 @@ class ActionModule(ActionBase):
                 "msg": f"the connection was lost: {error}",
             }
             answer["rejection"] = answer["msg"] if change.get("release") else ""
-        if change.get("returns_rejection") and answer.get("failed"):  # the playbook reports it once, at its end
-            answer.update(failed=False, rejection=answer["msg"])
-            self._warn([f"{variables.get('inventory_hostname')} rejects this revision; the reason follows at the end"])
+        if change.get("returns_rejection") and answer.get("failed") and not answer.get("lost"):
+            return {"changed": False, "warnings": self._result["warnings"], **ending.defer_rejection(answer["msg"])}
         if "token" in change:
             answer["token"] = change["token"]
         return {**self._result, **answer}
@@ -181,9 +180,7 @@ class ActionModule(ActionBase):
 
     def _conclude(self, applied: Values, witnessed: list[Values]) -> Values:
         """Confirm a change if its guard and its witnesses have found it good, and otherwise have it reverted."""
-        answer: Values = {
-            name: applied[name] for name in ("revision", "standing", "rejection", "lost", "msg") if name in applied
-        }
+        answer: Values = {name: applied[name] for name in ("revision", "standing") if name in applied}
         answer.update(changed=False, was_changed=applied.get("changed"))
         pending = applied.get("pending")
         if not pending:

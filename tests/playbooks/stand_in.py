@@ -140,7 +140,7 @@ class ActionModule(ActionBase):
             failures = [text for result in change["witnessed"] for text in result.get("failures", {}).values()]
             if failures:
                 del history[0]
-            return {"rejection": failures[0]} if failures else change["applied"]
+            return ending.defer_rejection(failures[0]) if failures else change["applied"]
         if args.get("state") == "settled":
             if self.state["hold"] and not change["release"]:
                 del history[0]
@@ -149,7 +149,7 @@ class ActionModule(ActionBase):
         if args.get("state") == "previous":
             entry = next(one for one in history if one["id"] == change["revision"])
         elif self.fault == "rejects":
-            return {"rejection": "a script fails {{ 1 + 1 }}"}
+            return ending.defer_rejection("a script fails {{ 1 + 1 }}")
         else:
             routers = json.loads(json.dumps(self.variables["site_check"]["directors"][self.host]["routers"]))
             entry = {"id": change["revision"], "created": 0, "runs": True, "routers": routers}

@@ -164,7 +164,8 @@ def test_a_rejection_reverts_its_own_cluster_only_and_is_reported_once(site, ins
     assert site.play("site") == 2
     assert [site.read(host) == installed[host] for host in ("a1", "a2", "b1", "b2")] == [True, True, False, False]
     assert site.list_vips() == [["80"], ["80"], ["90"]]
-    assert site.output.count("fatal: ") == 1
+    assert site.output.count("fatal: ") == site.output.count("fatal: [a1]")
+    assert site.output.count("{{ 1 + 1 }}") == 1
     error = site.output.rpartition("TASK [")[2]
     assert re.search(r"a1 rejected the change: [a-z ]* \{\{ 1 \+ 1 \}\}", error)
     assert "verdict on b1 b2 r1 r2 r3" in error
@@ -175,7 +176,7 @@ def test_the_director_that_rejects_is_the_one_that_fails(site):
     site.set("a2", stand_in_fault="rejects")
     site.set("a", port=81)
     assert site.play("site") == 2
-    assert re.findall(r"^fatal: \[(\w+)\]", site.output, re.MULTILINE) == ["a2"]
+    assert re.findall(r"^fatal: \[(\w+)\]", site.output, re.MULTILINE) == ["a2", "a2"], "its turn and the result"
 
 
 def test_a_new_file_takes_twenty_tasks_and_the_master_confirms_after_the_requests(site):

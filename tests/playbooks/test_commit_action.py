@@ -170,8 +170,9 @@ def test_an_edit_by_hand_is_shown_without_diff():
 def test_a_playbook_gets_a_rejection_as_a_result():
     director = Director(messages.ApplyResult("a", None, rejection=["worse"]))
     result = director.commit(change={"token": "t", "returns_rejection": True})
-    assert not result["failed"]
-    assert "worse" in result["rejection"]
+    assert result["failed"]
+    assert "worse" not in result["msg"]
+    assert "worse" in result["diff"]["rejection"]
 
 
 @pytest.mark.parametrize(("vrid", "peers", "is_refused"), [(52, ["d2"], True), (52, [], False), (51, ["d2"], False)])

@@ -7,9 +7,5 @@
     route: "{{ hostvars[item].real_server_route | default('policy') }}"
   loop: "{{ change_request.hosts | list }}"
   delegate_to: "{{ item }}"
-  register: lvs_result
+  register: lvs_asked
   ignore_errors: true # the planner decides what follows
-
-- name: Record the outcome
-  ansible.builtin.set_fact:
-    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"

@@ -72,7 +72,8 @@
 
     - name: Check that the director serves with its new engine
       ansible.builtin.include_tasks: handed_back.yml
-      when: upgrade_takeovers | length > 0 and upgrade_witnesses | length > 0 and not director_committed.rejection | default('')
+      when: upgrade_takeovers | length > 0 and upgrade_witnesses | length > 0 and director_committed.standing is defined
   rescue:
-    - name: Record the failure
-      ansible.builtin.include_tasks: failed_turn.yml
+    - name: Stop the change of this cluster
+      ansible.builtin.set_fact:
+        lvs_outcomes: "{{ lvs_outcomes + change_failure | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"

@@ -17,5 +17,6 @@
       vars:
         change_result: "{{ {} if ansible_check_mode else lvs_result }}"
   rescue:
-    - name: Record the failure
-      ansible.builtin.include_tasks: failed_turn.yml
+    - name: Stop the change of this cluster
+      ansible.builtin.set_fact:
+        lvs_outcomes: "{{ lvs_outcomes + change_failure | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"

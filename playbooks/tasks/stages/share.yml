@@ -11,9 +11,5 @@
 - name: Merge them
   lvs.cluster.director_ledger:
     others: "{{ lvs_ledgers.results | selectattr('ledger', 'defined') | map(attribute='ledger') | list }}"
-  register: lvs_result
+  register: lvs_shared
   ignore_errors: true # the report names it
-
-- name: Record the outcome
-  ansible.builtin.set_fact:
-    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"

@@ -12,5 +12,6 @@
       ansible.builtin.set_fact:
         lvs_outcomes: "{{ lvs_outcomes + director_committed | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
   rescue:
-    - name: Record the failure
-      ansible.builtin.include_tasks: failed_turn.yml
+    - name: Stop the change of this cluster
+      ansible.builtin.set_fact:
+        lvs_outcomes: "{{ lvs_outcomes + change_failure | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"

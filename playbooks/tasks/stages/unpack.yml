@@ -3,9 +3,5 @@
 - name: Unpack the agent next to the one that runs
   lvs.cluster.agent_package:
     state: unpacked
-  register: lvs_result
+  register: lvs_unpacked
   ignore_errors: true # the director's turn tries again, and a failure there reverts its cluster
-
-- name: Record the outcome
-  ansible.builtin.set_fact:
-    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"

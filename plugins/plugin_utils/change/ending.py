@@ -12,6 +12,18 @@ from ansible.constants import config
 from ansible.utils.display import Display
 
 
+def defer_rejection(reason: str) -> dict[str, object]:
+    """Return the result of a turn that has failed. The playbook prints the reason once, at its end.
+
+    Ansible prints every key of a failed result except `diff`.
+    """
+    return {
+        "failed": True,
+        "msg": "it rejects this revision; the reason follows at the end",
+        "diff": {"rejection": reason},
+    }
+
+
 def show_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_required: bool) -> dict[str, object]:
     """Return the result of a task that prints itself, and fails if the play has.
 

@@ -11,7 +11,7 @@
 | health_again, health_renewed | the stage `renew` | the same, for some clusters |
 | health_probed | the stages `judge` and `examine` | a later report |
 | director_inspection | the inspection | where a director stands |
-| director_committed | the turn | its outcome, unless lvs_outcomes has one |
+| those in _REGISTERED | their stages | the outcome, unless lvs_outcomes has one |
 | lvs_outcomes | each later stage | the outcomes so far |
 | health_compared | the stage `judge` | the regressions |
 """
@@ -46,6 +46,13 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 Variables = Mapping[str, Any]
+_REGISTERED = {
+    Stage.ASK_SERVERS: "lvs_asked",
+    Stage.UNPACK: "lvs_unpacked",
+    Stage.SHARE: "lvs_shared",
+    Stage.TURN: "director_committed",
+}
+"""The stages whose result no other overwrites, so that they need no task to record it."""
 _OUTCOME_KEYS = ("rejection", "standing", "outdated", "joined", "unprepared", "leaves")
 
 
@@ -56,7 +63,9 @@ def dump_outcomes(result: Variables, stage: str, host: str) -> list[dict[str, An
     entry = {key: plain(result[key]) for key in _OUTCOME_KEYS if result.get(key)}
     entry["is_changed"] = bool(result.get("changed") or result.get("was_changed"))
     entry["is_lost"] = bool(result.get("unreachable") or result.get("lost"))
-    if result.get("failed") or entry["is_lost"]:
+    if result.get("failed") and "rejection" in (result.get("diff") or ()):  # see ending.defer_rejection
+        entry["rejection"] = str(result["diff"]["rejection"])
+    elif result.get("failed") or entry["is_lost"]:
         entry["error"] = str(result.get("msg") or "the task has failed").strip()
     return [{"host": host, "stage": stage, "outcome": entry}]
 
@@ -161,8 +170,10 @@ class Run:
         """Return the records of all hosts."""
         outcomes: dict[str, dict[Stage, Outcome]] = {}
         for host in self._selected:
-            committed = self._read(host, "director_committed")
-            entries = dump_outcomes(committed, Stage.TURN.value, host) if committed else []
+            entries = []
+            for stage, variable in _REGISTERED.items():
+                if result := self._read(host, variable):
+                    entries += dump_outcomes(result, stage.value, host)
             for entry in (*entries, *self._read(host, "lvs_outcomes")):
                 outcomes.setdefault(str(entry["host"]), {})[Stage(entry["stage"])] = _load_outcome(entry["outcome"])
         members: dict[str, list[str]] = {}

@@ -4,4 +4,3 @@
   lvs.cluster.director_announce:
     description: "{{ director_description }}"
     service_manager: "{{ director_service_manager }}"
-  when: not director_committed.rejection | default('')

@@ -15,4 +15,4 @@
     name: "{{ 'bird2' if director_bird.results[1].stat.exists else 'bird' }}"
     state: present
     update_cache: true
-  when: not director_bird.results[0].stat.exists and not director_committed.rejection | default('')
+  when: not director_bird.results[0].stat.exists
