@@ -63,7 +63,7 @@ def _describe_interruption(cluster: Cluster) -> str:
         if host in holders and director.changes_engine and not cluster.force:
             words = ", ".join(director.joint_keywords)
             return (
-                f"clients fail while {host} changes its engine: no director can take over, because {words} changes too\n"
+                f"clients fail while {host} changes its engine: no other can take over, because {words} changes too\n"
                 f"  help: change the engine in a play of its own; {FORCE}=true accepts the interruption"
             )
     return ""

@@ -141,9 +141,11 @@ class Run:
         for name, description in wanted.items():
             stored = {}
             for host, entry in progress.find_rollback_entries(clusters[name]).items():
-                stored[host] = self._read(host, "director_inspection")["stored"][entry.id]
-            sample = next(iter(stored.values()))
-            description["directors"] = {host: stored.get(host, sample) for host in description["directors"]}
+                if expected := self._read(host, "director_inspection")["stored"].get(entry.id):
+                    stored[host] = expected
+            if stored:  # a director that the play leaves out is described like another one
+                sample = next(iter(stored.values()))
+                description["directors"] = {host: stored.get(host, sample) for host in description["directors"]}
         return wanted
 
     def _is_excluded(self, host: str) -> bool:
