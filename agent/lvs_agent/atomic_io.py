@@ -4,6 +4,6 @@
 
 from __future__ import annotations
 
-from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file, sync_folder
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
 
-__all__ = ["replace_file", "sync_folder"]
+__all__ = ["replace_file"]

@@ -290,6 +290,8 @@ class Drain(_Drain, total=False):
     """A drained server: by a file in the folder `maintenance`, or by a request, which has the other keys."""
 
     maintenance: str
+    deferred: bool
+    """It still gets clients, as the last working server of a service."""
     since: float
     deadline: float | None
     seconds_left: float | None

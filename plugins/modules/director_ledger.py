@@ -48,7 +48,6 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger, ledger_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.health.facts_io import list_engines
-from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import AGENT_STATE
 
 
@@ -56,8 +55,7 @@ def format_settings(shown: ledger.Ledger) -> str:
     """Return one line for each drain and weight."""
     lines = []
     for key, setting in sorted(shown.settings.items()):
-        server = format_endpoint(key.address, key.port) if key.port else key.address
-        lines.append(f"{server} drained\n" if key.kind == ledger.DRAIN else f"{server} weight {setting}\n")
+        lines.append(f"{key.server} drained\n" if key.kind == ledger.DRAIN else f"{key.server} weight {setting}\n")
     return "".join(lines)
 
 
@@ -65,7 +63,7 @@ def send_to_agent(module: AnsibleModule, own: ledger.Ledger, merged: ledger.Ledg
     """Send the records that the agent lacks."""
     news = {key: record for key, record in merged.records.items() if own.records.get(key) != record}
     for part in ledger.split(merged._replace(records=news)):
-        response = ask_agent("ledger", merged=ledger.dump(part)) or {}
+        response = ask_agent("ledger", merged=ledger.dump(part, is_message=True)) or {}
         if not response.get("ok"):
             module.fail_json(msg=f"the agent did not take the drains and weights: {response.get('error', 'no answer')}")
 
@@ -82,8 +80,10 @@ def main() -> None:
     engines = [] if running else list_engines()
     if "keepalived" in engines and not others:
         module.exit_json(changed=False)  # what an agent has left here may be long out of date
-    own = ledger.load(running) if running else ledger_io.read(AGENT_STATE)
-    merged = ledger.merge_all([own, *map(ledger.select_shared, others)])
+    store = ledger_io.Store(AGENT_STATE)
+    stored = store.read()
+    own = ledger.load(running) if running else stored.ledger
+    merged = ledger.merge_all([own, *others])
     if not others or not merged.records or "lvs-agent" in engines:
         merged = own
     if merged != own and not module.check_mode:
@@ -91,7 +91,7 @@ def main() -> None:
             send_to_agent(module, own, merged)
         else:
             try:
-                ledger_io.write(AGENT_STATE, merged)
+                store.write(stored.replace_ledger(merged))
             except OSError as error:
                 module.fail_json(msg=f"drains and weights cannot be stored in {AGENT_STATE}: {error.strerror}")
     diff = {"before": format_settings(own), "after": format_settings(merged)}

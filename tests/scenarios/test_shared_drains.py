@@ -5,10 +5,8 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import random
-from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger, ledger_io
@@ -156,7 +154,7 @@ def give_commands(rng, machine):
     return given
 
 
-def run_round(rng, cluster):
+def run_round(rng, cluster, before):
     """Give commands during one fault, and end it. Return what each side has asked for."""
     name, other = rng.sample(list(cluster.nodes), 2)
     fault = rng.choice(("down", "reinstalled", "partition", "process", "play"))
@@ -170,7 +168,7 @@ def run_round(rng, cluster):
         faults.link_cut(cluster, name, "")
         cluster.reinstall(name)
         wait(cluster, rng.uniform(1, 5))
-        sides = [{**older, **give_commands(rng, cluster.machines[name])}]
+        sides = [{**before, **older}, give_commands(rng, cluster.machines[name])]
     elif fault == "partition":
         cluster.nodes[name].is_cut_off, cluster.split_until = True, cluster.now + 2 * SETTLE
         sides = [give_commands(rng, cluster.machines[each]) for each in (name, other)]
@@ -195,24 +193,10 @@ def test_all_directors_end_with_the_latest_commands(start, seed):
     rng = random.Random(seed)
     cluster, before = start(2 + seed % 2, seed, shared=seed % 3 == 0), {}
     for _round in range(6):
-        sides = run_round(rng, cluster)
+        sides = run_round(rng, cluster, before)
         wait(cluster)
         after, *others = cluster.read_settings().values()
         assert others == [after] * len(others)
         for key in {*before, *after, *sides[0], *sides[-1]}:
             assert after.get(key) in ([side[key] for side in sides if key in side] or [before.get(key)]), key
         before = after
-
-
-def test_an_upgrade_does_not_spread_the_drains_of_an_earlier_version(start):
-    """d2 has missed an undrain. Together the two drains could leave no server."""
-    cluster = start(started=False)
-    for director, address in zip(cluster.directors, (ONE, TWO)):
-        director.start()
-        row = {"address": address, "port": None, "since": 1.0, "deadline": None}
-        Path(director.disk, "drains.json").write_text(json.dumps([row]))
-    wait(cluster)
-    assert cluster.read_settings() == {"d1": DRAINED, "d2": {("drain", TWO): "uncut"}}
-    assert cluster.machines["d1"].request("undrain", server=TWO)["ok"]
-    assert cluster.machines["d1"].request("drain", server=ONE)["ok"]
-    assert_all_have(cluster, DRAINED)

@@ -21,8 +21,9 @@ from ..link.routes_io import Routes
 from ..plan import announced
 from ..plan.parent import ANNOUNCE_DELAY
 from ..pool.idle import IdleWatch, Packets
+from ..state_file_io import StateFile, parse_rows
 from ..system.namespaces_io import inside
-from . import bird_io, drain_file
+from . import bird_io
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -38,6 +39,10 @@ POLL_INTERVAL = 0.1
 STATE_NAMES = {0: "withdrawn", announced.PREFERRED: "announced", announced.LAST_RESORT: "last resort"}
 
 
+def _open_file(folder: str) -> StateFile[list[float]]:
+    return StateFile(os.path.join(folder, "withdrawn.json"), lambda rows: parse_rows(lambda row: row["since"], rows))
+
+
 class Announcements:
     """The announcements of one document."""
 
@@ -50,20 +55,21 @@ class Announcements:
         """Whether every check has had a result; until then only what an earlier process announced stays announced."""
         self.refused = ""
         """What the kernel refused at the last change; '' if nothing."""
-        self._path = ""
+        self.file = _open_file("")
         self._namespace: str | None = None
         self._changes: Netlink | None = None
         self._routes: Routes | None = None
         self._metrics: dict[str, int] = {}
         """The wanted metric of each virtual address, without regard to `withdrawn`."""
 
-    def open(self, drains: str) -> None:
-        """Read whether this director is withdrawn. drains: the journal of drains, beside which that is kept."""
-        self._path = os.path.join(os.path.dirname(drains), "withdrawn.json")
-        try:
-            self.withdrawn = bool(drain_file.read(self._path))
-        except (OSError, ValueError) as error:
-            log.error("%s is not used: %s", self._path, error)
+    def open(self, folder: str) -> None:
+        """Read from this directory whether the director is withdrawn."""
+        self.file = _open_file(folder)
+        self.withdrawn = bool(self.file.read())
+        if self.file.damage:
+            log.error("%s", self.file.describe_damage())
+            with contextlib.suppress(OSError):  # the damage stays a problem
+                self.file.write([{"since": time.time()}] if self.withdrawn else [])
 
     def configure(self, glob: model.GlobalDefs, namespace: str | None) -> None:
         """Use these settings. Without announce_table the routes of earlier settings are removed."""
@@ -145,9 +151,9 @@ class Announcements:
         if kind != "announced":
             withdrawn = kind == "withdraw"
             try:
-                drain_file.write(self._path, [{"since": time.time()}] if withdrawn else [])
-            except OSError as error:
-                return {"ok": False, "error": f"{self._path} cannot be written: {error.strerror}"}
+                self.file.write([{"since": time.time()}] if withdrawn else [])
+            except OSError:
+                return {"ok": False, "error": self.file.write_error}
             if withdrawn != self.withdrawn:
                 log.info("this director is %s, as asked", "withdrawn" if withdrawn else "announced again")
             self.withdrawn = withdrawn

@@ -12,10 +12,8 @@ from __future__ import annotations
 
 import json
 import logging
-import os
 import select
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import partial
 from typing import (
     TYPE_CHECKING,
     Callable,
@@ -30,7 +28,6 @@ from ..checks.runner_io import Runner
 from ..control import events
 from ..ipvs.diff import diff
 from ..ipvs.table import ServiceKey
-from ..paths import find_weights_journal
 from ..plan import checks as plan_checks
 from ..plan import mail as plan_mail
 from ..plan import process as plan_process
@@ -39,7 +36,7 @@ from ..pool import events as pool_events
 from ..pool import state as pool_state
 from ..system.title_io import rename
 from ..system.watched_files_io import initialise, read
-from . import snmp_events
+from . import dns_journal, snmp_events
 from . import status as checker_status
 from .adoption import Adoption
 from .dns_pools import DnsPools
@@ -52,7 +49,6 @@ from .method_changes_io import MethodChanges
 from .notices import CheckChange, Notices, default_user
 from .packets_io import count_packets
 from .records import Recorder, parse_pool
-from .runtime_weights import RuntimeWeights
 from .sync_daemons import FLUSH_TIME, SyncDaemons
 
 if TYPE_CHECKING:
@@ -61,7 +57,6 @@ if TYPE_CHECKING:
 
     from ..checks import scheduler
     from ..checks.outcome import AgentAnswer, Outcome
-    from ..control.requests import DrainWords
     from ..dns_pool.members import Observation
     from ..ipc.events import StateEvent
     from ..ipvs.table import Entry, Table
@@ -113,10 +108,10 @@ class Checker:
         self.on_replanned: Callable[[], None] = lambda: None
         """Called when DNS has changed the plan."""
         self.drains = Drains(loop, host.clock, self._on_drains_changed)
-        self.weights = RuntimeWeights(self._on_weights_changed)
-        self.dns = DnsPools(
-            loop, host.open_lookups, self._read_wall_clock, self._observe_members, self._on_members_reviewed
-        )
+        self.weights: requested.Overrides = {}
+        """The ledger's run-time weights."""
+        self.dns = DnsPools(loop, host.open_lookups, host.clock, self._observe_members, self._on_members_reviewed)
+        self.state_folder = ""
         self.loads = Loads()
         self._load_changed: set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
@@ -150,20 +145,15 @@ class Checker:
 
     # -- start, reload, stop ---------------------------------------------------
 
-    def open_journals(self, drains: str) -> None:
-        """Load the drains from this file, and the weights that are kept beside it."""
-        self.drains.open(drains)
-        self.dns.folder = os.path.dirname(drains)
-        self.methods.open(os.path.dirname(drains))
-        self.weights.open(find_weights_journal(drains))
+    def open_state(self, folder: str) -> None:
+        """Keep state in this directory."""
+        self.state_folder = folder
+        self.dns.file = dns_journal.open_file(folder)
+        self.methods.open(folder)
 
     def _apply_requests(self) -> None:
         """Bring the plan in line with what operators have asked for."""
-        now = self.drains.clock()
-        self.plan = requested.with_drains(
-            requested.with_weights(self.plan, self.weights.overrides),
-            lambda address, port: self.drains.is_expired(address, port, now) is not None,
-        )
+        self.plan = requested.with_drains(requested.with_weights(self.plan, self.weights), self.drains.is_drained)
 
     def _follow_requests(self) -> None:
         """Apply changed requests and waiting verdicts. Backup servers may then take over or give way."""
@@ -207,7 +197,6 @@ class Checker:
         records = self._memory.recall(parse_pool)
         adoption = Adoption(records, self.plan.services, self._down_by_files(), self._read_verdict)
         table = {} if is_prepared or current is None else current
-        is_expired = partial(self.drains.is_expired, now=self.drains.clock())
         now = self.weights_time = self.loop.now()
         effects = {}
         for name, service in self.plan.services.items():
@@ -215,7 +204,7 @@ class Checker:
                 self.states[name], effects[name] = adoption.begin_pool(service)
                 self.loads.restore(service, self.states[name], now)
             else:
-                state, effects[name] = adoption.adopt_table(service, table, is_expired)
+                state, effects[name] = adoption.adopt_table(service, table, self.drains.is_expired)
                 self.states[name] = self.loads.resume(service, state, plan_checks.known_shares(service, table), now)
         self._sync_table(current)
         for name, service in self.plan.services.items():  # after the table is set: logging may take long
@@ -284,9 +273,6 @@ class Checker:
         self.table.to_remove |= old_keys - self._own_keys()
         self._foreign -= self.table.to_remove
         return changed
-
-    def _read_wall_clock(self) -> float:
-        return self.drains.clock()
 
     def _observe_members(self, name: str, pool: FollowedPool) -> Observation:
         if name in self._verdicts:  # else a check would have a result that its pool does not know
@@ -406,7 +392,7 @@ class Checker:
         first.
         """
         if self.announcements is not None:
-            self.announcements.withdraw_and_wait(self._packets)
+            self.announcements.withdraw_and_wait(self.count_packets)
         for name, service in self.plan.services.items():
             self._memory.keep(name, self._recorder.record_pool(service, self.states[name])._replace(stopped=True))
         self._memory.save()
@@ -451,7 +437,7 @@ class Checker:
             from .announcements_io import Announcements  # noqa: PLC0415 - it imports pyroute2, and few need it
 
             self.announcements = Announcements()
-            self.announcements.open(self.drains.path)
+            self.announcements.open(self.state_folder)
         if self.announcements is not None:
             self.announcements.configure(glob, self.document.net_namespace_ipvs)
 
@@ -467,29 +453,10 @@ class Checker:
             repair=repair,
         )
 
-    def announce(self, kind: str) -> dict[str, object]:
-        """Handle a request to withdraw this director, to announce it again, or to list what is announced."""
-        if self.announcements is None:
-            return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
-        answer = self.announcements.handle_request(kind)
-        packets = self._packets()
-        return {
-            **answer,
-            "announced": self.announcements.status(),
-            "packets": packets.own,
-            "all_packets": packets.total,
-        }
-
-    def _packets(self) -> Packets:
+    def count_packets(self) -> Packets:
+        """Return how many packets have come so far."""
         keys = {place.key for service in self.plan.services.values() for place in service.services}
         return count_packets(self.table.ipvs, keys, self.document.net_namespace_ipvs)
-
-    def drain(self, words: DrainWords) -> dict[str, object]:
-        """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
-        answer = self.drains.handle_request(words, self.plan.services, self.states)
-        if self.table.ipvs is None or self.table.access_error:
-            return {**answer, "drains": self.drains.status()}
-        return {**answer, "drains": self.drains.status(self.table.ipvs.connections(), self.table.ipvs.stats)}
 
     def list_drained(self) -> list[str]:
         """The virtual servers that could take new connections, but do not because of drains."""
@@ -502,9 +469,12 @@ class Checker:
             and _takes_connections(plan_checks.client_entries(service, self.states[name], self.weights_time))
         ]
 
-    def _on_weights_changed(self) -> None:
-        self._follow_requests()
-        self._sync_table()
+    def follow_weights(self, weights: requested.Overrides) -> None:
+        """Take the ledger's run-time weights."""
+        if weights != self.weights:
+            self.weights = weights
+            self._follow_requests()
+            self._sync_table()
 
     def _on_drains_changed(self, is_restored: IsRestored) -> None:
         """Update the table after drains changed, and begin the slow start of servers that serve again."""
@@ -550,8 +520,8 @@ class Checker:
             "sync_daemons": self.sync.status(),
             "kernel": self.table.access_error or "ok",
         }
-        if self.weights.overrides:
-            rest["weights"] = self.weights.status()
+        if self.weights:
+            rest["weights"] = checker_status.list_weights(self.weights)
         announced = self.announcements.status() if self.announcements is not None else None
         if announced is not None:
             rest["announced"] = announced

@@ -8,6 +8,7 @@ import contextlib
 import gc
 import json
 import logging
+import os
 from collections.abc import Mapping
 from functools import partial
 from typing import (
@@ -26,8 +27,10 @@ from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..plan import script_helper
+from ..state_file_io import list_damage
 from ..system import open_files_io
 from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, TIMEOUTS, Checker
+from .commands import Commands
 from .examiner import Examiner
 from .group_marks_io import GroupMarks
 from .host_io import Host
@@ -67,16 +70,6 @@ def release(state: Mapping[str, str]) -> None:
         withdraw()
 
 
-def _handle_request(checker: Checker, keeper: LedgerKeeper, request: messages.Request) -> dict[str, object]:
-    if request.kind == "weight":
-        return keeper.handle_weight(request.words)
-    if request.kind == "drain":
-        return keeper.handle_drain(request.words)
-    if request.kind == "ledger":
-        return keeper.handle_ledger(request.words[1])
-    return checker.announce(*request.words)
-
-
 def _report_plan(checker: Checker, examiner: Examiner, channel: Channel) -> None:
     examiner.configure()
     channel.send(messages.States(checker.handover()))
@@ -104,6 +97,7 @@ def run(
     logging.getLogger("checker").addFilter(names)
     marks = GroupMarks(loop)
     keeper = LedgerKeeper(checker, channel.send)
+    commands = Commands(checker, keeper, channel.send)
     examiner = Examiner(checker, channel.send, find_blocked_servers)
     checker.on_verdicts = examiner.update
     checker.on_replanned = partial(_report_plan, checker, examiner, channel)
@@ -126,9 +120,6 @@ def run(
         freeze_heap()
         channel.send(messages.States(checker.handover()))
 
-    def answer(request: messages.Request) -> None:
-        channel.send(messages.Answer(request.number, _handle_request(checker, keeper, request)))
-
     checker.send_event = send_event if has_snmp(document) else None
     checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
         messages.States(checker.handover())
@@ -148,11 +139,14 @@ def run(
             *checker.notices.notifier.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),
+            *list_damage(checker.announcements.file if checker.announcements else None),
             *left_out,
         ],
         handlers={
-            messages.Journal: lambda message: checker.open_journals(message.path),
-            messages.Request: answer,
+            messages.Journal: lambda message: keeper.open(os.path.dirname(message.path)),
+            messages.Request: commands.handle_request,
+            messages.DrainJudged: commands.on_judged,
+            messages.JudgeDrain: commands.judge_for_peer,
             messages.PeerLedger: keeper.on_peer_ledger,
             messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
             messages.AskSettled: examiner.answer_settled,
@@ -167,7 +161,7 @@ def run(
     )
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
     checker.start(resume)
-    keeper.open()
+    keeper.start()
     Supervision(loop, scripts, checker.notices.notifier)
     examiner.configure()
     marks.configure(document, checker.plan.services.values())

@@ -4,21 +4,18 @@
 
 from __future__ import annotations
 
-import logging
 import os
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..dns_pool.members import Members, dump_member, parse_member, reconfigure
 from ..memory import match_predecessors
 from ..paths import AGENT_STATE
 from ..plan import dns_pools as plan_pools
-from . import drain_file
+from ..state_file_io import StateFile, parse_rows
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-
-log = logging.getLogger("checker")
 
 FILE_NAME = "dns-pools.json"
 
@@ -30,26 +27,26 @@ class StoredPool(NamedTuple):
     members: Members
 
 
+def open_file(folder: str) -> StateFile[list[tuple[str, StoredPool]]]:
+    """Return the file in this directory."""
+    return StateFile(os.path.join(folder, FILE_NAME), lambda rows: parse_rows(_parse_pool, rows))
+
+
+def _parse_pool(row: Any) -> tuple[str, StoredPool]:
+    return str(row["service"]), StoredPool(str(row["name"]), tuple(map(parse_member, row["servers"])))
+
+
 def read_pools(folder: str) -> dict[str, StoredPool]:
-    """Return the pools by the name of their virtual server. A damaged file is logged, and counts as empty."""
-    path = os.path.join(folder, FILE_NAME)
-    try:
-        return {
-            str(row["service"]): StoredPool(str(row["name"]), tuple(map(parse_member, row["servers"])))
-            for row in drain_file.read(path)
-        }
-    except (OSError, ValueError, TypeError, LookupError, OverflowError, RecursionError) as error:
-        log.error("the stored servers from DNS in %s are not used: %s", path, error)
-        return {}
+    """Return the readable pools by the name of their virtual server."""
+    return dict(open_file(folder).read() or ())
 
 
-def write_pools(folder: str, pools: Mapping[str, StoredPool]) -> None:
-    """Replace the file. Raises OSError."""
-    rows = [
+def dump_pools(pools: Mapping[str, StoredPool]) -> list[dict[str, object]]:
+    """Return the content of the file."""
+    return [
         {"service": service, "name": pool.name, "servers": list(map(dump_member, pool.members))}
         for service, pool in pools.items()
     ]
-    drain_file.write(os.path.join(folder, FILE_NAME), rows)
 
 
 def continue_pools(document: model.Document, before: Mapping[str, StoredPool], now: float) -> dict[str, Members]:

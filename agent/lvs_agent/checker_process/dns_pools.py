@@ -19,6 +19,7 @@ from ..dns_pool.members import Members, Observation, advance, follow_selection
 from ..dns_pool.records import Query, Response, select_servers
 from ..plan import dns_pools as plan_pools
 from ..problem import Finding, make_finding
+from ..state_file_io import list_damage
 from . import dns_journal
 from .dns_journal import StoredPool
 from .dns_members import FollowedPool
@@ -54,12 +55,11 @@ class DnsPools:
         """
         self._loop, self._clock, self._observe, self._update = loop, clock, observe, update
         self._lookups = open_lookups(loop, self._on_response)
-        self.folder = ""
+        self.file = dns_journal.open_file("")
         """Where the members are stored."""
         self.pools: dict[str, FollowedPool] = {}
         self._stored: dict[str, StoredPool] | None = None
         """What the file has, as far as it has been read."""
-        self._save_error = ""
 
     def configure(self, document: model.Document, read_table: Callable[[], Table | None]) -> None:
         """Take the pools of a document, at a start or a reload. Nothing is read or started without one."""
@@ -68,7 +68,9 @@ class DnsPools:
             self._stored = self._stored or {}
             return
         if self._stored is None:
-            before = self._stored = dns_journal.read_pools(self.folder)
+            before = self._stored = dict(self.file.read() or ())
+            if self.file.damage:
+                log.error("%s", self.file.describe_damage())
         else:
             before = self._list_members()
         now, old = self._clock(), self.pools
@@ -127,8 +129,11 @@ class DnsPools:
         """List the problems of all pools."""
         for name, pool in self.pools.items():
             yield from pool.list_problems(name, self._clock())
-        if self._save_error and self.pools:
-            yield make_finding("dns-not-stored", "", self._save_error)
+        if self.pools:
+            yield from list_damage(self.file)
+            if self.file.write_error:
+                text = f"the servers from DNS cannot be stored: {self.file.write_error}"
+                yield make_finding("dns-not-stored", "", text)
 
     def _schedule_lookup(self, name: str, delay: float) -> None:
         self._loop.wake(("dns", name), self._loop.now() + delay, partial(self._look_up, name))
@@ -191,14 +196,13 @@ class DnsPools:
     def _save(self) -> None:
         """Store the members if they have changed. After an error they still serve, and each review tries again."""
         pools = self._list_members()
-        if pools == self._stored and not self._save_error:
+        before = self.file.write_error
+        if pools == self._stored and not before and not self.file.damage:
             return
         try:
-            dns_journal.write_pools(self.folder, pools)
-        except OSError as error:
-            text = f"the servers from DNS cannot be stored in {self.folder}: {error.strerror}"
-            if text != self._save_error:
-                log.error("%s", text)
-            self._save_error = text
+            self.file.write(dns_journal.dump_pools(pools))
+        except OSError:
+            if self.file.write_error != before:
+                log.error("%s", self.file.write_error)
         else:
-            self._stored, self._save_error = pools, ""
+            self._stored = pools

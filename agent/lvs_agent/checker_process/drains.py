@@ -1,29 +1,32 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drains in the checker process: handles the requests, keeps them in a journal and applies them to the wanted table.
+"""Applies the ledger's drains and the maintenance directory to the wanted table.
 
-The journal is written before the kernel's table changes, so that the next process continues a drain after any crash.
+A drained server has weight 0 in every virtual server, whatever its checks report. At its deadline it is removed from
+the table, which cuts the remaining connections.
 """
 
 from __future__ import annotations
 
+import copy
 import itertools
 import logging
+import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
-from ..control import events
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import is_covered
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Period
+
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.table import F_SCHED1
 from ..plan.checks import destination_in
-from ..pool import drain, state
-from . import drain_file
+from . import maintenance_io
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain
 
-    from ..control.requests import DrainWords
     from ..ipvs.connections import Connection
     from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Entry, ServiceKey
@@ -47,25 +50,41 @@ class Drains:
 
     def __init__(self, loop: Loop, clock: Callable[[], float], changed: Callable[[IsRestored], None]) -> None:
         self.loop, self.clock, self._changed = loop, clock, changed
-        self.path = ""
-        self.drains: tuple[drain.Drain, ...] = ()
+        self.drains: Mapping[Key, Period] = {}
+        self.spared: frozenset[Key] = frozenset()
+        """The servers that their drains leave in service, because they are the last."""
+        self._cuts: Mapping[Key, float] = {}
+        """Each drain's deadline by the loop's clock, so that a step of the wall clock cuts no connection early."""
         self.folder: str | None = None
         self.files: frozenset[str] = frozenset()
         self._hosts: Mapping[str, list[str]] = {}
         self._last_error = ""
 
-    # journal and maintenance directory
+    def load(self, drains: Mapping[Key, Period], spared: frozenset[Key] = frozenset()) -> None:
+        """Take the ledger's drains before the checker starts."""
+        offset, cuts = self.loop.now() - self.clock(), {}
+        for key, period in drains.items():
+            if period == self.drains.get(key):
+                cuts[key] = self._cuts[key]
+            else:
+                cuts[key] = math.inf if period.deadline is None else period.deadline + offset
+        self.drains, self.spared, self._cuts = drains, spared, cuts
+        now = self.loop.now()
+        due = min((cut for cut in cuts.values() if now < cut < math.inf), default=None)
+        self.loop.wake("deadline", due, lambda _now: self._replace(self.drains, self.spared, self.files))
 
-    def open(self, path: str) -> None:
-        """Load the drains from the journal. An unreadable journal is logged, and overwritten by the next drain."""
-        self.path = path
-        try:
-            self.drains = drain.load(drain_file.read(path))
-        except (OSError, ValueError) as error:
-            log.error("the journal of drains %s is not used: %s", path, error)
-        for each in self.drains:
-            log.info("%s is drained, as the journal says", each.text)
-        self._set_timer()
+    def follow(self, drains: Mapping[Key, Period], spared: frozenset[Key] = frozenset()) -> None:
+        """Take the ledger's drains, and report a change."""
+        if drains != self.drains or spared != self.spared:
+            self._replace(drains, spared, self.files)
+
+    def _replace(self, drains: Mapping[Key, Period], spared: frozenset[Key], files: frozenset[str]) -> None:
+        before = copy.copy(self)
+        self.files = files
+        self.load(drains, spared)
+        self._changed(lambda address, port: before.is_drained(address, port) and not self.is_drained(address, port))
+
+    # the maintenance directory
 
     def watch(self, folder: str | None) -> None:
         """Watch this maintenance directory; None: the file sets none."""
@@ -81,49 +100,25 @@ class Drains:
         if files != self.files:
             for name in sorted(files ^ self.files):
                 log.info("maintenance: %s %s", name, "is there" if name in files else "is gone")
-            self._replace_drains(self.drains, files)
+            self._replace(self.drains, self.spared, files)
 
     def _files(self) -> frozenset[str]:
         if self.folder is None:
             return frozenset()
         try:
-            files, self._last_error = drain_file.files(self.folder), ""
+            files, self._last_error = maintenance_io.files(self.folder), ""
         except OSError as error:
             if str(error) != self._last_error:
                 log.error("the maintenance directory cannot be read: %s", error)
             self._last_error = str(error)
             return self.files  # drained servers stay drained
         if files != self.files:
-            self._hosts = drain_file.hosts()
+            self._hosts = maintenance_io.hosts()
         return files
 
-    def _set_timer(self) -> None:
-        """Set the timer for the next deadline."""
-        now = self.clock()
-        due = [each.deadline - now for each in self.drains if each.deadline is not None and each.deadline > now]
-        self.loop.wake("deadline", self.loop.now() + min(due) if due else None, self._on_deadline)
-
-    def _on_deadline(self, _now: float) -> None:
-        self._replace_drains(self.drains, self.files)
-
-    def adopt(self, drains: tuple[drain.Drain, ...]) -> None:
-        """Replace the drains by those of the ledger, which has written the journal."""
-        self._replace_drains(drains, self.files)
-
-    def _replace_drains(self, drains: tuple[drain.Drain, ...], files: frozenset[str]) -> None:
-        """Replace the drains and maintenance files, and report the change."""
-        before = (self.drains, self.files)
-        self.drains, self.files = drains, files
-        self._set_timer()
-
-        def is_restored(address: str, port: int) -> bool:
-            return self._is_drained(*before, address, port) and not self._is_drained(drains, files, address, port)
-
-        self._changed(is_restored)
-
-    def _is_drained(self, drains: tuple[drain.Drain, ...], files: frozenset[str], address: str, port: int) -> bool:
-        by_request = any(each.applies_to(address, port) for each in drains)
-        return by_request or drain.is_in_maintenance(files, self._hosts, address, port)
+    def is_in_maintenance(self, address: str, port: int) -> bool:
+        """Return whether a file names this server."""
+        return maintenance_io.is_in_maintenance(self.files, self._hosts, address, port)
 
     # the table
 
@@ -135,12 +130,11 @@ class Drains:
         """
         if not self.drains and not self.files:
             return iter(entries)
-        now = self.clock()
         marks = {key for key in group_keys if key.fwmark}
         ports = {key.port for key in group_keys}
-        return (self._apply_to_service(entry, ports if entry.service.key in marks else {0}, now) for entry in entries)
+        return (self._apply_to_service(entry, ports if entry.service.key in marks else {0}) for entry in entries)
 
-    def _apply_to_service(self, entry: Entry, ports: set[int], now: float) -> Entry:
+    def _apply_to_service(self, entry: Entry, ports: set[int]) -> Entry:
         """One service with the drains applied. With sh and mh a server of weight 0 keeps its share of the clients, and
         they are refused unless the fallback flag is set (sh-fallback, mh-fallback).
 
@@ -148,7 +142,7 @@ class Drains:
         """
         service, destinations = entry.service, []
         for destination in entry.destinations:
-            drained = {self.is_expired(destination.address, destination.port or port, now) for port in ports}
+            drained = {self.is_expired(destination.address, destination.port or port) for port in ports}
             if drained == {None}:
                 destinations.append(destination)
             elif True not in drained:
@@ -157,67 +151,28 @@ class Drains:
                     service = replace(service, flags=service.flags | F_SCHED1)
         return entry._replace(service=service, destinations=tuple(destinations))
 
-    def is_expired(self, address: str, port: int, now: float) -> bool | None:
-        """The drain state of a server, with maintenance files; the values are those of `drain.is_expired`."""
-        expired = drain.is_expired(self.drains, address, port, now)
-        if expired is None and drain.is_in_maintenance(self.files, self._hosts, address, port):
-            return False
-        return expired
+    def is_drained(self, address: str, port: int) -> bool:
+        """Return whether a drain or a file keeps new connections from this server."""
+        return self.is_expired(address, port) is not None
+
+    def is_expired(self, address: str, port: int) -> bool | None:
+        """Return whether a drained server is past its deadline; None if it is not drained."""
+        if self.drains:
+            key = Key(DRAIN, address, port)
+            if is_covered(key, self.drains) and not is_covered(key, self.spared):
+                return min(self._cuts.get(key, math.inf), self._cuts.get(key.whole, math.inf)) <= self.loop.now()
+        return False if self.is_in_maintenance(address, port) else None
 
     def find_drained(self, service: Service) -> dict[str, bool]:
         """Return the servers that are drained on every port of a virtual server, and whether each is cut off."""
         if not self.drains and not self.files:
             return {}
-        now = self.clock()
         drained = {}
         for name in service.real_servers:
-            states = {self.is_expired(*destination_in(service, key, name).key, now) for key in service.keys}
+            states = {self.is_expired(*destination_in(service, key, name).key) for key in service.keys}
             if states and None not in states:
                 drained[name] = all(states)
         return drained
-
-    # requests
-
-    def handle_request(
-        self, words: DrainWords, services: Mapping[str, Service], states: Mapping[str, state.State]
-    ) -> dict[str, object]:
-        """Drain or undrain a server, and return the answer for the client."""
-        kind, address, port, seconds, floor = words
-        now = self.clock()
-        requested = drain.Drain(address, port, now, None if seconds is None else now + seconds)
-        if kind == "drains":
-            return {"ok": True}
-        if kind == "drain":
-            refusal = drain.find_refusal(list(self._list_candidates(services, states, now)), requested, floor)
-            if refusal:
-                return {"ok": False, "error": refusal}
-            drains = drain.add_drain(self.drains, requested)
-        else:
-            drains = tuple(each for each in self.drains if (each.address, each.port) != (address, port))
-            if drains == self.drains:
-                return {"ok": True, "changed": False}
-        try:
-            drain_file.write(self.path, drain.dump(drains))
-        except OSError as error:
-            return {"ok": False, "error": f"the journal {self.path} cannot be written: {error.strerror}"}
-        log.info(events.DRAIN, requested.text, "drained" if kind == "drain" else "serves again")
-        self._replace_drains(drains, self.files)
-        return {"ok": True, "changed": True}
-
-    def _list_candidates(
-        self, services: Mapping[str, Service], states: Mapping[str, state.State], now: float
-    ) -> Iterator[drain.DrainCandidate]:
-        for name, service in services.items():
-            serving = {
-                entry.server
-                for entry in state.table_entries(service.pool, states[name])
-                if entry.weight and not entry.sorry
-            }
-            for key in service.real_servers:
-                destination = service.destinations[key]
-                is_serving = key in serving and self.is_expired(destination.address, destination.port, now) is None
-                pins_clients = any(each.scheduler == "dh" for each in service.services)
-                yield drain.DrainCandidate(name, destination.address, destination.port, is_serving, pins_clients)
 
     def status(
         self, connections: Iterable[Connection] = (), stats: Callable[[], Iterable[ServiceStats]] = tuple
@@ -226,34 +181,35 @@ class Drains:
 
         With more than QUICK connections the kernel's counters (`stats`) are used, and the clients are not counted.
         """
-        now = self.clock()
         servers = [one for service in stats() for one in service.destinations] if self.drains else []
         over_limit = sum(one.active + one.inactive + one.persistent for one in servers) > MAX_QUICK_LINES
         entries = list(itertools.islice(connections, MAX_QUICK_LINES + 1)) if self.drains and not over_limit else []
 
-        def count_remaining(each: drain.Drain) -> tuple[int | None, int | None]:
+        def count_remaining(each: Key) -> tuple[int | None, int | None]:
             if over_limit or len(entries) > MAX_QUICK_LINES:
-                count = sum(one.active + one.inactive for one in servers if each.applies_to(*one.destination.key))
+                count = sum(one.active + one.inactive for one in servers if each.covers(*one.destination.key))
                 return count, None
             if not entries:
                 return None, None
             clients = [
-                one.client
-                for one in entries
-                if one.client_port and each.applies_to(one.destination, one.destination_port)
+                one.client for one in entries if one.client_port and each.covers(one.destination, one.destination_port)
             ]
             return len(clients), len(set(clients))
 
-        requested: list[Drain] = [
-            {
-                "server": each.text,
-                "since": each.since,
-                "deadline": each.deadline,
-                "seconds_left": None if each.deadline is None else round(max(0.0, each.deadline - now), 3),
+        requested: list[Drain] = []
+        for key, period in self.drains.items():
+            count, clients = count_remaining(key)
+            left = round(max(0.0, self._cuts[key] - self.loop.now()), 3)
+            row: Drain = {
+                "server": key.server,
+                "since": period.since,
+                "deadline": period.deadline,
+                "seconds_left": None if period.deadline is None else left,
                 "connections": count,
                 "clients": clients,
             }
-            for each, (count, clients) in zip(self.drains, map(count_remaining, self.drains))
-        ]
+            if any(key.covers(each.address, each.port) for each in self.spared):
+                row["deferred"] = True
+            requested.append(row)
         by_file: list[Drain] = [{"server": name, "maintenance": self.folder or ""} for name in sorted(self.files)]
         return requested + by_file

@@ -1,160 +1,205 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps the ledger in the checker process: records the operator's commands, and applies those of other directors."""
+"""Keeps the ledger in the checker process, and derives the checker's drains and weights from it.
+
+It is stored before the kernel's table changes, so that the next process continues a drain after any crash.
+"""
 
 from __future__ import annotations
 
 import logging
-import os
-from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterator, Mapping
+from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger, ledger_io
-from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, WEIGHT, Key, Ledger, Period
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import last_server, ledger
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import Candidate, Pool
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Ledger, Period, Setting
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger_io import Store, Stored
 
 from ..control import events
 from ..ipc import messages
-from ..pool import overrides
-from ..pool.drain import Drain
+from ..plan.checks import destination_in
 from ..problem import Finding, make_finding
+from ..state_file_io import list_damage
+from .records import list_checks
 
 if TYPE_CHECKING:
-    from ..control.requests import DrainWords
+    from ..plan.checks import Service
+    from ..plan.requested import Overrides
+    from ..pool.state import Server
     from .checker import Checker
 
 log = logging.getLogger("checker")
 
 STORE_RETRY_INTERVAL = 10.0
+REVIEW_INTERVAL = 0.5
+"""Seconds between two looks at the servers while a drain is unconfirmed."""
 
 
 class LedgerKeeper:
     """The ledger of one checker. `send` sends to the parent process."""
 
     def __init__(self, checker: Checker, send: messages.Send) -> None:
-        self._checker, self._send = checker, send
-        self.ledger = Ledger({})
-        self._folder = self._store_error = ""
+        self._checker, self._loop, self._send = checker, checker.loop, send
+        self._store = Store("")
+        self.state = Stored(Ledger({}), ledger.UNKNOWN_AUTHOR)
+        self.store_error = ""
 
-    def open(self) -> None:
-        """Load the ledger. The checker has opened its journals, and has started."""
-        self._folder = os.path.dirname(self._checker.drains.path)
-        self.ledger = ledger_io.read(self._folder)
-        if self.ledger.records:
-            self._store()
-        self._apply("the stored ledger")
-        self._send(messages.OwnLedger(self.ledger))
+    def open(self, folder: str) -> None:
+        """Open the stored state before the checker starts, so that its first table has the drains and weights."""
+        self._checker.open_state(folder)
+        self._store = Store(folder)
+        self.state = self._store.read()
+        for file in self._store.files:
+            if file.damage:
+                log.error("%s", file.describe_damage())
+        settings = self.state.ledger.settings
+        for key, setting in settings.items():
+            text = "is drained" if key.kind == DRAIN else f"has weight {setting}"
+            log.info("%s %s, as the journal says", key.server, text)
+        self._checker.drains.load(_select_drains(settings), self.state.unconfirmed)
+        self._checker.weights = select_weights(settings)
+
+    def start(self) -> None:
+        """Judge and share the ledger. The checker has started."""
+        self._review()
+        if self.state.ledger.records or any(file.damage for file in self._store.files):
+            self._save()
+        self._send(messages.OwnLedger(self.state.ledger))
 
     def close(self) -> None:
         """Tell the peers process that nobody applies ledgers any more."""
         self._send(messages.OwnLedger(None))
 
-    def handle_drain(self, words: DrainWords) -> dict[str, object]:
-        """Handle a request about drains, and return the response."""
-        command, address, port = words[:3]
-        response = self._checker.drain(words)
-        if response["ok"] and command != "drains":
-            self._record(Key(DRAIN, address, port or ledger.ALL_PORTS))
-        return response
-
-    def handle_weight(self, words: tuple[Any, ...]) -> dict[str, object]:
-        """Handle a request about weights, and return the response."""
-        command, target, weight, is_dry_run = words
-        response = self._checker.weights.handle_request(words, self._checker.plan.services.values())
-        if command == "weights":
-            return response
-        key = Key(WEIGHT, target[0], target[1] or ledger.ALL_PORTS)
-        if response.get("unknown") and weight is None and key in self.ledger.records:
-            # The server has left the file, and the same reset on another director has arrived first.
-            return {"ok": True, "changed": False, "weights": self._checker.weights.status(), "notes": []}
-        if response["ok"] and not is_dry_run:
-            self._record(key)
-        return response
-
-    def handle_ledger(self, document: object) -> dict[str, object]:
-        """Return the ledger to a play, or take a part of the one that it has merged."""
-        if document is None:
-            return {"ok": True, "ledger": ledger.dump(self.ledger)}
+    def commit(self, wanted: Stored) -> str:
+        """Carry out a command, or return why not. One that cannot be stored would end at the next restart."""
+        wanted, spared = self._judge(wanted)
         try:
-            merged = ledger.load(document)
-        except ValueError as error:
-            return {"ok": False, "error": str(error)}
-        self._replace(ledger.join([self.ledger, merged]), "a play")
-        return {"ok": False, "error": self._store_error} if self._store_error else {"ok": True}
+            self._store.write(wanted)
+        except OSError as error:
+            self._save()  # a journal may have the command already
+            return f"the journal in {self._checker.state_folder} cannot be written: {error.strerror}"
+        before, self.state, self.store_error = self.state, wanted, ""
+        self._apply(before.ledger, spared)
+        return ""
+
+    def adopt(self, merged: Ledger, source: str) -> None:
+        """Take a ledger with the commands of other directors. It holds even if it cannot be stored."""
+        if merged.settings != self.state.ledger.settings:
+            log.info("drains and weights from %s:", source)
+        self._replace(self.state.replace_ledger(merged))
 
     def on_peer_ledger(self, message: messages.PeerLedger) -> None:
         """Merge the ledger of another director."""
-        self._replace(ledger.merge(self.ledger, message.ledger), message.peer)
+        self.adopt(ledger.merge(self.state.ledger, message.ledger), message.peer)
 
     def list_problems(self) -> Iterator[Finding]:
-        """The ledger is in force even if it cannot be stored."""
-        if self._store_error:
-            yield make_finding("ledger-not-stored", "", self._store_error)
+        """List where the table may not be what the operator has asked for."""
+        yield from list_damage(*self._store.files)
+        if self.store_error:
+            yield make_finding("ledger-not-stored", "", self.store_error)
+        for key in sorted(self._checker.drains.spared):
+            text = f"{key.server} gets clients in spite of its drain: it is the last working server of a service here"
+            yield make_finding("drain-deferred", key.server, text)
+        for key, record in self.state.ledger.records.items():
+            if record.has_conflict:
+                kept = "the drain" if key.kind == DRAIN else f"weight {record.setting}"
+                text = f"{key.server}: directors got different commands while they were apart; {kept} holds"
+                yield make_finding("commands-conflict", f"{key.kind} {key.server}", f"{text} until you repeat one")
 
-    def _record(self, key: Key) -> None:
-        """A mistyped address leaves no tombstone."""
-        repeated = [key] if key in self.ledger.records or self._has_server(key) else []
-        self._replace(ledger.record_commands(self.ledger, self._read_settings(), repeated), "a command")
-
-    def _has_server(self, key: Key) -> bool:
-        target = (key.address, key.port or None)
+    def read_pools(self, addresses: Collection[str]) -> tuple[list[Pool], set[Key]]:
+        """Return the services that have a server with one of these addresses, and their servers that are drained."""
+        pools = []
         for service in self._checker.plan.services.values():
-            if any(overrides.applies_to(target, *service.destinations[name].key) for name in service.real_servers):
-                return True
-        return False
+            if not any(each.address in addresses for each in service.destinations.values()):
+                continue
+            for place in service.services:
+                if service.has_group_mark and place.key.fwmark:
+                    continue  # it follows the drains of the group's members
+                servers = []
+                for server in service.pool.servers:
+                    key = Key(DRAIN, *destination_in(service, place.key, str(server.key)).key)
+                    servers.append(self._describe_server(service, server, key))
+                pools.append(Pool(service.name, servers, pins_clients=place.scheduler == "dh"))
+        keys = {server.key for pool in pools for server in pool.servers}
+        return pools, {key for key in keys if self._checker.drains.is_drained(key.address, key.port)}
 
-    def _read_settings(self) -> dict[Key, ledger.Setting]:
-        settings: dict[Key, ledger.Setting] = {}
-        for drain in self._checker.drains.drains:
-            settings[Key(DRAIN, drain.address, drain.port or ledger.ALL_PORTS)] = Period(drain.since, drain.deadline)
-        for (address, port), weight in self._checker.weights.overrides.items():
-            settings[Key(WEIGHT, address, port or ledger.ALL_PORTS)] = weight
-        return settings
+    def _describe_server(self, service: Service, server: Server, key: Key) -> Candidate:
+        state = self._checker.states[service.name]
+        own, load = state.server_states[server.key], state.loads.get(server.key)
+        is_usable = own.table_weight(server) > 0 and not state.sorry_in and not (load and load.drain)
+        checks = map(self._checker.runner.state, list_checks(server))
+        has_passed = all(check is not None and check.has_run and not check.failures for check in checks)
+        return Candidate(
+            key,
+            is_up=is_usable and own.up,
+            is_proven=is_usable and own.up and has_passed,
+            is_held=is_usable and server.key in state.held,
+            is_idle=server.backup is not state.backup_in,
+        )
 
-    def _replace(self, wanted: Ledger, source: str) -> None:
-        """The peers process hears of it last, because it then lets this director take clients."""
-        if wanted != self.ledger:
-            self.ledger = wanted
-            self._store()
-            self._apply(source)
-            self._send(messages.OwnLedger(wanted))
+    def _judge(self, wanted: Stored) -> tuple[Stored, frozenset[Key]]:
+        """Confirm the drains that leave another server. Return the result, and the servers to spare."""
+        if not wanted.unconfirmed:
+            return wanted, frozenset()
+        self._loop.wake("review drains", self._loop.now() + REVIEW_INTERVAL, self._review)
+        pools = self.read_pools({key.address for key in wanted.unconfirmed})[0]
+        settings, drained = wanted.ledger.settings, set()
+        for key in {server.key for pool in pools for server in pool.servers}:
+            if last_server.is_covered(key, settings) or self._checker.drains.is_in_maintenance(key.address, key.port):
+                drained.add(key)
+        unconfirmed, spared = last_server.judge_unconfirmed(pools, drained, wanted.unconfirmed)
+        if not self._checker.dns.is_settled():
+            return wanted, spared  # its servers are not known yet
+        return wanted._replace(unconfirmed=unconfirmed), spared
 
-    def _store(self, _now: float = 0.0) -> None:
-        before, self._store_error = self._store_error, ""
+    def _review(self, _now: float = 0.0) -> None:
+        self._replace(self.state)
+
+    def _replace(self, wanted: Stored) -> None:
+        before = self.state
+        self.state, spared = self._judge(wanted)
+        if self.state != before:
+            self._save()
+        self._apply(before.ledger, spared)
+
+    def _save(self, _now: float = 0.0) -> None:
+        before, self.store_error = self.store_error, ""
         try:
-            ledger_io.write(self._folder, self.ledger)
+            self._store.write(self.state)
         except OSError as error:
-            if not self.ledger.records:
+            if not self.state.ledger.records:
                 return  # nothing is lost
-            self._store_error = f"drains and weights cannot be stored in {self._folder}: {error.strerror}"
-            if self._store_error != before:
-                log.error("%s", self._store_error)
-            loop = self._checker.loop
-            loop.wake("store ledger", loop.now() + STORE_RETRY_INTERVAL, self._store)
+            self.store_error = f"drains and weights cannot be stored in {self._checker.state_folder}: {error.strerror}"
+            if self.store_error != before:
+                log.error("%s", self.store_error)
+            self._loop.wake("store ledger", self._loop.now() + STORE_RETRY_INTERVAL, self._save)
 
-    def _apply(self, source: str) -> None:
-        """Bring the checker's drains and weights in line with the ledger."""
-        before, wanted = self._read_settings(), self.ledger.settings
-        changed = sorted(key for key in {*before, *wanted} if before.get(key) != wanted.get(key))
-        if not changed:
-            return
-        log.info("drains and weights from %s:", source)
-        for key in changed:
-            _log_change(key, wanted.get(key))
-        drains, weights = [], {}
-        for key, setting in wanted.items():
-            if isinstance(setting, Period):
-                drains.append(Drain(key.address, key.port or None, setting.since, setting.deadline))
-            else:
-                weights[key.address, key.port or None] = setting
-        if any(key.kind == DRAIN for key in changed):
-            self._checker.drains.adopt(tuple(drains))
-        if any(key.kind == WEIGHT for key in changed):
-            self._checker.weights.adopt(weights)
+    def _apply(self, before: Ledger, spared: frozenset[Key]) -> None:
+        """The peers process hears of it last, because it then lets this director take clients."""
+        old, new = before.settings, self.state.ledger.settings
+        for key in sorted({*old, *new}):
+            if old.get(key) != new.get(key):
+                _log_change(key, new.get(key))
+        for key in sorted(spared - self._checker.drains.spared):
+            log.warning("the drain of %s is deferred: it is the last working server", key.server)
+        self._checker.drains.follow(_select_drains(new), spared)
+        self._checker.follow_weights(select_weights(new))
+        if self.state.ledger != before:
+            self._send(messages.OwnLedger(self.state.ledger))
 
 
-def _log_change(key: Key, setting: ledger.Setting | None) -> None:
-    server = overrides.format_target((key.address, key.port or None))
+def select_weights(settings: Mapping[Key, Setting]) -> Overrides:
+    """Return the weights among these settings."""
+    return {(key.address, key.port or None): each for key, each in settings.items() if isinstance(each, int)}
+
+
+def _select_drains(settings: Mapping[Key, Setting]) -> dict[Key, Period]:
+    return {key: setting for key, setting in settings.items() if isinstance(setting, Period)}
+
+
+def _log_change(key: Key, setting: Setting | None) -> None:
     if key.kind == DRAIN:
-        log.info(events.DRAIN, server, "serves again" if setting is None else "drained")
+        log.info(events.DRAIN, key.server, "serves again" if setting is None else "drained")
     else:
-        log.info(events.WEIGHT_REQUEST, server, "the file's weight" if setting is None else f"weight {setting}")
+        log.info(events.WEIGHT_REQUEST, key.server, "the file's weight" if setting is None else f"weight {setting}")

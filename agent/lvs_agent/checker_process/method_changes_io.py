@@ -12,20 +12,27 @@ import contextlib
 import logging
 import os
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.host import dr_routes_io
 
 from ..ipvs.netlink_io import CONNECTIONS
 from ..ipvs.table import Destination, Forward, ServiceKey, Table
 from ..problem import Finding, make_finding
+from ..state_file_io import StateFile, list_damage, parse_rows
 from ..system.namespaces_io import inside
-from . import drain_file
 
 if TYPE_CHECKING:
     from ..plan.checks import Plan
 
 log = logging.getLogger("checker")
+
+
+def _open_file(folder: str) -> StateFile[list[tuple[str, ServiceKey, set[str]]]]:
+    def parse_row(row: Any) -> tuple[str, ServiceKey, set[str]]:
+        return row["table"], ServiceKey.parse(row["service"]), set(row["servers"])
+
+    return StateFile(os.path.join(folder, "methods.json"), lambda rows: parse_rows(parse_row, rows))
 
 
 class MethodChanges:
@@ -34,20 +41,21 @@ class MethodChanges:
     def __init__(self, namespace: Callable[[], str | None]) -> None:
         """namespace: returns the name of the table's network namespace, None for that of the process."""
         self._namespace = namespace
-        self._path = ""
+        self._file = _open_file("")
         self._indirect: dict[ServiceKey, set[str]] = {}
         self._routed: set[str] = set()
         self._error = ""
 
     def open(self, directory: str) -> None:
         """Load what an earlier checker has saved for the same connection table."""
-        self._path = os.path.join(directory, "methods.json")
-        try:
-            for row in drain_file.read(self._path):
-                if row["table"] == self._identify_table():
-                    self._indirect[ServiceKey.parse(row["service"])] = set(row["servers"])
-        except (OSError, ValueError, LookupError, TypeError, AttributeError) as error:
-            log.warning("%s is ignored: %s", self._path, error)
+        self._file = _open_file(directory)
+        with contextlib.suppress(OSError):  # the namespace is gone, and so are its connections
+            for table, key, servers in self._file.read() or ():
+                if table == self._identify_table():
+                    self._indirect[key] = servers
+        if self._file.damage:
+            log.error("%s", self._file.describe_damage())
+            self._save()
 
     def update(self, plan: Plan, current: Table | None = None) -> None:
         """Set the routes for a plan, before its table is applied. current: the kernel's table at a start."""
@@ -68,6 +76,8 @@ class MethodChanges:
         """Add the routes that failed, or that the kernel has removed with an address or a link."""
         if self._routed:
             self._set_routes(self._routed)
+        if self._file.write_error:
+            self._save()
 
     def stop(self) -> None:
         """Remove the routes, and save the methods if the kernel still has connections."""
@@ -77,12 +87,17 @@ class MethodChanges:
             self._save()
         else:
             with contextlib.suppress(OSError):
-                os.unlink(self._path)
+                self._file.write(None)
 
     def list_problems(self) -> list[Finding]:
-        """Report routes that could not be added."""
+        """Report routes that could not be added, and faults of the file."""
         text = f"servers that have changed to DR lack their host route, and may lose clients: {self._error}"
-        return [make_finding("dr-route-missing", "", text)] if self._error else []
+        problems = list(list_damage(self._file))
+        if self._file.write_error:
+            problems.append(make_finding("state-not-saved", self._file.path, self._file.write_error))
+        if self._error:
+            problems.append(make_finding("dr-route-missing", "", text))
+        return problems
 
     def _remember(self, key: ServiceKey, servers: Iterable[Destination]) -> set[str]:
         """Record and return the addresses of those servers that do not use DR."""
@@ -119,6 +134,6 @@ class MethodChanges:
             rows = [
                 {"table": table, "service": str(key), "servers": sorted(old)} for key, old in self._indirect.items()
             ]
-            drain_file.write(self._path, rows)
+            self._file.write(rows)
         except OSError as error:
             log.warning("the forwarding methods cannot be saved for the next start: %s", error)

@@ -11,6 +11,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import format_target
 
 from ..checks.protocols.bfd import BfdCheck
 from ..checks.protocols.misc import MiscCheck
@@ -22,13 +23,14 @@ from ..pool import events as pool_events
 from ..pool import state as pool_state
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost, DnsPool, Pool
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost, DnsPool, Pool, Weight
 
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
     from ..checks.task import LastAttempt
     from ..plan.checkers import CheckKey
     from ..plan.checks import Service
+    from ..plan.requested import Overrides
     from .history import ServerHistory
     from .loads import Loads
 
@@ -77,6 +79,11 @@ def report(
         for service, state in pools
     )
     return f'{{"services":[{services}],{_json(rest)[1:]}'
+
+
+def list_weights(weights: Overrides) -> list[Weight]:
+    """Return the rows of the run-time weights."""
+    return [{"server": format_target(target), "weight": weight} for target, weight in weights.items()]
 
 
 def _json(value: object) -> str:

@@ -295,6 +295,8 @@ def drain(kind: str, arguments: list[str]) -> int:
         return UNREADABLE
     if not answer["ok"]:
         return REFUSED
+    for note in answer.get("notes", ()):
+        print(f"lvs-agent: {note}", file=sys.stderr)
     ends = time.monotonic() + getattr(options, "wait", 0.0)
     while time.monotonic() < ends and _count_remaining(answer, targets):
         try:
@@ -354,6 +356,8 @@ def _count_remaining(answer: Mapping[str, Any], targets: list[Target] | None) ->
 def _row(row: Drain) -> str:
     if "maintenance" in row:
         return f"{row['server']}  a file in {row['maintenance']}"
+    if row.get("deferred"):
+        return f"{row['server']}  deferred: it is the last working server"
     words = [row["server"]]
     if row["connections"] is not None:
         clients = "" if row["clients"] is None else f" of {row['clients']} clients"

@@ -40,7 +40,7 @@ def request_for_server(request: Mapping[str, object], text: str, send: Send) -> 
         targets = named_servers.find_drains(text, servers, drains)
     else:
         targets = named_servers.find_targets(text, servers)
-    if request["command"] == "weight" and len(targets) > 1:
+    if len(targets) > 1:
         response = _send_each({**request, "dry_run": True}, targets, send)[0]
         if response is None or not response["ok"]:
             return response, targets

@@ -100,7 +100,7 @@ def render(status: Status, *, colour: bool) -> str:
         lines += ["", screen.paint("Shared with other directors", "head"), *screen.table(rows)]
     if checker:
         drains = checker.get("drains") or ()
-        out = {row["server"]: row for row in drains}
+        out = {row["server"]: row for row in drains if not row.get("deferred")}
         for service in checker["services"]:
             lines += ["", *_service(screen, service, out)]
         if drains:
@@ -197,6 +197,8 @@ def _watcher(name: str, one: Mapping[str, str]) -> list[object]:
 def _drain(row: Drain) -> list[object]:
     if "maintenance" in row:
         return [row["server"], f"a file in {row['maintenance']}", ""]
+    if row.get("deferred"):
+        return [row["server"], "deferred: it is the last working server", ""]
     left, cut = row["connections"], row["seconds_left"]
     words = "no new connections" if left is None else f"{left} connections of {row['clients']} clients left"
     end = "no deadline" if cut is None else f"cut off in {duration(cut)}" if cut else "cut off"

@@ -10,17 +10,17 @@ written, a third file next to the socket replaces the one on disk, so that a res
 from __future__ import annotations
 
 import contextlib
-import json
 import logging
 import math
 import os
 import time
 import zlib
-from collections.abc import Mapping
-from typing import Any, Callable
+from collections.abc import Iterator, Mapping
+from typing import Any
 
-from ..atomic_io import replace_file, sync_folder
 from ..paths import AGENT_STATE
+from ..problem import Finding, make_finding
+from ..state_file_io import StateFile, list_damage
 
 log = logging.getLogger("lvs-agent")
 
@@ -39,84 +39,72 @@ class RequestsFile:
     """The present requests. The files are replaced atomically. Without `standby_path`, nothing survives a reboot."""
 
     def __init__(self, path: str, standby_path: str = "") -> None:
-        self.path, self.standby_path = path, standby_path
+        self._limited = StateFile(path, _load_requests)
+        self._unsaved = StateFile(f"{path}.unsaved", _load_standbys)
+        self._disk = StateFile(standby_path, _load_standbys) if standby_path else None
         self.error = ""
         """Why the standbys on disk are not the present ones."""
-        self._unsaved_path = f"{path}.unsaved"
-        self._is_unsaved = os.path.exists(self._unsaved_path)
-        source = self._unsaved_path if self._is_unsaved else standby_path
-        stored = self._read(source, _load_standbys) if source else {}
-        requests = {**stored, **self._read(path, _load_requests)}  # the monotonic clock is the more reliable one
+        unsaved = self._unsaved.read()
+        stored = (self._disk.read() if unsaved is None and self._disk else unsaved) or {}
+        requests = {**stored, **(self._limited.read() or {})}  # the monotonic clock is the more reliable one
         now = time.monotonic()
         self.requests: MastershipRequests = {name: request for name, request in requests.items() if request[1] > now}
-        self._is_stored = stored.keys() == _select_standbys(self.requests).keys() and not self.error
-        if not self._is_stored and not self.error:  # one has ended meanwhile, or an earlier agent has accepted it
+        damaged = [file for file in (self._limited, self._unsaved, self._disk) if file and file.damage]
+        for file in damaged:
+            log.error("%s", file.describe_damage())
+        if self._limited.damage:
+            self._store_requests()
+        # They differ if one has ended meanwhile, or if an earlier agent has accepted it.
+        if damaged or unsaved is not None or stored.keys() != _select_standbys(self.requests).keys():
             self._store_standbys()
-        self.retry()
 
     def keep(self, requests: MastershipRequests) -> None:
         """Replace the requests and write them to the files."""
         before, self.requests = self.requests, dict(requests)
         if requests != before:
             self._store_requests()
-        if _select_standbys(requests) != _select_standbys(before) or not self._is_stored:
+        if _select_standbys(requests) != _select_standbys(before) or self.error:
             self._store_standbys()
 
     def retry(self) -> None:
-        """Write the standbys to the disk if that has failed."""
-        if self._is_unsaved:
+        """Write the files for which that has failed."""
+        if self._limited.write_error:
+            self._store_requests()
+        if self.error:
             self._store_standbys()
 
-    def _read(self, path: str, load: Callable[[Any], MastershipRequests]) -> MastershipRequests:
-        try:
-            with open(path, encoding="utf-8") as file:
-                return load(json.load(file))
-        except (FileNotFoundError, NotADirectoryError):
-            pass
-        except (OSError, ValueError, TypeError, LookupError, AttributeError) as error:
-            log.warning("%s is not used: %s", path, error)
-            if path == self.standby_path:
-                self.error = f"{path} cannot be read, so a standby may have been lost: {error}"
-        return {}
+    def list_problems(self) -> Iterator[Finding]:
+        """List why a request may have been lost, or would be."""
+        yield from list_damage(self._limited, self._unsaved, self._disk)
+        if self._limited.write_error:
+            yield make_finding("state-not-saved", self._limited.path, self._limited.write_error)
+        if self.error:
+            yield make_finding("state-not-saved", "standby", self.error)
 
     def _store_requests(self) -> None:
-        limited = {name: request for name, request in self.requests.items() if math.isfinite(request[1])}
-        try:
-            if not limited:
-                os.unlink(self.path)
-                return
-            replace_file(self.path, json.dumps(limited).encode(), sync=False)
-        except FileNotFoundError:
-            pass
-        except OSError as error:
-            log.warning("cannot write %s: %s; a new agent will not know what was asked", self.path, error.strerror)
+        limited = {name: list(request) for name, request in self.requests.items() if math.isfinite(request[1])}
+        with contextlib.suppress(OSError):  # it is a problem, and is tried again
+            self._limited.write(limited or None)
 
     def _store_standbys(self) -> None:
-        if not self.standby_path:
+        if self._disk is None:
             return
-        standbys, folder = _select_standbys(self.requests), os.path.dirname(self.standby_path)
+        standbys = _select_standbys(self.requests)
         try:
-            if standbys:
-                os.makedirs(folder, mode=0o700, exist_ok=True)
-                replace_file(self.standby_path, json.dumps(_dump_standbys(standbys), indent=1).encode())
-                sync_folder(folder)
-            elif os.path.lexists(self.standby_path):  # a read-only disk also refuses to remove what it does not have
-                os.unlink(self.standby_path)
-                sync_folder(folder)
+            self._disk.write(_dump_standbys(standbys) if standbys else None)
         except OSError as error:
-            text = f"{self.standby_path} cannot be written, so a reboot undoes the last request: {error.strerror}"
+            text = f"{self._disk.path} cannot be written, so a reboot undoes the last request: {error.strerror}"
             try:
-                replace_file(self._unsaved_path, json.dumps(_dump_standbys(standbys)).encode(), sync=False)
+                self._unsaved.write(_dump_standbys(standbys))
             except OSError as second:
-                text += f"; so does a restart: {self._unsaved_path}: {second.strerror}"
+                text += f"; so does a restart: {self._unsaved.path}: {second.strerror}"
             if text != self.error:
                 log.warning("%s", text)
             self.error = text
         else:
             self.error = ""
             with contextlib.suppress(OSError):
-                os.unlink(self._unsaved_path)
-        self._is_stored, self._is_unsaved = not self.error, bool(self.error)
+                self._unsaved.write(None)
 
 
 def _select_standbys(requests: MastershipRequests) -> dict[str, float]:

@@ -19,8 +19,8 @@ from ..network import parse_server
 from .client import DEFAULT_SECONDS, MAX_SECONDS
 
 Message = tuple[str, tuple[object, ...]]
-DrainWords = tuple[str, str, Optional[int], Optional[float], int]
-"""The words of a request about drains: command, address, port, seconds until the deadline, floor."""
+DrainWords = tuple[str, str, Optional[int], Optional[float], int, bool]
+"""The words of a request about drains: command, address, port, seconds until the deadline, floor, dry run."""
 MAX_WEIGHT = 0x7FFFFFFF
 """The kernel's largest weight."""
 _SERVER_FORM = "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"
@@ -59,6 +59,7 @@ _DRAIN_LIMITS = {
     vol.Optional("floor", default=1): vol.All(
         int, _not_boolean, vol.Range(min=0), msg="floor is how many servers each virtual_server keeps: 0 or more"
     ),
+    vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run is true or false"),
 }
 _SERVER = vol.All(vol.All(str, msg=_SERVER_FORM), _server)
 _DRAIN = vol.Schema({vol.Required("server", msg=_SERVER_FORM): _SERVER, **_DRAIN_LIMITS})
@@ -102,7 +103,7 @@ def _mastership(kind: str, request: Mapping[str, object]) -> Message:
 def _drain(kind: str, request: Mapping[str, object]) -> Message:
     fields = _validate(_DRAINS if kind == "drains" else _DRAIN, request)
     address, port = fields.get("server", ("", None))
-    words: DrainWords = (kind, address, port, fields.get("deadline"), fields["floor"])
+    words: DrainWords = (kind, address, port, fields.get("deadline"), fields["floor"], fields["dry_run"])
     return "drain", words
 
 

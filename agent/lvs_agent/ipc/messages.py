@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-    from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Ledger
+    from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Key, Ledger
 
     from ..control.recent import Entry
     from ..peers.ability import Health, Masters
@@ -377,6 +377,43 @@ class PeerLedger(Message):
 
     peer: str
     ledger: Ledger
+
+
+@dataclass(frozen=True)
+class ProposeDrain(Message):
+    """Asks the other directors to judge a drain. DrainJudged follows."""
+
+    number: int
+    key: Key
+    floor: int
+
+
+@dataclass(frozen=True)
+class DrainJudged(Message):
+    """refusal: why another director refuses the drain, or ''. unheard: those that have not judged it."""
+
+    number: int
+    refusal: str
+    unheard: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class JudgeDrain(Message):
+    """Another director proposes a drain. DrainOpinion follows."""
+
+    peer: str
+    number: int
+    key: Key
+    floor: int
+
+
+@dataclass(frozen=True)
+class DrainOpinion(Message):
+    """refusal: why this director refuses that drain, or ''."""
+
+    peer: str
+    number: int
+    refusal: str
 
 
 @dataclass(frozen=True)

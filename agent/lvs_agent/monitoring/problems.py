@@ -145,7 +145,7 @@ def _of_checker(status: Status) -> Iterator[Finding]:
         yield make_finding("kernel-refuses", "", f"the kernel refuses {text}")
     if "announced" in checker:
         yield from _of_announcements(checker["announced"])
-    drains = {row["server"] for row in checker.get("drains", ())}
+    drains = {row["server"] for row in checker.get("drains", ()) if not row.get("deferred")}
     for service in checker.get("services", ()):
         problems = list(_of_service(service))
         yield from problems

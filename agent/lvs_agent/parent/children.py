@@ -62,7 +62,17 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         line()
         _import_vrrp()
 
-    to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums, m.PeerLedger, m.Examine)
+    to_checker = (
+        m.Journal,
+        m.VrrpStates,
+        m.BfdStates,
+        m.AskSettled,
+        m.AskQuorums,
+        m.PeerLedger,
+        m.JudgeDrain,
+        m.DrainJudged,
+        m.Examine,
+    )
     to_peers = (
         m.Journal,
         m.MastershipRequests,
@@ -78,6 +88,8 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.Released,
         m.LoadedFile,
         m.OwnLedger,
+        m.ProposeDrain,
+        m.DrainOpinion,
         m.Impaired,
     )
     to_vrrp = (

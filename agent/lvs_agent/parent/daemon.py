@@ -462,8 +462,7 @@ class Parent:
         if not os.path.exists(logging.__file__):
             text = f"the library of the running Python, {os.path.dirname(logging.__path__[0])}, has been removed"
             problems.append(make_finding("python-replaced", "", text))
-        if self.mastership_requests.error:
-            problems.append(make_finding("state-not-saved", "standby", self.mastership_requests.error))
+        problems += self.mastership_requests.list_problems()
         if self._socket_error:
             text = f"no control socket at {self.options.socket_path}: {self._socket_error}"
             problems.append(make_finding("no-control-socket", self.options.socket_path, text))

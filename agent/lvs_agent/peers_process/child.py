@@ -82,6 +82,8 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
             messages.VrrpStates: lambda message: directors.on_states(message.states),
             messages.Settled: lambda message: directors.on_settled(settled=message.settled),
             messages.OwnLedger: lambda message: directors.on_ledger(message.ledger),
+            messages.ProposeDrain: directors.propose_drain,
+            messages.DrainOpinion: directors.drain_polls.send_opinion,
             messages.ServiceHealth: lambda message: directors.comparison.on_health(message.services),
             messages.Standings: directors.on_standings,
             messages.Examined: directors.comparison.on_examined,

@@ -22,6 +22,7 @@ from ..peers.takeover_filter_io import Rules
 from . import roles, samples, wire
 from .background_filter import BackgroundFilter
 from .comparison import Comparison, Ports
+from .drain_polls import DrainPolls
 from .exchange import Exchange
 from .handover import Cluster, Handover
 from .ledgers import Ledgers
@@ -102,6 +103,7 @@ class Directors:
         self.comparison = Comparison(loop, ports)
         self.missing = samples.SyncSampler(loop, host.exchange.connections)
         self.ledgers = Ledgers(loop, send)
+        self.drain_polls = DrainPolls(loop, host.streams, send)
         self.standby = PlannedStandby(loop, host.streams, self._find_answering, send)
         self.reach = reach.Reach()
         self.both_master: dict[str, Mapping[str, float]] = {}
@@ -213,6 +215,10 @@ class Directors:
         self.ledgers.on_own(own)
         self._send_reports()
         self._check_return()
+
+    def propose_drain(self, proposal: messages.ProposeDrain) -> None:
+        """Have the other directors judge a drain."""
+        self.drain_polls.begin(proposal, self.cluster.peers, self._find_answering())
 
     def on_returning(self) -> None:
         """The VRRP process reports that it delays its takeover."""
@@ -388,6 +394,9 @@ class Directors:
             self._compare_masters(name, message.identities)
         elif isinstance(message, wire.LedgerPart):
             self.ledgers.on_part(name, stream, message, accepted=accepted)
+            self.drain_polls.judges[name] = message.judges
+        elif isinstance(message, (wire.AskDrain, wire.DrainOpinion)):
+            self.drain_polls.on_message(name, message)
         elif accepted:
             self._on_request(name, stream, message)
         elif isinstance(message, wire.Proof):

@@ -42,7 +42,7 @@ class Ledgers:
 
     def on_own(self, own: ledger.Ledger | None) -> None:
         """Take the checker's ledger; None if no checker runs."""
-        self._own = None if own is None else ledger.select_shared(own)
+        self._own = own
         self._bodies = []
         self._pass_on()
 

@@ -114,6 +114,26 @@ class LedgerPart:
 
     ledger: ledger.Ledger
     is_last: bool = True
+    judges: bool = True
+    """The sender responds to AskDrain, unlike version 1.1."""
+
+
+@dataclass(frozen=True)
+class AskDrain:
+    """Asks whether a drain would leave the receiver too few servers."""
+
+    number: int
+    address: str
+    port: int
+    floor: int
+
+
+@dataclass(frozen=True)
+class DrainOpinion:
+    """The response to AskDrain. refusal: empty if the sender agrees."""
+
+    number: int
+    refusal: str
 
 
 @dataclass(frozen=True)
@@ -148,6 +168,8 @@ Message = Union[
     AskFetch,
     Fetched,
     LedgerPart,
+    AskDrain,
+    DrainOpinion,
 ]
 GREETING = b"{}"
 """The first message of a connection, which has to be short. It has no meaning."""
@@ -222,6 +244,9 @@ _SCHEMA = vol.Schema(
         "fetched": _COUNT,
         "ledger": ledger.load,
         "more": bool,
+        "judges": bool,
+        "drain": vol.All(list, vol.ExactSequence([_COUNT, _TEXT, _PORT, _COUNT], msg="expected a drain")),
+        "opinion": vol.All(list, vol.ExactSequence([_COUNT, str], msg="expected an opinion")),
         "sample": [
             vol.All(
                 list,
@@ -269,7 +294,9 @@ def decode(body: bytes) -> Message | None:
     elif "fetched" in fields:
         message = Fetched(fields["fetched"])
     elif "ledger" in fields:
-        message = LedgerPart(fields["ledger"], is_last=not fields.get("more"))
+        message = LedgerPart(fields["ledger"], is_last=not fields.get("more"), judges=fields.get("judges", False))
+    elif "drain" in fields or "opinion" in fields:
+        message = AskDrain(*fields["drain"]) if "drain" in fields else DrainOpinion(*fields["opinion"])
     elif "sample" in fields:
         message = Sample(tuple(tuple(row) for row in fields["sample"]))
     return message
@@ -355,7 +382,10 @@ def encode(message: Message) -> bytes:
     elif isinstance(message, (AskFetch, Fetched)):
         fields = {"fetch" if isinstance(message, AskFetch) else "fetched": message.number}
     elif isinstance(message, LedgerPart):
-        fields = {"ledger": ledger.dump(message.ledger), "more": not message.is_last}
+        document = ledger.dump(message.ledger, is_message=True)
+        fields = {"ledger": document, "more": not message.is_last, "judges": message.judges}
+    elif isinstance(message, (AskDrain, DrainOpinion)):
+        fields = {"drain" if isinstance(message, AskDrain) else "opinion": list(vars(message).values())}
     else:
         fields = {"sample": message.keys}
     return json.dumps(fields, separators=(",", ":")).encode()

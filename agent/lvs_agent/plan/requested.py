@@ -4,13 +4,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable
-
-from ..pool.overrides import Overrides, find_weight
+from typing import TYPE_CHECKING, Callable, Optional
 
 if TYPE_CHECKING:
     from .checks import Plan, Service
+
+Overrides = Mapping[tuple[str, Optional[int]], int]
+"""Run-time weights by address and port, or None for every port. They do not count for the quorum."""
+
+
+def find_weight(overrides: Overrides, address: str, port: int) -> int | None:
+    """Return the weight that is set for this server; None if that of the file applies."""
+    return overrides.get((address, port), overrides.get((address, None)))
 
 
 def with_weights(planned: Plan, overrides: Overrides) -> Plan:

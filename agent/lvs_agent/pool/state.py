@@ -55,7 +55,7 @@ NO_CHECKS: frozenset[Hashable] = frozenset()
 @dataclass(frozen=True)
 class Server:
     """A server of the pool. inhibit: weight 0 instead of removal when down. alpha_checks: checks that count as failed
-    until they succeed. override: the weight that an operator has set at run time (overrides.py). drained:
+    until they succeed. override: the weight that an operator has set at run time. drained:
     only set in a pool with backup servers; the drains themselves are applied to the finished table. joining: it comes
     from DNS and has never been up, so while it is down it has not failed.
     """

@@ -3,14 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The ledger: the drains and run-time weights of a cluster, with versions by which directors merge them. Pure.
 
-Each command raises the version of its record by one, and an undrain or a reset leaves a tombstone. The higher version
-wins, so no clock is compared. Versions count for each record alone: directors without a peer link that get the same
-commands then have the same versions. Between equal versions the record that sends the server fewer clients wins.
+A record has each director's last command for its key. A command overrules those that its director knows, so no clock is
+compared. Commands that did not know each other all stay open: the one that sends the server fewest clients holds, and
+if they differ that is a conflict. An undrain or a reset leaves a tombstone.
 
-A new ledger, as after a reinstallation, does not know the cluster's versions. Until its first merge nobody takes its
-records; in that merge it raises its own commands above the records that they contradict. A play can read
-a new ledger without changing it, as with --limit. The reader notes how far it has read, so that those commands are not
-raised later. Shared with the agent.
+Version 1.1 keeps no commands, only their number as the record's version. Against such a record the higher version wins.
+A new ledger, as after a reinstallation, does not know those versions. Until its first merge nobody takes its records;
+in that merge it raises its own above them. A play can read a new ledger without changing it, as with --limit. The
+reader notes how far it has read, so that those commands are not raised later. Shared with the agent.
 """
 
 from __future__ import annotations
@@ -20,13 +20,20 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from ipaddress import ip_address
 from typing import Any, NamedTuple, Union
 
+from ..network import format_endpoint
+
 DRAIN, WEIGHT = "drain", "weight"
 ALL_PORTS = 0
 IMPORTED = 0
 """The version of what an agent without a ledger has stored. Every command is later."""
+_IMPORTED_DRAIN = "imported drain"
+"""The kind of such a drain in a message. Version 1.1 ignores it, and would else let it take the last server."""
+UNKNOWN_AUTHOR = 0
+"""The author of all that version 1.1 has recorded."""
+MAX_AUTHORS = 16
 MAX_TOMBSTONES = 2000
 RECORDS_PER_PART = 256
-"""So many records fit into a message of the peer link, and into a request on the control socket."""
+"""So many records and commands fit into a message of the peer link, and into a request on the control socket."""
 _MAX_VERSION, _MAX_WEIGHT, _MAX_PORT = 2**62, 0x7FFFFFFF, 65535
 
 
@@ -36,6 +43,20 @@ class Key(NamedTuple):
     kind: str
     address: str
     port: int = ALL_PORTS
+
+    @property
+    def server(self) -> str:
+        """ADDRESS or ADDRESS:PORT."""
+        return format_endpoint(self.address, self.port) if self.port else self.address
+
+    @property
+    def whole(self) -> Key:
+        """The key for all ports of the address."""
+        return Key(self.kind, self.address)
+
+    def covers(self, address: str, port: int) -> bool:
+        """Return whether the key includes this server."""
+        return self.address == address and self.port in (ALL_PORTS, port)
 
 
 class Period(NamedTuple):
@@ -49,8 +70,19 @@ Setting = Union[Period, int]
 """A drain, or a weight."""
 
 
+class Command(NamedTuple):
+    """One director's last command for a key."""
+
+    author: int
+    version: int
+    is_overruled: bool = True
+    setting: Setting | None = None
+    is_forced: bool = False
+    """The drain may leave a service without a working server."""
+
+
 class Record(NamedTuple):
-    """The latest command for one key.
+    """What holds for one key.
 
     setting: None in a tombstone.
     serial: higher than that of all records which its director knew. It orders tombstones, and a new ledger's commands.
@@ -59,6 +91,18 @@ class Record(NamedTuple):
     version: int
     setting: Setting | None
     serial: int = 0
+    commands: tuple[Command, ...] = ()
+
+    @property
+    def is_forced(self) -> bool:
+        """Whether no director has to judge this drain."""
+        return any(command.is_forced for command in self.commands)
+
+    @property
+    def has_conflict(self) -> bool:
+        """Whether commands contradict each other, and none is known to be the last."""
+        settings = [command.setting for command in self.commands if not command.is_overruled]
+        return len({DRAIN if isinstance(setting, Period) else setting for setting in settings}) > 1
 
 
 class Ledger(NamedTuple):
@@ -82,26 +126,28 @@ class Ledger(NamedTuple):
         return {key: record.setting for key, record in self.records.items() if record.setting is not None}
 
 
-def record_commands(ledger: Ledger, settings: Mapping[Key, Setting], repeated: Collection[Key] = ()) -> Ledger:
-    """Return the ledger after commands on this director have led to these settings.
-
-    repeated: the keys of commands that may have changed nothing here. They still are later than all that is known.
-    """
-    before, records = ledger.settings, dict(ledger.records)
-    serial = 1 + _find_last_serial(ledger)
-    for key in (*before, *settings, *repeated):
-        if before.get(key) != settings.get(key) or key in repeated:
-            version = ledger.records[key].version if key in ledger.records else ledger.forgotten
-            records[key] = Record(version + 1, settings.get(key), serial)
+def record_commands(
+    ledger: Ledger, changes: Mapping[Key, Setting | None], author: int, forced: Collection[Key] = ()
+) -> Ledger:
+    """Return the ledger after commands on this director. Also one that changes nothing overrules all that are known."""
+    records, serial = dict(ledger.records), 1 + _find_last_serial(ledger)
+    for key, setting in changes.items():
+        before = records.get(key, Record(ledger.forgotten, None))
+        known = [Command(each.author, each.version) for each in before.commands if each.author != author]
+        if key in records and not before.commands:
+            known.append(Command(UNKNOWN_AUTHOR, before.version))
+        command = Command(author, before.version + 1, is_overruled=False, setting=setting, is_forced=key in forced)
+        records[key] = Record(command.version, setting, serial, _limit_commands([*known, command]))
     return _drop_old_tombstones(ledger._replace(records=records))
 
 
-def select_shared(ledger: Ledger) -> Ledger:
-    """Return the ledger without the drains of an earlier version, which stay on their director.
-
-    That version kept no undrains, so such a drain may have ended elsewhere. Spread, it could take the last server out.
-    """
-    records = {key: record for key, record in ledger.records.items() if key.kind != DRAIN or record.version != IMPORTED}
+def add_commands(ledger: Ledger) -> Ledger:
+    """Return a ledger that version 1.1 has stored, so that its high versions overrule no later command in silence."""
+    records = dict(ledger.records)
+    for key, record in ledger.records.items():
+        if record.version != IMPORTED and not record.commands:
+            command = Command(UNKNOWN_AUTHOR, record.version, is_overruled=False, setting=record.setting)
+            records[key] = record._replace(commands=(command,))
     return ledger._replace(records=records)
 
 
@@ -132,9 +178,28 @@ def join(ledgers: Iterable[Ledger]) -> Ledger:
         forgotten, taken = max(forgotten, ledger.forgotten), taken | ledger.taken
         for key, record in ledger.records.items():
             known = records.setdefault(key, record)
-            if record != known and _rank(record) > _rank(known):
-                records[key] = record
+            if record != known:
+                records[key] = _join_records(known, record)
     return _drop_old_tombstones(Ledger(records, is_new=False, forgotten=forgotten, taken=taken))
+
+
+def _join_records(one: Record, other: Record) -> Record:
+    highest = max(one, other, key=lambda record: (_rank(record), bool(record.commands)))
+    if not one.commands or not other.commands:
+        return highest
+    ordered = sorted(one.commands + other.commands, key=lambda each: (each.version, each.is_overruled, _weigh(each)))
+    latest = {command.author: command for command in ordered}
+    safest = max(latest.values(), key=_weigh)
+    return Record(highest.version, safest.setting, max(one.serial, other.serial), _limit_commands(latest.values()))
+
+
+def _weigh(command: Command) -> tuple[tuple[float, ...], bool]:
+    return _rank(Record(0, command.setting)), command.is_forced
+
+
+def _limit_commands(commands: Iterable[Command]) -> tuple[Command, ...]:
+    """Each reinstallation is a new author. Forgetting an overruled one can at worst report a conflict too many."""
+    return tuple(sorted(commands, key=lambda each: (each.is_overruled, -each.version, each.author))[:MAX_AUTHORS])
 
 
 def _rank(record: Record) -> tuple[float, ...]:
@@ -167,8 +232,12 @@ def _raise_commands(new: Ledger, other: Ledger) -> Ledger:
     serial = 1 + _find_last_serial(other)
     for key, record in new.records.items():
         rival = other.records.get(key, Record(other.forgotten, None))
-        if record.version != IMPORTED and record.setting != rival.setting:
-            records[key] = Record(max(record.version, rival.version + 1), record.setting, max(record.serial, serial))
+        has_authors = bool(rival.commands) and any(each.author != UNKNOWN_AUTHOR for each in record.commands)
+        if record.version == IMPORTED or record.setting == rival.setting or has_authors:
+            continue
+        version = max(record.version, rival.version + 1)
+        commands = [each if each.is_overruled else each._replace(version=version) for each in record.commands]
+        records[key] = Record(version, record.setting, max(record.serial, serial), _limit_commands(commands))
     return new._replace(records=records)
 
 
@@ -182,40 +251,61 @@ def _drop_old_tombstones(ledger: Ledger) -> Ledger:
 
 
 def split(ledger: Ledger) -> list[Ledger]:
-    """Return the ledger in one or more parts of at most RECORDS_PER_PART records."""
-    items = list(ledger.records.items())
-    starts = range(0, max(1, len(items)), RECORDS_PER_PART)
-    return [ledger._replace(records=dict(items[start : start + RECORDS_PER_PART])) for start in starts]
+    """Return the ledger in one or more parts of at most RECORDS_PER_PART records and commands."""
+    parts: list[dict[Key, Record]] = [{}]
+    room = RECORDS_PER_PART
+    for key, record in ledger.records.items():
+        if room <= len(record.commands):
+            parts.append({})
+            room = RECORDS_PER_PART
+        parts[-1][key] = record
+        room -= 1 + len(record.commands)
+    return [ledger._replace(records=part) for part in parts]
 
 
-def dump(ledger: Ledger) -> dict[str, Any]:
-    """Return the ledger for JSON. A record is [kind, address, port, version, serial, setting]."""
-    rows = [
-        [*key, version, serial, list(setting) if isinstance(setting, Period) else setting]
-        for key, (version, setting, serial) in ledger.records.items()
-    ]
+def dump(ledger: Ledger, *, is_message: bool = False) -> dict[str, Any]:
+    """Return the ledger for JSON. A record is [kind, address, port, version, serial, setting, commands]."""
+    rows = []
+    for key, record in ledger.records.items():
+        kind = _IMPORTED_DRAIN if is_message and key.kind == DRAIN and record.version == IMPORTED else key.kind
+        commands = [[*each[:3], _dump_setting(each.setting), each.is_forced] for each in record.commands]
+        rows.append([kind, *key[1:], record.version, record.serial, _dump_setting(record.setting), commands])
     origins = {"origin": ledger.origin, "taken": [list(pair) for pair in sorted(ledger.taken)]}
     return {"new": ledger.is_new, "forgotten": ledger.forgotten, "records": rows, **origins}
+
+
+def _dump_setting(setting: Setting | None) -> object:
+    return list(setting) if isinstance(setting, Period) else setting
 
 
 def load(document: Any) -> Ledger:
     """Read what `dump` returns, without the kinds and fields that a later version adds. Raises ValueError."""
     try:
         records = {}
-        for kind, address, port, version, serial, setting, *_later in document["records"]:
+        for word, address, port, version, serial, setting, *later in document["records"]:
+            kind = DRAIN if word == _IMPORTED_DRAIN else word
             if kind in (DRAIN, WEIGHT):
-                record = Record(_load_integer(version), load_setting(kind, setting), _load_integer(serial))
+                commands = _limit_commands(_load_command(kind, row) for row in later[0]) if later else ()
+                record = Record(load_integer(version), load_setting(kind, setting), load_integer(serial), commands)
                 records[load_key(kind, address, port)] = record
-        taken = frozenset((str(origin), _load_integer(serial)) for origin, serial in document.get("taken", ()))
+        taken = frozenset((str(origin), load_integer(serial)) for origin, serial in document.get("taken", ()))
         origin = str(document.get("origin", ""))
-        return Ledger(records, document["new"] is True, _load_integer(document["forgotten"]), origin, taken)
+        return Ledger(records, document["new"] is True, load_integer(document["forgotten"]), origin, taken)
     except (TypeError, KeyError, ValueError, OverflowError) as error:
         raise ValueError(f"not a ledger of drains and weights: {error}") from None
 
 
+def _load_command(kind: str, row: Any) -> Command:
+    author, version, is_overruled, setting, is_forced, *_later = row
+    command = Command(load_integer(author), load_integer(version))
+    if is_overruled:
+        return command
+    return command._replace(is_overruled=False, setting=load_setting(kind, setting), is_forced=is_forced is True)
+
+
 def load_key(kind: str, address: object, port: object) -> Key:
     """Return a validated key. Raises ValueError."""
-    return Key(kind, str(ip_address(str(address))), _load_integer(port, 0, _MAX_PORT))
+    return Key(kind, str(ip_address(str(address))), load_integer(port, 0, _MAX_PORT))
 
 
 def load_setting(kind: str, value: Any) -> Setting | None:
@@ -223,12 +313,13 @@ def load_setting(kind: str, value: Any) -> Setting | None:
     if value is None:
         return None
     if kind == WEIGHT:
-        return _load_integer(value, 1, _MAX_WEIGHT)
+        return load_integer(value, 1, _MAX_WEIGHT)
     since, deadline = value
     return Period(_load_time(since), None if deadline is None else _load_time(deadline))
 
 
-def _load_integer(value: object, lowest: int = 0, highest: int = _MAX_VERSION) -> int:
+def load_integer(value: object, lowest: int = 0, highest: int = _MAX_VERSION) -> int:
+    """Return a validated number. Raises ValueError."""
     if isinstance(value, bool) or not isinstance(value, int) or not lowest <= value <= highest:
         raise ValueError(f"expected an integer from {lowest} to {highest}")
     return int(value)

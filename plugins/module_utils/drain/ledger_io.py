@@ -9,77 +9,98 @@ last. Where they differ from the ledger, after a crash or a downgrade, the diffe
 
 from __future__ import annotations
 
-import json
 import os
-from typing import Any
+from collections.abc import Mapping
+from functools import partial
+from typing import Any, NamedTuple
 
-from ..atomic_io import replace_file, sync_folder
-from . import ledger
+from ..state_file_io import PartlyReadError, StateFile, parse_rows
+from . import last_server, ledger
 from .ledger import DRAIN, WEIGHT, Key, Ledger, Period, Record, Setting
 
 LEDGER = "ledger.json"
 JOURNALS = {DRAIN: "drains.json", WEIGHT: "weights.json"}
 
 
-def read_stored(folder: str) -> Ledger | None:
-    """Return the ledger as its file has it. None if that is missing or damaged."""
-    try:
-        return ledger.load(_read_json(os.path.join(folder, LEDGER)))
-    except (OSError, ValueError):
-        return None
+class Stored(NamedTuple):
+    """The ledger, and what this director alone knows about it."""
+
+    ledger: Ledger
+    author: int
+    """This director in the commands."""
+    unconfirmed: frozenset[Key] = frozenset()
+    """See last_server.py."""
+
+    def replace_ledger(self, wanted: Ledger) -> Stored:
+        """Return the state with another ledger, whose new drains are unconfirmed."""
+        return Stored(wanted, self.author, last_server.list_unconfirmed(self.ledger, wanted, self.unconfirmed))
+
+    def record_commands(self, changes: Mapping[Key, Setting | None], *forced: Key) -> Stored:
+        """Return the state after commands on this director."""
+        return self.replace_ledger(ledger.record_commands(self.ledger, changes, self.author, forced))
+
+
+class Store:
+    """The three files in one directory. Ledger and journals stand in for each other."""
+
+    def __init__(self, folder: str) -> None:
+        self._ledger = StateFile(os.path.join(folder, LEDGER), _parse_ledger)
+        self._journals = {
+            kind: StateFile(os.path.join(folder, name), partial(parse_rows, partial(_parse_row, kind)))
+            for kind, name in JOURNALS.items()
+        }
+        self.files: tuple[StateFile[Any], ...] = (*self._journals.values(), self._ledger)
+
+    def read(self) -> Stored:
+        """Return the ledger with the changes that only the journals have."""
+        found = self._ledger.read()
+        stored = found or Stored(Ledger({}, origin=os.urandom(8).hex()), _draw_author())
+        known = stored.ledger.settings
+        listed: dict[Key, Setting | None] = {}
+        for kind, journal in self._journals.items():
+            rows = journal.read()
+            if rows is not None and not journal.damage:
+                listed.update(dict.fromkeys(key for key in known if key.kind == kind))
+            listed.update(rows or ())
+        changes = {key: setting for key, setting in listed.items() if setting != known.get(key)}
+        if found is None and not self._ledger.damage:
+            records = {key: Record(ledger.IMPORTED, setting) for key, setting in changes.items()}
+            return stored._replace(ledger=stored.ledger._replace(records=records))
+        return stored.record_commands(changes)
+
+    def write(self, wanted: Stored) -> None:
+        """Replace the journals and the ledger where they differ, each atomically. Raises OSError."""
+        rows: dict[str, list[dict[str, object]]] = {kind: [] for kind in JOURNALS}
+        for key, setting in wanted.ledger.settings.items():
+            fields = setting._asdict() if isinstance(setting, Period) else {"weight": setting}
+            rows[key.kind].append({"address": key.address, "port": key.port or None, **fields})
+        for kind, journal in self._journals.items():
+            if rows[kind] or os.path.lexists(journal.path):
+                journal.write(rows[kind])
+        unconfirmed = [[key.address, key.port] for key in sorted(wanted.unconfirmed)]
+        self._ledger.write({**ledger.dump(wanted.ledger), "author": wanted.author, "unconfirmed": unconfirmed})
 
 
 def read(folder: str) -> Ledger:
-    """Return the ledger with the changes that only the journals have. It stands in for a damaged journal."""
-    stored = read_stored(folder)
-    settings: dict[Key, Setting] = {}
-    for kind in JOURNALS:
-        try:
-            settings.update(_read_journal(folder, kind))
-        except (OSError, ValueError, TypeError, KeyError, OverflowError):
-            if stored is not None:
-                settings.update({key: setting for key, setting in stored.settings.items() if key.kind == kind})
-    if stored is None:
-        records = {key: Record(ledger.IMPORTED, setting) for key, setting in settings.items()}
-        return Ledger(records, origin=os.urandom(8).hex())
-    return ledger.record_commands(stored, settings)
+    """Return the ledger in this directory."""
+    return Store(folder).read().ledger
 
 
-def write(folder: str, wanted: Ledger) -> None:
-    """Replace the journals and the ledger where they differ, each atomically. Raises OSError."""
-    journals: dict[str, list[dict[str, object]]] = {kind: [] for kind in JOURNALS}
-    for key, setting in wanted.settings.items():
-        fields = setting._asdict() if isinstance(setting, Period) else {"weight": setting}
-        journals[key.kind].append({"address": key.address, "port": key.port or None, **fields})
-    os.makedirs(folder, mode=0o700, exist_ok=True)
-    for kind, rows in journals.items():
-        _write_json(os.path.join(folder, JOURNALS[kind]), rows)
-    _write_json(os.path.join(folder, LEDGER), ledger.dump(wanted))
+def _draw_author() -> int:
+    return 1 + int.from_bytes(os.urandom(6), "big")
 
 
-def _read_journal(folder: str, kind: str) -> dict[Key, Setting]:
-    settings = {}
-    for row in _read_json(os.path.join(folder, JOURNALS[kind])):
-        setting = ledger.load_setting(kind, (row["since"], row["deadline"]) if kind == DRAIN else row["weight"])
-        if setting is not None:
-            settings[ledger.load_key(kind, row["address"], row["port"] or ledger.ALL_PORTS)] = setting
-    return settings
+def _parse_ledger(document: Any) -> Stored:
+    unconfirmed = frozenset(ledger.load_key(DRAIN, *row) for row in document.get("unconfirmed", ()))
+    if "author" in document:
+        stored = Stored(ledger.load(document), ledger.load_integer(document["author"], 1), unconfirmed)
+    else:
+        stored = Stored(ledger.add_commands(ledger.load(document)), _draw_author())
+    if len(stored.ledger.records) < len(document["records"]):
+        raise PartlyReadError("it has records of an unknown kind", stored)
+    return stored
 
 
-def _read_json(path: str) -> Any:
-    """A missing file is an empty list."""
-    try:
-        with open(path, encoding="utf-8") as file:
-            return json.load(file)
-    except FileNotFoundError:
-        return []
-
-
-def _write_json(path: str, document: object) -> None:
-    try:
-        is_current = _read_json(path) == document
-    except (OSError, ValueError):
-        is_current = False
-    if not is_current:
-        replace_file(path, json.dumps(document).encode())
-        sync_folder(os.path.dirname(path))
+def _parse_row(kind: str, row: Any) -> tuple[Key, Setting | None]:
+    setting = ledger.load_setting(kind, (row["since"], row["deadline"]) if kind == DRAIN else row["weight"])
+    return ledger.load_key(kind, row["address"], row["port"] or ledger.ALL_PORTS), setting

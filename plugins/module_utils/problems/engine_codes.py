@@ -81,6 +81,13 @@ CODES = (
         "correct what `lvs-agent check FILE` reports, and reload",
     ),
     Code(
+        "state-damaged",
+        WARNING,
+        Source.AGENT,
+        "A file of stored state was damaged or of a later format. The agent uses what it could read.",
+        "repeat any drain, weight, standby or withdrawal that is lost, then remove the file NAME.damaged",
+    ),
+    Code(
         "state-not-saved",
         WARNING,
         Source.AGENT,

@@ -296,6 +296,20 @@ CODES = (
         not_in_verdict=IN_LINES,
     ),
     Code(
+        "drain-deferred",
+        WARNING,
+        Source.AGENT,
+        "A drained server gets clients, because it was the last working one when its drain reached this director.",
+        "repair or undrain another server; `lvs-agent drain --floor 0` drains it all the same",
+    ),
+    Code(
+        "commands-conflict",
+        WARNING,
+        Source.AGENT,
+        "Directors got different commands for a server while apart. The drain, or the lowest set weight, holds.",
+        "repeat the command that you want",
+    ),
+    Code(
         "ledger-not-stored",
         WARNING,
         Source.AGENT,

@@ -9,6 +9,8 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Period
+from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.checker_process.checker import Checker
 from lvs_agent.checker_process.drains import Drains
@@ -18,7 +20,6 @@ from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.task import LastAttempt
 from lvs_agent.parent import status as parent_status
 from lvs_agent.plan import checks as plan_checks
-from lvs_agent.pool.drain import Drain
 
 TEXT = """virtual_server 192.0.2.1 80 {
  protocol TCP
@@ -54,7 +55,7 @@ def checker(last, failed=False):
         dns=SimpleNamespace(status=dict),
         history=History(),
         drains=SimpleNamespace(status=list, find_drained=lambda _service: {}),
-        weights=SimpleNamespace(overrides={}),
+        weights={},
         notices=silent,
         sync=silent,
         announcements=None,
@@ -120,8 +121,8 @@ def test_the_parts_are_joined(parts, whole) -> None:
 @pytest.mark.parametrize(("deadline", "weight"), [(None, 0), (1.0, None)])
 def test_a_drained_server_has_the_weight_of_the_kernel(deadline, weight) -> None:
     process = checker(None)
-    drains = Drains(None, lambda: 2.0, None)
-    drains.drains = (Drain("10.0.0.1", None, 0.0, deadline),)
+    drains = Drains(LoneLoop(), lambda: 2.0, None)
+    drains.load({Key(DRAIN, "10.0.0.1"): Period(0.0, deadline)})
     process.drains.find_drained = drains.find_drained
     servers = json.loads(Checker.status(process))["services"][0]["servers"]
     assert [(server["weight"], server.get("drained")) for server in servers] == [(weight, True), (1, None)]

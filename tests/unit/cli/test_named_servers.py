@@ -87,7 +87,7 @@ def test_an_unknown_or_ambiguous_name_changes_nothing(run, text, error):
 
 
 def test_a_refusal_for_one_address_leaves_the_other_as_it_was(run):
-    assert run("drain", "r1", refused="2001:db8::1")[:2] == (2, ["drain 10.0.0.1", "undrain 10.0.0.1"])
+    assert run("drain", "r1", refused="2001:db8::1")[:2] == (2, [])
     assert run("drain", "r1", refused="2001:db8::1", drains=["10.0.0.1"])[:2] == (2, [])
     assert run("weight", "r1", "5", refused="2001:db8::1")[:2] == (2, [])
 

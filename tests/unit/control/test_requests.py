@@ -70,11 +70,11 @@ def test_a_refused_drain_names_the_field_and_its_form(fields, message) -> None:
         ({"command": "end", "name": "VI_1"}, "unknown key 'name'; this command takes: names, seconds"),
         (
             {"command": "drain", "server": "192.0.2.1", "port": 80},
-            "unknown key 'port'; this command takes: server, deadline, floor",
+            "unknown key 'port'; this command takes: server, deadline, floor, dry_run",
         ),
         (
             {"command": "undrain", "sever": "192.0.2.1"},
-            "unknown key 'sever'; this command takes: server, deadline, floor",
+            "unknown key 'sever'; this command takes: server, deadline, floor, dry_run",
         ),
         (
             {"command": "weight", "server": "192.0.2.1", "weight": 5, "dryrun": True},
@@ -92,7 +92,7 @@ def test_a_change_with_an_unknown_key_is_refused(request_, message) -> None:
 
 def test_null_is_no_server_and_no_deadline_and_a_query_ignores_unknown_keys() -> None:
     request = {"command": "drains", "server": None, "deadline": None, "newer": 1}
-    assert requests.CHILDREN["drains"][1](request) == ("drain", ("drains", "", None, None, 1))
+    assert requests.CHILDREN["drains"][1](request) == ("drain", ("drains", "", None, None, 1, False))
 
 
 def test_relay() -> None:

@@ -70,13 +70,17 @@ def test_the_file_of_earlier_agents_keeps_its_format(host):
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"written": 1, "seconds": {"V": "x"}}'])
-def test_a_damaged_file_is_reported_until_the_next_request(host, text):
+def test_a_damaged_file_is_kept_and_reported_until_it_is_removed(host, text):
     host.disk.parent.mkdir()
     host.disk.write_text(text)
     keeper = host.start()
-    assert (keeper.requests, "cannot be read" in keeper.error) == ({}, True)
-    keeper.keep({})
-    assert (keeper.error, host.disk.exists()) == ("", False)
+    assert keeper.requests == {}
+    keeper.keep({"V": ("standby", math.inf)})
+    assert [problem.code for problem in host.start().list_problems()] == ["state-damaged"]
+    kept = host.disk.with_name("standby.json.damaged")
+    assert kept.read_text() == text
+    kept.unlink()
+    assert not list(keeper.list_problems())
 
 
 def test_a_standby_that_cannot_be_stored_is_reported(host):

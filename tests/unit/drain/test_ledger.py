@@ -14,10 +14,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DR
 from hypothesis import given
 from hypothesis import strategies as st
 
-from lvs_agent.checker_process import drain_file
 from lvs_agent.peers.session import LONGEST
 from lvs_agent.peers_process import wire
-from lvs_agent.pool import drain, overrides
 
 STATE = Path(__file__).parents[2] / "vectors" / "state"
 ONE, HEAVY = Key(DRAIN, "10.0.0.1"), Key(WEIGHT, "2001:db8::1", 80)
@@ -28,7 +26,7 @@ LEDGERS = st.builds(
     st.fixed_dictionaries(
         {},
         optional={
-            key: st.builds(Record, st.integers(0, 2), st.none() | settings, st.integers(0, 1))
+            key: st.builds(Record, st.integers(0, 2), st.none() | settings, st.integers(0, 1), st.just(()))
             for key, settings in ((ONE, PERIODS), (HEAVY, st.integers(1, 3)))
         },
     ),
@@ -39,11 +37,58 @@ LEDGERS = st.builds(
 )
 
 
-def after(*commands, start=EMPTY, key=ONE):
+def after(*commands, start=EMPTY, key=ONE, author=1):
     for setting in commands:
-        settings = {**start.settings, key: setting}
-        start = ledger.record_commands(start, {each: value for each, value in settings.items() if value}, [key])
+        start = ledger.record_commands(start, {key: setting}, author)
     return start
+
+
+def strip(full):
+    """Return what version 1.1 keeps of a ledger."""
+    return full._replace(records={key: record._replace(commands=()) for key, record in full.records.items()})
+
+
+def write(folder, wanted):
+    ledger_io.Store(folder).write(ledger_io.Stored(wanted, 1))
+
+
+STEPS = st.lists(st.tuples(st.integers(0, 2), st.integers(0, 2) | st.none() | PERIODS), max_size=14)
+"""A director, and its command or the director whose ledger it receives."""
+
+
+@given(STEPS)
+def test_exactly_the_commands_that_no_later_one_knew_decide(steps):
+    ledgers, known, overruled = [EMPTY] * 3, [set(), set(), set()], set()
+    for number, (director, step) in enumerate(steps):
+        if isinstance(step, int):
+            ledgers[director] = ledger.merge(ledgers[director], ledger.load(ledger.dump(ledgers[step])))
+            known[director] |= known[step]
+        else:
+            ledgers[director] = after(step, start=ledgers[director], author=director + 1)
+            overruled |= known[director]
+            known[director].add(number)
+    drains = {steps[number][1] is not None for number in set.union(*known) - overruled}
+    merged = ledger.join(ledgers)
+    assert merged == ledger.join(reversed(ledgers))
+    assert bool(merged.settings) is any(drains)
+    assert merged.records.get(ONE, Record(0, None)).has_conflict is (len(drains) == 2)
+
+
+@given(STEPS)
+def test_directors_agree_with_one_of_version_1_1(steps):
+    ledgers = [EMPTY] * 3
+    for director, step in steps + [(one, other) for one in range(3) for other in range(3)] * 3:
+        own = ledgers[director]
+        own = ledger.merge(own, ledgers[step]) if isinstance(step, int) else after(step, start=own, author=director + 1)
+        ledgers[director] = own if director else strip(own)
+    assert ledgers[1] == ledgers[2]
+    assert ledgers[0] == strip(ledgers[1])
+
+
+def test_what_version_1_1_has_stored_does_not_undo_a_later_drain():
+    stored = ledger.add_commands(strip(after(UNCUT, None)))
+    assert ledger.merge(stored, after(UNCUT)).records[ONE].has_conflict
+    assert not ledger.merge(stored, ledger.add_commands(strip(after(UNCUT)))).settings
 
 
 @given(LEDGERS, LEDGERS, LEDGERS)
@@ -67,14 +112,14 @@ def test_the_order_of_merges_does_not_matter(a, b, c):
         (HEAVY, [5], [None], 5),
     ],
 )
-def test_the_later_command_wins_and_else_the_careful_one(key, here, there, winner):
-    one, other = after(*here, key=key), after(*there, key=key)
+def test_against_version_1_1_the_higher_version_wins_and_else_the_careful_one(key, here, there, winner):
+    one, other = after(*here, key=key), strip(after(*there, key=key))
     assert ledger.merge(one, other) == ledger.merge(other, one)
     assert ledger.merge(one, other).records[key].setting == winner
 
 
-def test_the_command_on_a_reinstalled_director_wins_once():
-    old, new = after(UNCUT, None, UNCUT), after(None, start=Ledger({}))
+def test_the_command_on_a_reinstalled_director_wins_once_against_version_1_1():
+    old, new = strip(after(UNCUT, None, UNCUT)), after(None, start=Ledger({}))
     assert ledger.merge(old, new) == old
     assert ledger.merge(old, ledger.merge(new, old)).settings == ledger.merge_all([old, new]).settings == {}
     assert ledger.merge(after(UNCUT, start=ledger.merge(new, old)), new).settings == {ONE: UNCUT}
@@ -119,8 +164,8 @@ def test_a_malformed_record_is_refused(row):
 
 
 def test_what_a_later_version_adds_is_ignored():
-    rows = [["limit", 1, 2, 3, 4, 5], ["drain", "10.0.0.1", 0, 1, 1, [5, None], "more"]]
-    assert ledger.load({"new": False, "forgotten": 0, "records": rows, "more": 1}) == after(UNCUT)
+    rows = [["limit", 1, 2, 3, 4, 5], ["drain", "10.0.0.1", 0, 1, 1, [5, None], [], "more"]]
+    assert ledger.load({"new": False, "forgotten": 0, "records": rows, "more": 1}) == strip(after(UNCUT))
 
 
 def test_the_journals_of_earlier_versions_open_whole_and_stay_as_they_are(tmp_path):
@@ -133,7 +178,7 @@ def test_the_journals_of_earlier_versions_open_whole_and_stay_as_they_are(tmp_pa
         Key(WEIGHT, "10.9.0.11"): 5,
         Key(WEIGHT, "2001:db8::11", 80): 7,
     }
-    ledger_io.write(str(tmp_path), opened)
+    write(str(tmp_path), opened)
     assert {path: path.read_bytes() for path in before} == before
     assert ledger.merge(opened, Ledger({}, is_new=False)).settings == opened.settings
     undrained = after(None, key=Key(DRAIN, "10.9.0.12"))
@@ -142,10 +187,11 @@ def test_the_journals_of_earlier_versions_open_whole_and_stay_as_they_are(tmp_pa
 
 def test_a_downgrade_finds_the_settings_and_its_commands_count_afterwards(tmp_path):
     stored = after(7, key=HEAVY, start=after(Period(1.0, 9.0)))
-    ledger_io.write(str(tmp_path), stored)
-    assert drain.load(drain_file.read(str(tmp_path / "drains.json"))) == (drain.Drain("10.0.0.1", None, 1.0, 9.0),)
-    assert overrides.load(drain_file.read(str(tmp_path / "weights.json"))) == {("2001:db8::1", 80): 7}
-    drain_file.write(str(tmp_path / "drains.json"), [])
+    write(str(tmp_path), stored)
+    drain = {"address": "10.0.0.1", "port": None, "since": 1.0, "deadline": 9.0}
+    assert json.loads((tmp_path / "drains.json").read_text()) == [drain]
+    assert json.loads((tmp_path / "weights.json").read_text()) == [{"address": "2001:db8::1", "port": 80, "weight": 7}]
+    (tmp_path / "drains.json").write_text("[]")
     assert ledger.merge(stored, ledger_io.read(str(tmp_path))).settings == {HEAVY: 7}
 
 
@@ -153,7 +199,7 @@ def test_a_downgrade_finds_the_settings_and_its_commands_count_afterwards(tmp_pa
 @pytest.mark.parametrize("text", ["", "5", "[{}]", "\udcff"])
 def test_one_damaged_file_loses_nothing(tmp_path, name, text):
     stored = after(7, key=HEAVY, start=after(UNCUT))
-    ledger_io.write(str(tmp_path), stored)
+    write(str(tmp_path), stored)
     (tmp_path / name).write_text(text, errors="surrogateescape")
     assert ledger_io.read(str(tmp_path)).settings == stored.settings
 
@@ -162,12 +208,12 @@ def test_one_damaged_file_loses_nothing(tmp_path, name, text):
 @pytest.mark.parametrize("own", [EMPTY, Ledger({})], ids=["merged before", "new"])
 def test_a_command_that_a_limited_play_has_taken_does_not_return(tmp_path, own, key, setting):
     """The play reads a director outside its limit, whose ledger stays new."""
-    ledger_io.write(str(tmp_path), after(setting, key=key, start=ledger_io.read(str(tmp_path))))
+    write(str(tmp_path), after(setting, key=key, start=ledger_io.read(str(tmp_path))))
     outside = ledger_io.read(str(tmp_path))
     own = ledger.load(json.loads(json.dumps(ledger.dump(ledger.merge_all([own, outside])))))
     assert own.settings == {key: setting}
-    own = after(None, key=key, start=own)
+    own = after(None, key=key, start=own, author=2)
     assert ledger.merge_all([own, outside]).settings == ledger.merge(outside, own).settings == {}
     reinstalled = ledger_io.read(str(tmp_path / "empty"))
-    for later in (outside, reinstalled):
-        assert ledger.merge_all([own, after(setting, key=key, start=later)]).settings == {key: setting}
+    for later, author in ((outside, 1), (reinstalled, 3)):
+        assert ledger.merge_all([own, after(setting, key=key, start=later, author=author)]).settings == {key: setting}

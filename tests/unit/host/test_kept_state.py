@@ -13,13 +13,13 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, present_io
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger_io
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Period
 from ansible_collections.lvs.cluster.plugins.module_utils.host import linux_io, real_server, units
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting, plan, with_owners
 
-from lvs_agent.checker_process import drain_file
 from lvs_agent.control import mastership_requests
 from lvs_agent.ipc import handover_file
-from lvs_agent.pool import drain
 
 STATE = Path(__file__).parents[2] / "vectors" / "state"
 PATH = "/etc/keepalived/keepalived.conf"
@@ -96,8 +96,8 @@ def test_what_was_confirmed_is_gone_back_to(kept, monkeypatch):
 
 
 def test_drains_go_on(kept):
-    (entry,) = drain.load(drain_file.read(str(kept / "d2/var/lib/lvs-agent/drains.json")))
-    assert (entry.text, entry.deadline, entry.since) == ("10.9.0.12", None, 1797561271.7038436)
+    settings = ledger_io.read(str(kept / "d2/var/lib/lvs-agent")).settings
+    assert settings == {Key(DRAIN, "10.9.0.12"): Period(1797561271.7038436)}
 
 
 def test_requests_for_the_mastership_go_on(kept, monkeypatch):

@@ -46,7 +46,7 @@ PUBLIC = {
     "Pool": "name quorum hysteresis quorum_up weight_sum sorry_server label method scheduler backup_pool "
     "dns_pool key suspended ports traffic",
     "Service": "servers",
-    "Drain": "server maintenance since deadline seconds_left connections clients",
+    "Drain": "server maintenance deferred since deadline seconds_left connections clients",
     "Weight": "server weight",
     "Counters": "changes refused reconciles repaired checks not_made lateness",
     "Pipe": "path dropped",

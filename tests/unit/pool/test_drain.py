@@ -4,23 +4,22 @@
 
 from __future__ import annotations
 
-import json
 from dataclasses import replace
 from socket import AF_INET
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import Candidate, Pool, find_refusal
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Period
 from scenarios.directors.processes import LoneLoop
 
-from lvs_agent.checker_process import drain_file
+from lvs_agent.checker_process import maintenance_io
 from lvs_agent.checker_process.drains import Drains
 from lvs_agent.control import requests
 from lvs_agent.ipvs.table import F_SCHED1, Destination, Entry, Forward, Service, ServiceKey
 from lvs_agent.network import parse_server
-from lvs_agent.pool import drain, state
-from lvs_agent.pool.drain import Drain, DrainCandidate
 
-ONE, SIX = Drain("192.0.2.1", 80), Drain("2001:db8::1", None, 5.0, 50.0)
+ONE, TWO, UNCUT = Key(DRAIN, "192.0.2.1", 80), Key(DRAIN, "192.0.2.2", 80), Period(0.0)
 
 
 @pytest.mark.parametrize(
@@ -34,61 +33,48 @@ ONE, SIX = Drain("192.0.2.1", 80), Drain("2001:db8::1", None, 5.0, 50.0)
     ],
 )
 def test_out(address, port, now, out) -> None:
-    assert drain.is_expired((ONE, SIX), address, port, now) is out
+    drains = Drains(LoneLoop(), lambda: now, None)
+    drains.load({ONE: UNCUT, Key(DRAIN, "2001:db8::1"): Period(5.0, 50.0)})
+    assert drains.is_expired(address, port) is out
 
 
-def test_journal() -> None:
-    drains = drain.add_drain((ONE, SIX), Drain("192.0.2.1", 80, 7.0, 9.0))
-    assert drains == (SIX, Drain("192.0.2.1", 80, 7.0, 9.0))
-    assert drain.load(json.loads(json.dumps(drain.dump(drains)))) == drains
-    assert [each.text for each in (ONE, SIX, Drain("2001:db8::1", 1))] == [
-        "192.0.2.1:80",
-        "2001:db8::1",
-        "[2001:db8::1]:1",
-    ]
-
-
-@pytest.mark.parametrize("rows", [5, [5], [{}], [{"address": "x", "port": 1, "since": 1, "deadline": None}], {"a": 1}])
-def test_a_broken_journal_is_said(rows) -> None:
-    with pytest.raises(ValueError):
-        drain.load(rows)
-
-
-SEATS = (
-    DrainCandidate("VS", "192.0.2.1", 80, serving=True),
-    DrainCandidate("VS", "192.0.2.2", 80, serving=True),
-    DrainCandidate("W", "192.0.2.1", 81, serving=True),
-)
+POOLS = (Pool("VS", [Candidate(ONE), Candidate(TWO)]), Pool("W", [Candidate(ONE._replace(port=81))]))
 
 
 @pytest.mark.parametrize(
     ("new", "floor", "refusal"),
     [
-        (Drain("192.0.2.1", 80), 1, ""),
-        (Drain("192.0.2.1", 80), 2, "VS would keep 1 of its servers: fewer than the floor of 2"),
-        (Drain("192.0.2.1"), 1, "W would keep 0 of its servers: fewer than the floor of 1"),
-        (Drain("192.0.2.1"), 0, ""),
-        (Drain("192.0.2.9"), 0, "no virtual_server has a real_server 192.0.2.9"),
+        (Key(DRAIN, "192.0.2.1", 80), 1, ""),
+        (Key(DRAIN, "192.0.2.1", 80), 2, "VS would keep 1 of its servers: fewer than the floor of 2"),
+        (Key(DRAIN, "192.0.2.1"), 1, "W would keep 0 of its servers: fewer than the floor of 1"),
+        (Key(DRAIN, "192.0.2.1"), 0, ""),
     ],
 )
 def test_floor(new, floor, refusal) -> None:
-    assert drain.find_refusal(SEATS, new, floor) == refusal
+    assert find_refusal(POOLS, (), new, floor) == refusal
 
 
-def test_who_takes_nothing_may_always_be_drained() -> None:
-    pool_entries = (
-        DrainCandidate("VS", "192.0.2.1", 80, serving=False),
-        DrainCandidate("VS", "192.0.2.2", 80, serving=False),
-    )
-    assert drain.find_refusal(pool_entries, ONE, 1) == ""
+@pytest.mark.parametrize(
+    ("drained", "other", "is_refused"),
+    [
+        ("down", "down", False),
+        ("up", "held", True),
+        ("held", "up", False),
+        ("held", "held", False),
+        ("held", "down", True),
+    ],
+)
+def test_a_held_server_counts_only_if_none_is_up(drained, other, is_refused) -> None:
+    servers = [
+        Candidate(key, is_up=word == "up", is_held=word == "held") for key, word in ((ONE, drained), (TWO, other))
+    ]
+    assert bool(find_refusal([Pool("VS", servers)], (), ONE, 1)) is is_refused
 
 
 def test_under_dh_it_is_said_first_that_clients_would_be_refused() -> None:
-    pool_entries = tuple(
-        DrainCandidate("VS", f"192.0.2.{number}", 80, serving=True, pins_clients=True) for number in (1, 2, 3)
-    )
-    assert "dh gives the clients of this server no other one" in drain.find_refusal(pool_entries, ONE, 1)
-    assert drain.find_refusal(pool_entries, ONE, 0) == ""
+    pools = [POOLS[0]._replace(pins_clients=True)]
+    assert "dh gives the clients of this server no other one" in find_refusal(pools, (), ONE, 1)
+    assert find_refusal(pools, (), ONE, 0) == ""
 
 
 @pytest.mark.parametrize(
@@ -100,7 +86,7 @@ def test_the_clients_of_a_drained_server_get_another(tmp_path, scheduler, server
     service = Service(ServiceKey(AF_INET, 6, "198.51.100.1", 80), scheduler)
     entry = Entry(service, tuple(Destination(f"192.0.2.{number}", 80, Forward.DR, 1) for number in (1, 2)))
     drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
-    drains.drains = (Drain(server),)
+    drains.load({Key(DRAIN, server): UNCUT})
     (result,) = drains.apply([entry])
     assert result.service == replace(service, flags=flags)
     assert [each.weight for each in result.destinations] == [int(server != "192.0.2.1"), 1]
@@ -121,13 +107,13 @@ def test_the_clients_of_a_drained_server_get_another(tmp_path, scheduler, server
 )
 def test_maintenance(name, out) -> None:
     hosts = {"192.0.2.1": ["web1.example.org"], "192.0.2.2": ["web2"]}
-    assert drain.is_in_maintenance(frozenset({name}), hosts, "192.0.2.1", 80) is out
+    assert maintenance_io.is_in_maintenance(frozenset({name}), hosts, "192.0.2.1", 80) is out
 
 
 def test_hosts(tmp_path) -> None:
     (tmp_path / "hosts").write_text("# x\n192.0.2.1 a.example a # b\nfe80::0:1 six\nnonsense y\n\n")
-    assert drain_file.hosts(str(tmp_path / "hosts")) == {"192.0.2.1": ["a.example", "a"], "fe80::1": ["six"]}
-    assert drain_file.hosts(str(tmp_path / "none")) == {}
+    assert maintenance_io.hosts(str(tmp_path / "hosts")) == {"192.0.2.1": ["a.example", "a"], "fe80::1": ["six"]}
+    assert maintenance_io.hosts(str(tmp_path / "none")) == {}
 
 
 @pytest.mark.parametrize(
@@ -164,21 +150,10 @@ def test_nonsense(request_) -> None:
         requests.CHILDREN["drain"][1]({"command": "drain", **request_})
 
 
-def pool():
-    servers = {f"192.0.2.{n}": SimpleNamespace(address=f"192.0.2.{n}", port=80) for n in (1, 2)}
-    service = SimpleNamespace(
-        pool=state.Pool(tuple(state.Server(key) for key in servers)),
-        real_servers=servers,
-        destinations=servers,
-        services=(),
-    )
-    return {"VS": service}, {"VS": state.initial_state(service.pool, {})[0]}
-
-
 @pytest.mark.parametrize(("inactive", "unread"), [(4, 39_999), (20_000, 50_000)])
 def test_a_long_list_of_connections_is_not_read_to_its_end(inactive, unread) -> None:
     drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
-    drains.drains = (ONE,)
+    drains.load({ONE: UNCUT})
     listed = iter([SimpleNamespace(client="c", client_port=1, destination="192.0.2.2", destination_port=80)] * 50_000)
     servers = [
         SimpleNamespace(
@@ -191,55 +166,20 @@ def test_a_long_list_of_connections_is_not_read_to_its_end(inactive, unread) -> 
     assert len(list(listed)) == unread
 
 
-def test_asked_kept_and_found_again(tmp_path) -> None:
-    path, loop, changes = str(tmp_path / "lib" / "drains.json"), LoneLoop(), []
-    drains = Drains(loop, lambda: 100.0, changes.append)
-    drains.open(path)
-    services, states = pool()
-    assert drains.handle_request(("drain", "192.0.2.1", 80, 30.0, 1), services, states)["ok"]
-    assert (loop.deadlines["deadline"], [back("192.0.2.1", 80) for back in changes]) == (30.0, [False])
-    # the journal is there before anything else; the second server is the last
-    backs = []
-    again = Drains(LoneLoop(), lambda: 110.0, backs.append)
-    again.open(path)
-    assert again.drains == (Drain("192.0.2.1", 80, 100.0, 130.0),)
-    assert "VS would keep 0" in again.handle_request(("drain", "192.0.2.2", None, None, 1), services, states)["error"]
-    row = again.status()[0]
-    assert (row["server"], row["seconds_left"], row["connections"]) == ("192.0.2.1:80", 20.0, None)
+def test_the_status_has_the_time_and_the_connections_that_are_left() -> None:
+    drains = Drains(LoneLoop(), lambda: 110.0, None)
+    drains.load({ONE: Period(100.0, 130.0)})
     left = [SimpleNamespace(client="c", client_port=n, destination="192.0.2.1", destination_port=80) for n in (0, 1, 2)]
-    assert (again.status(left)[0]["connections"], again.status(left)[0]["clients"]) == (2, 1)
-    assert again.handle_request(("undrain", "192.0.2.1", 80, None, 1), services, states) == {
-        "ok": True,
-        "changed": True,
-    }
-    assert [[back(f"192.0.2.{n}", port) for n, port in ((1, 80), (1, 81), (2, 80))] for back in backs] == [
-        [True, False, False]
-    ]
-    assert again.handle_request(("undrain", "192.0.2.1", 80, None, 1), services, states) == {
-        "ok": True,
-        "changed": False,
-    }
-    assert json.loads((tmp_path / "lib" / "drains.json").read_text()) == []
+    times = {"since": 100.0, "deadline": 130.0, "seconds_left": 20.0}
+    assert drains.status(left) == [{"server": "192.0.2.1:80", **times, "connections": 2, "clients": 1}]
 
 
-def test_who_is_still_out_is_not_back(tmp_path) -> None:
+def test_who_is_still_out_is_not_back() -> None:
     backs = []
-    drains = Drains(LoneLoop(), lambda: 100.0, backs.append)
-    drains.open(str(tmp_path / "drains.json"))
-    for kind, server in (("drain", "192.0.2.1"), ("drain", "192.0.2.2"), ("undrain", "192.0.2.2")):
-        assert drains.handle_request((kind, server, None, None, 0), *pool())["ok"]
-    assert [[back(f"192.0.2.{n}", 80) for n in (1, 2)] for back in backs] == [[False] * 2, [False] * 2, [False, True]]
-
-
-def test_a_journal_that_cannot_be_written_drains_nothing(tmp_path) -> None:
-    (tmp_path / "file").write_text("")
-    drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
-    drains.open(str(tmp_path / "file" / "drains.json"))
-    services, states = pool()
-    answer = drains.handle_request(("drain", "192.0.2.1", None, None, 1), services, states)
-    assert not answer["ok"]
-    assert "cannot be written" in answer["error"]
-    assert drains.drains == ()
+    drains = Drains(LoneLoop(), lambda: 100.0, lambda back: backs.append([back(*key[1:]) for key in (ONE, TWO)]))
+    for keys in ([ONE], [ONE, TWO], [ONE]):
+        drains.follow(dict.fromkeys(keys, UNCUT))
+    assert backs == [[False] * 2, [False] * 2, [False, True]]
 
 
 def test_maintenance_directory(tmp_path) -> None:
@@ -263,7 +203,7 @@ def test_maintenance_directory(tmp_path) -> None:
 def test_the_drain_of_a_member_s_port_applies_to_the_mark_of_its_group(port, weight) -> None:
     member, mark = ServiceKey(AF_INET, 6, "198.51.100.1", 80), ServiceKey(AF_INET, fwmark=1000)
     drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
-    drains.drains = (Drain("192.0.2.1", port),)
+    drains.load({Key(DRAIN, "192.0.2.1", port or 0): UNCUT})
     (result,) = drains.apply(
         [Entry(Service(mark, "rr"), (Destination("192.0.2.1", 0, Forward.DR, 1),))], [member, mark]
     )

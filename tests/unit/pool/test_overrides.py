@@ -1,22 +1,22 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Weights at run time: requests, the journal, and what they do to the table."""
+"""Weights at run time: requests, and what they do to the table."""
 
 from __future__ import annotations
 
-import json
-
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.commands import apply_changes, plan_changes
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import WEIGHT, Key
 from hypothesis import given
 from hypothesis import strategies as st
 
-from lvs_agent.checker_process.runtime_weights import RuntimeWeights
+from lvs_agent.checker_process.ledger_keeper import select_weights
 from lvs_agent.control import requests
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan import table_diff
 from lvs_agent.plan.requested import with_weights
-from lvs_agent.pool import overrides, state
+from lvs_agent.pool import state
 from lvs_agent.pool.weights import LoadEffect
 
 TEXT = """virtual_server 192.0.2.1 80 {
@@ -59,14 +59,14 @@ def test_each_server_has_the_weight_of_the_last_request_that_named_it(history):
     """The quorum of 20 is never lost by that, and the sorry server never gets a weight."""
     kept, planned, expected = {}, PLAN, dict(FILE_WEIGHTS)
     for (address, port), weight in history:
-        if weight is None and port and (address, None) in kept:
+        ports = [number for server, number in FILE_WEIGHTS if server == address]
+        command = kept, Key(WEIGHT, address, port or 0), weight, ports
+        if weight is None and port not in (None, *ports) and Key(WEIGHT, address) in kept:
             with pytest.raises(ValueError, match="reset it without a port"):
-                overrides.set_weight(kept, (address, port), weight)
+                plan_changes(*command)
             continue
-        kept = overrides.load(
-            json.loads(json.dumps(overrides.dump(overrides.set_weight(kept, (address, port), weight))))
-        )
-        planned = with_weights(planned, kept)
+        kept = apply_changes(kept, plan_changes(*command))
+        planned = with_weights(planned, select_weights(kept))
         named = [key for key in expected if key[0] == address and port in (None, key[1])]
         expected.update({key: weight or FILE_WEIGHTS[key] for key in named})
         assert weights_of(planned) == expected
@@ -100,50 +100,7 @@ def test_a_restart_and_diff_take_the_weight_for_neither_load_nor_drift():
     assert len(table_diff.changes(DOCUMENT, table_of(planned), running)) == 1
 
 
-def opened(path):
-    weights = RuntimeWeights(lambda: None)
-    weights.open(str(path))
-    return weights
-
-
-def ask(weights, services=PLAN.services, **fields):
-    return weights.handle_request(requests.CHILDREN["weight"][1](fields)[1], services.values())
-
-
-def test_a_weight_is_kept_until_it_is_reset_even_without_its_server(tmp_path):
-    path = tmp_path / "weights.json"
-    assert ask(opened(path), server="10.0.0.1", weight=5, dry_run=True)["changed"]
-    assert not path.exists()
-    (note,) = ask(opened(path), server="10.0.0.1", weight=5)["notes"]
-    assert note.startswith("[192.0.2.1]:tcp:443: the scheduler rr ignores weights")
-    assert opened(path).status() == [{"server": "10.0.0.1", "weight": 5}]
-    assert not ask(opened(path), server="10.0.0.1", weight=5)["changed"]
-    assert ask(opened(path), {}, server="10.0.0.1", weight=None)["changed"]
-    assert path.read_text() == "[]", "else the prepared table is not used again"
-
-
-@pytest.mark.parametrize("weight", [5, None])
-@pytest.mark.parametrize("server", ["10.0.0.7", "10.0.0.9", "10.0.0.2:443"])
-def test_an_unknown_server_is_refused(tmp_path, server, weight):
-    answer = ask(opened(tmp_path / "weights.json"), server=server, weight=weight)
-    assert answer["error"] == f"no virtual_server has a real_server {server}"
-
-
 @pytest.mark.parametrize("fields", [{}, *({"weight": each} for each in (0, -1, 1 << 31, 1.5, True, "5"))])
 def test_a_wrong_weight_is_refused(fields):
     with pytest.raises(ValueError, match="from 1 to 2147483647; to send a server no connections, drain it"):
         requests.CHILDREN["weight"][1]({"server": "10.0.0.1", **fields})
-
-
-def test_nothing_changes_if_the_journal_cannot_be_written(tmp_path):
-    (tmp_path / "file").touch()
-    weights = opened(tmp_path / "file" / "weights.json")
-    assert "cannot be written" in ask(weights, server="10.0.0.1", weight=5)["error"]
-    assert weights.status() == []
-
-
-@pytest.mark.parametrize("text", ["", "5", "[5]", "[{}]", '[{"address": "10.0.0.1", "port": null, "weight": 0}]'])
-def test_a_damaged_journal_leaves_the_weights_of_the_file(tmp_path, caplog, text):
-    (tmp_path / "weights.json").write_text(text)
-    assert opened(tmp_path / "weights.json").status() == []
-    assert "is not used" in caplog.text

@@ -1,35 +1,23 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads and writes the journals of drains and weights, and reads the maintenance directory and /etc/hosts."""
+"""Reads the maintenance directory, whose files are drains without a deadline as in ldirectord, and /etc/hosts."""
 
 from __future__ import annotations
 
-import json
 import os
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_address
-from typing import Any
-
-from ..atomic_io import replace_file, sync_folder
 
 HOSTS = "/etc/hosts"
 
 
-def read(path: str) -> Any:
-    """The journal's content; an empty list if there is no file. Raises OSError, ValueError."""
-    try:
-        with open(path, encoding="utf-8") as file:
-            return json.load(file)
-    except FileNotFoundError:
-        return []
-
-
-def write(path: str, rows: Sequence[Mapping[str, object]]) -> None:
-    """Replace the journal atomically and sync it to disk. Raises OSError."""
-    folder = os.path.dirname(path)
-    os.makedirs(folder, mode=0o700, exist_ok=True)
-    replace_file(path, json.dumps(rows, indent=1).encode())
-    sync_folder(folder)
+def is_in_maintenance(files: frozenset[str], hosts: Mapping[str, Sequence[str]], address: str, port: int) -> bool:
+    """Whether a file of the maintenance directory names this server: address or host name, with or without port."""
+    if not files:
+        return False
+    names = [address, f"[{address}]", *hosts.get(address, ())]
+    names += [name.partition(".")[0] for name in hosts.get(address, ())]
+    return any(name in files or f"{name}:{port}" in files for name in names)
 
 
 def files(folder: str) -> frozenset[str]:

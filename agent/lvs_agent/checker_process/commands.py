@@ -1,0 +1,233 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Handles the operator's requests to the checker process. Those about drains and weights change only the ledger.
+
+A backup may see other servers work than the master does. So linked directors that serve judge a drain first.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import last_server, ledger
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.commands import apply_changes, plan_changes
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import ALL_PORTS, DRAIN, WEIGHT, Key, Period
+
+from ..ipc import messages
+from ..plan.checks import destination_in
+from .ledger_keeper import LedgerKeeper, select_weights
+from .status import list_weights
+
+if TYPE_CHECKING:
+    from ..plan.checks import Service
+    from .checker import Checker
+
+Response = dict[str, object]
+PEERS_TIMEOUT = 2.0
+"""Seconds after which a drain goes on without the peers process."""
+_WEIGHT_NOTES = {
+    **dict.fromkeys(("rr", "lc", "dh"), "ignores weights: every server gets the same share"),
+    **dict.fromkeys(("sh", "mh"), "moves clients to other servers at each change of a weight"),
+}
+
+
+class _Drain(NamedTuple):
+    key: Key
+    seconds: float | None
+    floor: int
+    is_dry_run: bool
+
+
+class Commands:
+    """`send` sends to the parent process."""
+
+    def __init__(self, checker: Checker, keeper: LedgerKeeper, send: messages.Send) -> None:
+        self._checker, self._loop, self._keeper, self._send = checker, checker.loop, keeper, send
+        self._proposed: dict[int, _Drain] = {}
+        """By the number of its request, each drain that the other directors are judging."""
+
+    def handle_request(self, request: messages.Request) -> None:
+        """Respond to a request, now or after the other directors have judged it."""
+        if request.kind == "drain":
+            self._handle_drain(request.number, request.words)
+            return
+        handlers = {"weight": self._handle_weight, "ledger": self._handle_ledger, "announce": self._handle_announce}
+        self._send(messages.Answer(request.number, handlers[request.kind](request.words)))
+
+    # drains
+
+    def on_judged(self, message: messages.DrainJudged) -> None:
+        """Finish a drain. It is judged here again, because another may have come meanwhile."""
+        drain = self._proposed.pop(message.number, None)
+        if drain is not None:
+            refusal = message.refusal or self._find_refusal(drain.key, drain.floor)
+            self._respond(message.number, _refuse(refusal) if refusal else self._drain(drain, message.unheard))
+
+    def judge_for_peer(self, message: messages.JudgeDrain) -> None:
+        """Judge a drain that another director was given. A broken backup must not block it."""
+        refusal = self._find_refusal(message.key, message.floor) if self._is_serving() else ""
+        self._send(messages.DrainOpinion(message.peer, message.number, refusal))
+
+    def _handle_drain(self, number: int, words: tuple[Any, ...]) -> None:
+        command, address, port, *options = words
+        key = Key(DRAIN, address, port or ALL_PORTS)
+        drain = _Drain(key, *options)
+        if command == "drains":
+            self._respond(number, {"ok": True})
+        elif command == "undrain":
+            self._respond(number, self._undrain(key, is_dry_run=drain.is_dry_run))
+        elif not self._list_ports(key):
+            self._respond(number, _refuse_unknown(key))
+        elif refusal := self._find_refusal(key, drain.floor):
+            self._respond(number, _refuse(refusal))
+        elif drain.floor and self._is_linked() and (not self._serves_alone() or self._leaves_none(key)):
+            self._proposed[number] = drain
+            self._send(messages.ProposeDrain(number, key, drain.floor))
+            silence = messages.DrainJudged(number, "", ("the other directors",))
+            self._loop.wake(("drain", number), self._loop.now() + PEERS_TIMEOUT, lambda _now: self.on_judged(silence))
+        else:
+            self._respond(number, self._drain(drain, ()))
+
+    def _drain(self, drain: _Drain, unheard: tuple[str, ...]) -> Response:
+        """unheard: the linked directors that have not judged it."""
+        key, state, now = drain.key, self._keeper.state, self._checker.host.clock()
+        leaves_none, names = self._leaves_none(key), ", ".join(unheard)
+        if unheard and leaves_none and not self._is_serving():
+            reason = f"this backup sees no other server work, and {names} cannot be asked"
+            return _refuse(f"{reason}: drain it on the master, or with a floor of 0")
+        period = Period(now, None if drain.seconds is None else now + drain.seconds)
+        try:
+            changes = plan_changes(state.ledger.settings, key, period, self._list_ports(key.whole))
+        except ValueError as error:
+            return _refuse(str(error))
+        # A dead server of a dead service has to stay out when it returns, if all who serve have agreed.
+        is_agreed = not unheard and (self._is_linked() or self._is_serving())
+        if not drain.floor or (leaves_none and is_agreed and self._is_linked()):
+            wanted = state.record_commands(changes, key)
+        else:
+            wanted = state.record_commands(changes)
+        if is_agreed:
+            wanted = wanted._replace(unconfirmed=frozenset(k for k in wanted.unconfirmed if key not in (k, k.whole)))
+        if not drain.is_dry_run and (failure := self._keeper.commit(wanted)):
+            return _refuse(failure)
+        response: Response = {"ok": True, "changed": True}
+        if unheard:
+            response["notes"] = [f"{names} cannot be asked; see in the master's status whether the drain holds"]
+        return response
+
+    def _undrain(self, key: Key, *, is_dry_run: bool) -> Response:
+        state, drains, ports = self._keeper.state, self._checker.drains, self._list_ports(key)
+        settings = state.ledger.settings
+        if any(drains.is_in_maintenance(key.address, port) for port in ports):
+            return _refuse(f"a file in {drains.folder} drains {key.server}: remove it first")
+        try:
+            changes = plan_changes(settings, key, None, self._list_ports(key.whole))
+        except ValueError as error:
+            return _refuse(str(error))
+        if not ports and changes.keys().isdisjoint(state.ledger.records):
+            is_mistyped = any(each.address == key.address for each in drains.drains)
+            return _refuse_unknown(key) if is_mistyped else {"ok": True, "changed": False}
+        is_changed = apply_changes(settings, changes) != settings
+        failure = "" if is_dry_run else self._keeper.commit(state.record_commands(changes))
+        return _refuse(failure) if failure and is_changed else {"ok": True, "changed": is_changed}
+
+    def _respond(self, number: int, response: Response) -> None:
+        """Each response lists all drains with their remaining connections."""
+        table, drains = self._checker.table, self._checker.drains
+        if table.ipvs is None or table.access_error:
+            rows = drains.status()
+        else:
+            rows = drains.status(table.ipvs.connections(), table.ipvs.stats)
+        self._send(messages.Answer(number, {**response, "drains": rows}))
+
+    def _find_refusal(self, key: Key, floor: int) -> str:
+        return last_server.find_refusal(*self._keeper.read_pools({key.address}), key, floor)
+
+    def _leaves_none(self, key: Key) -> bool:
+        return last_server.leaves_none(*self._keeper.read_pools({key.address}), key)
+
+    def _is_linked(self) -> bool:
+        return bool(effective.global_defs(self._checker.document).peers)
+
+    def _is_serving(self) -> bool:
+        return self._shares_clients() or "MASTER" in self._checker.sync.states.values()
+
+    def _serves_alone(self) -> bool:
+        return not self._shares_clients() and set(self._checker.sync.states.values()) == {"MASTER"}
+
+    def _shares_clients(self) -> bool:
+        instances = self._checker.document.vrrp_instances
+        is_routed = effective.global_defs(self._checker.document).announce_table is not None
+        return is_routed or not instances or any(instance.active_active for instance in instances)
+
+    def _list_ports(self, key: Key) -> set[int]:
+        """Return the ports of the servers that a key includes."""
+        return {port for _service, port in self._list_places(key)}
+
+    def _list_places(self, key: Key) -> Iterator[tuple[Service, int]]:
+        for service in self._checker.plan.services.values():
+            for name in service.real_servers:
+                destination = service.destinations[name]
+                if destination.address != key.address:
+                    continue
+                ports = {destination.port}
+                if key.kind == DRAIN:  # in a group, a drain goes by the port of each member
+                    ports = {destination_in(service, place.key, name).port for place in service.services}
+                yield from ((service, port) for port in ports if key.covers(key.address, port))
+
+    # weights, the ledger and announcements
+
+    def _handle_weight(self, words: tuple[Any, ...]) -> Response:
+        """Set, reset or list weights. That of a server which has left the file can still be reset."""
+        command, target, weight, is_dry_run = words
+        if command == "weights":
+            return {"ok": True, "weights": list_weights(self._checker.weights)}
+        key, state = Key(WEIGHT, target[0], target[1] or ALL_PORTS), self._keeper.state
+        try:
+            changes = plan_changes(state.ledger.settings, key, weight, self._list_ports(key.whole))
+        except ValueError as error:
+            return _refuse(str(error))
+        schedulers = {service.name: service.block.lvs_sched or "wlc" for service, _port in self._list_places(key)}
+        if not schedulers and (weight is not None or changes.keys().isdisjoint(state.ledger.records)):
+            return _refuse_unknown(key)
+        wanted = select_weights(apply_changes(state.ledger.settings, changes))
+        is_changed = wanted != self._checker.weights
+        failure = "" if is_dry_run else self._keeper.commit(state.record_commands(changes))
+        if failure and is_changed:
+            return _refuse(failure)
+        notes = []
+        for name, scheduler in schedulers.items():
+            if is_changed and scheduler in _WEIGHT_NOTES:
+                notes.append(f"{name}: the scheduler {scheduler} {_WEIGHT_NOTES[scheduler]}")
+        return {"ok": True, "changed": is_changed, "weights": list_weights(wanted), "notes": notes}
+
+    def _handle_ledger(self, words: tuple[Any, ...]) -> Response:
+        """Return the ledger to a play, or take a part of the one that it has merged."""
+        own, document = self._keeper.state.ledger, words[1]
+        if document is None:
+            return {"ok": True, "ledger": ledger.dump(own)}
+        try:
+            merged = ledger.load(document)
+        except ValueError as error:
+            return _refuse(str(error))
+        self._keeper.adopt(ledger.join([own, merged]), "a play")
+        return _refuse(self._keeper.store_error) if self._keeper.store_error else {"ok": True}
+
+    def _handle_announce(self, words: tuple[Any, ...]) -> Response:
+        """Withdraw this director, announce it again, or list what is announced."""
+        announcements = self._checker.announcements
+        if announcements is None:
+            return _refuse("nothing is announced here: the file has no announce_table")
+        response = announcements.handle_request(words[0])
+        packets = self._checker.count_packets()
+        return {**response, "announced": announcements.status(), "packets": packets.own, "all_packets": packets.total}
+
+
+def _refuse(reason: str) -> Response:
+    return {"ok": False, "error": reason}
+
+
+def _refuse_unknown(key: Key) -> Response:
+    return {**_refuse(f"no virtual_server has a real_server {key.server}"), "unknown": True}
