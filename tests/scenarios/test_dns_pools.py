@@ -70,6 +70,7 @@ def test_a_server_that_returns_while_it_drains_keeps_its_connections_and_is_chec
     director = start("", ONE, TWO)
     change(director, ONE)
     director.faults[TWO] = "fail"
+    director.settle()
     assert change(director, ONE, TWO) == {ONE: 10, TWO: 0}
     director.faults.clear()
     assert change(director, ONE, TWO) == {ONE: 10, TWO: 10}

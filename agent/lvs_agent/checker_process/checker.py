@@ -110,7 +110,9 @@ class Checker:
         self.drains = Drains(loop, host.clock, self._on_drains_changed)
         self.weights: requested.Overrides = {}
         """The ledger's run-time weights."""
-        self.dns = DnsPools(loop, host.open_lookups, host.clock, self._observe_members, self._on_members_reviewed)
+        self.dns = DnsPools(
+            loop, host.open_lookups, host.clock, self._observe_members, self._on_members_reviewed, self._sync_services
+        )
         self.state_folder = ""
         self.loads = Loads()
         self._load_changed: set[str] = set()
@@ -280,7 +282,8 @@ class Checker:
         service = self.plan.services[name]
         if pool.has_draining:
             pool.count_connections(self.table.read_stats({place.key for place in service.services}))
-        return pool.observe(service, self.states[name], self.drains.find_drained(service), self._has_result)
+        drained = self.drains.find_drained(service)
+        return pool.observe(service, self.states[name], drained, self._has_result, self.runner.context.tasks)
 
     def _on_members_reviewed(self, changed: list[str]) -> None:
         """Apply the changed members of DNS pools, and keep the order on which sh and mh depend."""
@@ -546,6 +549,10 @@ class Checker:
 
     def _on_result(self, key: CheckKey, before: scheduler.State, after: scheduler.State, outcome: Outcome) -> None:
         """Record a check's result. All verdicts of one loop iteration are applied together."""
+        if key.server in self.plan.services[key.service].leaving:  # the review of its DNS pool reads the result
+            if before.up and not after.up:
+                log.info(events.CHECK, key.check.name, key.server, key.service, "failed", outcome.text)
+            return
         first = after.has_run is not before.has_run and outcome.ok is after.up
         if outcome.answer is not None and self._apply_load(
             key, outcome.answer, verdict_unchanged=after.up is before.up and not first

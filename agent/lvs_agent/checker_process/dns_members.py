@@ -4,13 +4,18 @@
 
 from __future__ import annotations
 
+import errno
 import math
+import os
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING, Any, Callable
 
-from ..dns_pool.members import JOIN_WAIT, Members, Observation, Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+
+from ..dns_pool import absences
+from ..dns_pool.members import JOIN_WAIT, Members, Observation, Standing, add_held, follow_selection
 from ..ipvs.table import Destination, Entry, Forward
 from ..plan import dns_pools as plan_pools
 from ..plan.checks import server_name
@@ -22,7 +27,8 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import DnsPool
 
-    from ..dns_pool.records import Listing, Source
+    from ..checks.task import Task
+    from ..dns_pool.records import Listing, Selection, Source
     from ..ipvs.stats import ServiceStats
     from ..plan.checkers import CheckKey
     from ..plan.checks import Service
@@ -45,13 +51,18 @@ class FollowedPool:
         """When this process last had a complete response, in seconds since the epoch."""
         self.connections: dict[Listing, int] = {}
         """Those of the draining members, as last counted."""
+        self.absences = absences.Absences()
+        self.is_renamed = False
+        """Its members are those of another DNS name, which get no hold time."""
+        self.lingering: frozenset[Listing] = frozenset()
+        """Those that were in the table when responses began to lack them. A failed check leaves them their connections
+        as if they drained already, because a server that shuts down closes its port first."""
         self._static = plan_pools.list_static_names(block)
         self.set_members(members)
 
     def set_members(self, members: Members) -> None:
         """Replace the members, and compute what follows from them."""
         self.members = members
-        self.expanded = plan_pools.add_members(self.block, members)
         servers = {member.server: plan_pools.make_server(self.settings, member.server) for member in members}
         self._names = {listing: plan_pools.name_server(self.block, server) for listing, server in servers.items()}
         self._draining = {
@@ -59,6 +70,36 @@ class FollowedPool:
             for member in members
             if member.draining is not None and self._names[member.server] not in self._static
         }
+        self._servers = servers
+        self.lingering &= {member.server for member in members if member.is_in_pool}
+        leaving = [servers[each.server] for each in members if not each.is_in_pool and each.server in self._draining]
+        self.expanded = plan_pools.add_leaving(plan_pools.add_members(self.block, members), leaving)
+
+    def weigh_response(
+        self, selection: Selection, observe: Callable[[], Observation], now: float
+    ) -> tuple[Members, str]:
+        """Return the members after a response, and why it is incomplete or not used. now: by the wall clock."""
+        source = self.source
+        if not 0 < len(selection.servers) <= source.max_servers:
+            return follow_selection(source, self.members, selection, now)
+        present = {source.identify(server.address, server.port) for server in selection.servers}
+        missing, room = {}, source.max_servers - len(present)
+        for server in (member.server for member in self.members if member.removed is None):
+            identity = source.identify(server.address, server.port)
+            if identity in present:
+                continue
+            if server.name in selection.unknown_targets:
+                room -= 1
+            else:
+                missing[identity] = server
+        standings = observe().standings if missing or self._draining else {}
+        failed = {key for key, one in missing.items() if standings[one].has_result and not standings[one].up}
+        self.absences = absences.record_response(source, self.absences, present, missing, self.responded_at)
+        held = absences.select_held(source, self.absences, missing, failed, 0 if self.is_renamed else room)
+        self.is_renamed = False
+        self.lingering = frozenset(one for one in missing.values() if standings[one].in_table)
+        serving = {server for server, standing in standings.items() if standing.serves}
+        return follow_selection(source, self.members, add_held(source, self.members, selection, held), now, serving)
 
     @property
     def has_draining(self) -> bool:
@@ -74,7 +115,8 @@ class FollowedPool:
     def complete_entry(self, entry: Entry) -> Entry:
         """Add the draining members to a wanted service, and sort it, so that no history decides its order."""
         destinations = {destination.key: destination for destination in entry.destinations}
-        for destination in self._draining.values():
+        idle = (plan_pools.plan_idle_destination(self.block, self._servers[server]) for server in self.lingering)
+        for destination in (*self._draining.values(), *idle):
             placed = self._place(destination, entry.service.key.port)
             destinations.setdefault(placed.key, placed)
         order = sorted(destinations, key=lambda key: (ip_address(key[0]).packed, key[1]))
@@ -89,7 +131,12 @@ class FollowedPool:
                 self.connections[server] += counts.get(self._place(destination, service.service.key.port).key, 0)
 
     def observe(
-        self, service: Service, state: State, drained: Collection[str], has_result: Callable[[CheckKey], bool]
+        self,
+        service: Service,
+        state: State,
+        drained: Collection[str],
+        has_result: Callable[[CheckKey], bool],
+        tasks: Mapping[Any, Task[Any]],
     ) -> Observation:
         """Describe the members by the state of their pool. drained: the servers that an operator has drained."""
         weights = {entry.server: entry.weight for entry in table_entries(service.pool, state) if not entry.sorry}
@@ -97,8 +144,10 @@ class FollowedPool:
         standings = {}
         for listing, name in self._names.items():
             server = service.pool.by_key.get(name)
+            checked = server or service.leaving.get(name)
+            is_dead = checked is not None and any(_shows_death(service, tasks[key]) for key in checked.checks)
             if server is None:
-                standings[listing] = Standing(connections=self.connections.get(listing))
+                standings[listing] = Standing(connections=self.connections.get(listing), is_dead=is_dead)
             elif name in self._static:
                 standings[listing] = Standing(up=state.server_states[name].up, has_result=True, connections=0)
             else:
@@ -107,7 +156,8 @@ class FollowedPool:
                 standings[listing] = Standing(
                     up=server_state.up,
                     has_result=all(map(has_result, list_checks(server))),
-                    in_table=name in weights,
+                    in_table=name in weights or (listing in self.lingering and not is_dead),
+                    is_dead=is_dead,
                     serves=name in serving,
                     share=server_state.weight(server) if counts else 0,
                     connections=self.connections.get(listing),
@@ -161,6 +211,21 @@ class FollowedPool:
         if kept:
             text = f"{title}: {len(kept)} removed servers still get clients, because too few of the listed ones can"
             yield make_finding("dns-servers-kept", service, text)
+
+
+def _shows_death(service: Service, task: Task[Any]) -> bool:
+    """Whether a check has failed so that a draining server should lose its clients.
+
+    A host that refuses the check may be finishing its TCP connections, and resets the others itself. UDP flows and
+    persistent clients would stay with it.
+    """
+    last = task.last
+    if task.state.up or last is None or last.outcome.ok:
+        return False
+    if effective.protocol(service.block) != "TCP" or any(place.timeout for place in service.services):
+        return True
+    has_timed_out = last.duration >= 0.99 * task.check.endpoint.timeout
+    return has_timed_out or os.strerror(errno.EHOSTUNREACH) in last.outcome.text
 
 
 def _list_phases(members: Members) -> Mapping[tuple[str, int], str]:

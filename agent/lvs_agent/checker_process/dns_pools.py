@@ -15,7 +15,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Callable
 
 from ..control import events
-from ..dns_pool.members import Members, Observation, advance, follow_selection
+from ..dns_pool.members import Members, Observation, advance, shift_times
 from ..dns_pool.records import Query, Response, select_servers
 from ..plan import dns_pools as plan_pools
 from ..problem import Finding, make_finding
@@ -36,6 +36,7 @@ log = logging.getLogger("checker")
 
 REVIEW_INTERVAL = 1.0
 """Seconds between two looks at the checks and connections of the members."""
+MIN_CLOCK_STEP = 1.0
 
 
 class DnsPools:
@@ -48,12 +49,16 @@ class DnsPools:
         clock: Callable[[], float],
         observe: Callable[[str, FollowedPool], Observation],
         update: Callable[[list[str]], None],
+        sync: Callable[[list[str]], None],
     ) -> None:
         """clock: gives seconds since the epoch.
         observe: describes the members of a pool.
         update: called after each review with the pools whose members have changed.
+        sync: brings the table of these pools up to date.
         """
+        self._sync = sync
         self._loop, self._clock, self._observe, self._update = loop, clock, observe, update
+        self._clock_offset = clock() - loop.now()
         self._lookups = open_lookups(loop, self._on_response)
         self.file = dns_journal.open_file("")
         """Where the members are stored."""
@@ -63,6 +68,7 @@ class DnsPools:
 
     def configure(self, document: model.Document, read_table: Callable[[], Table | None]) -> None:
         """Take the pools of a document, at a start or a reload. Nothing is read or started without one."""
+        self._follow_clock()
         listed = list(plan_pools.list_pools(document))
         if not listed and not self.pools:
             self._stored = self._stored or {}
@@ -86,6 +92,10 @@ class DnsPools:
             if members is None:
                 members = plan_pools.adopt_members(document, block, settings, table or {}, now)
             pool = self.pools[name] = FollowedPool(block, settings, source, members)
+            pool.is_renamed = name in before and before[name].name != settings.name
+            if name in old and old[name].source.query == source.query:
+                pool.absences, pool.is_renamed = old[name].absences, old[name].is_renamed
+                pool.lingering = old[name].lingering & {member.server for member in members}
             if name in old and old[name].source == source:
                 pool.error, pool.refusal, pool.confirmed = old[name].error, old[name].refusal, old[name].confirmed
                 pool.has_response = old[name].has_response
@@ -143,26 +153,27 @@ class DnsPools:
 
     def _on_response(self, query: Query, response: Response) -> None:
         """Apply a response to all pools that ask this. After a reload there may be none."""
+        self._follow_clock()
         changed = []
         for name, pool in self.pools.items():
             if pool.source.query != query:
                 continue
             self._schedule_lookup(name, pool.source.interval)
             selection = select_servers(pool.source, response)
-            standings = self._observe(name, pool).standings if pool.has_draining else {}
-            serving = {server for server, standing in standings.items() if standing.serves}
-            members, error = follow_selection(pool.source, pool.members, selection, self._clock(), serving)
+            pool.responded_at, lingering = self._loop.now(), pool.lingering
+            members, error = pool.weigh_response(selection, partial(self._observe, name, pool), self._clock())
             faults = "; ".join(filter(None, (error, selection.refusal)))
             if faults and (error, selection.refusal) != (pool.error, pool.refusal):
                 log.warning(events.DNS_LOOKUP, query.name, name, faults)
             elif not faults and (pool.error or pool.refusal):
                 log.info(events.DNS_LOOKUP, query.name, name, "all records are accepted")
             pool.error, pool.refusal, pool.has_response = error, selection.refusal, True
-            pool.responded_at = self._loop.now()
             if not error:
                 pool.confirmed = self._clock()
             if self._set_members(name, members):
                 changed.append(name)
+            elif pool.lingering != lingering:
+                self._sync([name])
         if changed:
             self._save()
             self._update(changed)
@@ -170,6 +181,7 @@ class DnsPools:
 
     def _review(self, now: float) -> None:
         self._loop.wake("dns review", now + REVIEW_INTERVAL, self._review)
+        self._follow_clock()
         changed = []
         for name, pool in self.pools.items():
             if all(member.proven and member.removed is None and member.draining is None for member in pool.members):
@@ -178,6 +190,16 @@ class DnsPools:
                 changed.append(name)
         self._save()
         self._update(changed)
+
+    def _follow_clock(self) -> None:
+        """Move the members' times with a step of the wall clock, which would else end their drains."""
+        step = self._clock() - self._loop.now() - self._clock_offset
+        if abs(step) >= MIN_CLOCK_STEP:
+            self._clock_offset += step
+            for pool in self.pools.values():
+                pool.members = tuple(shift_times(member, step) for member in pool.members)
+                if pool.confirmed is not None:
+                    pool.confirmed += step
 
     def _set_members(self, name: str, members: Members) -> bool:
         """Replace the members of a pool; return whether they differ."""

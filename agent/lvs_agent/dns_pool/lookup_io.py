@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Looks up the records of a pool with dnspython. It blocks, so only the helper process imports it (helper_io.py).
 
-dnspython repeats a truncated response over TCP, tries each name server, and follows the CNAMEs within a response.
+Its Resolver only reads resolv.conf here: it would wait for a dead name server at each query, and never drop EDNS.
 """
 
 from __future__ import annotations
@@ -14,17 +14,22 @@ from typing import Any
 
 import dns.exception
 import dns.flags
+import dns.message
 import dns.name
 import dns.nameserver
+import dns.rcode
+import dns.rdataclass
 import dns.rdatatype
 import dns.resolver
 
-from .records import LOOKUP_TIMEOUT, FailedTarget, Query, Record, Response
+from .records import DNS_PORT, LOOKUP_TIMEOUT, FailedTarget, Query, Record, Response
 
 ATTEMPT_TIMEOUT = 1.5
 """Seconds after which the next name server is asked, or the same one again."""
 EDNS_PAYLOAD = 1232
 """The largest UDP response that no network fragments."""
+_EDNS_ERRORS = (dns.rcode.FORMERR, dns.rcode.NOTIMP, dns.rcode.SERVFAIL, dns.rcode.BADVERS)
+MAX_ATTEMPTS = 4
 MAX_ALIASES = 8
 PARALLEL_TARGETS = 16
 
@@ -53,20 +58,65 @@ class _Lookup:
     def __init__(self, query: Query, deadline: float) -> None:
         self._deadline = deadline
         self._address_type = "AAAA" if query.version == 6 else "A"
-        self._resolver = dns.resolver.Resolver(configure=not query.nameservers)
-        if query.nameservers:
-            self._resolver.nameservers = [dns.nameserver.Do53Nameserver(*server) for server in query.nameservers]
-        self._resolver.timeout = ATTEMPT_TIMEOUT
-        self._resolver.use_edns(0, 0, EDNS_PAYLOAD)
+        servers = query.nameservers or [(str(address), DNS_PORT) for address in dns.resolver.Resolver().nameservers]
+        self._servers = [dns.nameserver.Do53Nameserver(*server) for server in servers]
+        self._preferred = self._servers[0]
+        """The last one that has responded."""
+        self._without_edns: set[object] = set()
+
+    def _ask(self, name: Any, record_type: str) -> Any:
+        """Return the first response that has records or denies them. Raises NoRecordsError."""
+        preferred = self._preferred
+        servers = sorted(self._servers, key=lambda server: server is not preferred)
+        reasons = set()
+        for attempt in range(MAX_ATTEMPTS):
+            # The first round leaves half of the time to the SRV targets, however many servers are dead.
+            timeout = ATTEMPT_TIMEOUT if attempt else min(ATTEMPT_TIMEOUT, LOOKUP_TIMEOUT / 2 / len(servers))
+            for server in tuple(servers):
+                try:  # some firewalls drop EDNS in silence, so every second round is without
+                    response = self._ask_server(server, name, record_type, timeout, edns=attempt % 2 == 0)
+                except dns.exception.Timeout:
+                    continue
+                except (dns.exception.DNSException, OSError, EOFError) as error:
+                    reasons.add(str(error) or type(error).__name__)
+                else:
+                    if response.rcode() in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
+                        self._preferred = server
+                        return response
+                    reasons.add(dns.rcode.to_text(response.rcode()))
+                servers.remove(server)
+        raise NoRecordsError(", ".join(sorted(reasons)) or "timeout")
+
+    def _ask_server(self, server: Any, name: Any, record_type: str, timeout: float, *, edns: bool) -> Any:
+        """Ask again without EDNS if the server may not know it (RFC 6891, 6.2.2)."""
+        if edns and server not in self._without_edns:
+            request = dns.message.make_query(name, record_type, use_edns=0, payload=EDNS_PAYLOAD)
+            response = self._exchange(server, request, timeout)
+            if response.rcode() not in _EDNS_ERRORS:
+                return response
+        response = self._exchange(server, dns.message.make_query(name, record_type), timeout)
+        if response.rcode() == dns.rcode.NOERROR:
+            self._without_edns.add(server)
+        return response
+
+    def _exchange(self, server: Any, request: Any, timeout: float, *, by_tcp: bool = False) -> Any:
+        timeout = min(timeout, self._deadline - time.monotonic())
+        if timeout <= 0:
+            raise dns.exception.Timeout
+        try:
+            return server.query(request, timeout=timeout, source=None, source_port=0, max_size=by_tcp)
+        except dns.message.Truncated:
+            if by_tcp:
+                raise
+            return self._exchange(server, request, ATTEMPT_TIMEOUT, by_tcp=True)
 
     def resolve(self, name: Any, record_type: str) -> Any:
-        """Return an answer with at least one record. Raises NoRecordsError."""
+        """Return an answer with at least one record. Raises NoRecordsError, DNSException."""
         for _alias in range(MAX_ALIASES):
-            lifetime = self._deadline - time.monotonic()
-            try:
-                answer = self._resolver.resolve(name, record_type, lifetime=lifetime, raise_on_no_answer=False)
-            except dns.exception.DNSException as error:
-                raise NoRecordsError(_describe_error(error)) from None
+            response = self._ask(name, record_type)
+            if response.rcode() == dns.rcode.NXDOMAIN:
+                raise NoRecordsError("NXDOMAIN")
+            answer = dns.resolver.Answer(name, dns.rdatatype.from_text(record_type), dns.rdataclass.IN, response)
             if answer.response.flags & dns.flags.TC:
                 raise NoRecordsError("the response is truncated even over TCP")
             if answer.rrset:
@@ -85,9 +135,12 @@ class _Lookup:
         for rrset in answer.response.additional:
             if rrset.rdtype == dns.rdatatype.from_text(self._address_type) and rrset.rdclass == answer.rdclass:
                 found[rrset.name] = _list_addresses(rrset)
-        missing = list({service.target for service in services} - found.keys())
+        # dnsmasq cuts that section without a flag, so it only stands in for a target's own response.
+        targets = sorted({service.target for service in services}, key=found.__contains__)
         with ThreadPoolExecutor(PARALLEL_TARGETS) as threads:
-            found.update(zip(missing, threads.map(self._resolve_target, missing)))
+            for name, addresses in zip(targets, threads.map(self._resolve_target, targets)):
+                if name not in found or not isinstance(addresses, str):
+                    found[name] = addresses
         records: list[Record] = []
         failed = []
         for service in services:
@@ -102,22 +155,9 @@ class _Lookup:
         """Return the addresses of a target, or why there are none."""
         try:
             return _list_addresses(self.resolve(target, self._address_type))
-        except NoRecordsError as error:
+        except (NoRecordsError, dns.exception.DNSException) as error:
             return str(error)
 
 
 def _list_addresses(records: Any) -> list[str]:
     return [str(ip_address(record.address)) for record in records]
-
-
-def _describe_error(error: Any) -> str:
-    """Return a text that stays the same while the fault does."""
-    if isinstance(error, dns.resolver.NXDOMAIN):
-        return "NXDOMAIN"
-    if isinstance(error, dns.exception.Timeout):
-        return "timeout"
-    if isinstance(error, dns.resolver.NoNameservers):
-        attempts = error.kwargs.get("errors") or ()
-        reasons = {str(reason) or type(reason).__name__ for _server, _tcp, _port, reason, _response in attempts}
-        return ", ".join(sorted(reasons)) or "no DNS server responds"
-    return str(error)

@@ -3,12 +3,13 @@
 """Decides when a server from DNS joins its pool, drains and goes. Pure; times are seconds since the epoch.
 
     listed, not proven -- first passed check --> listed, proven
-    listed -- DNS drops it --> removed, still serving -- others can serve --> draining -- idle or timeout --> gone
+    listed -- its hold time ends --> removed, still serving -- others can serve --> draining
+    draining -- idle, dead or timeout --> gone
     removed, still serving -- DNS lists it again --> listed, as before
     draining -- DNS lists it again --> listed, not proven; it keeps its connections meanwhile
 
-A draining server is no part of the pool: it counts for no quorum, floor or threshold, and has no checks, because a
-server that shuts down closes its port first. It only stays in the kernel's table, with weight 0.
+A draining server is no part of the pool: it counts for no quorum, floor or threshold. It stays in the kernel's table
+with weight 0, and is still checked, or the UDP flows of a dead one would stay with it.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ class Member(NamedTuple):
 
     @property
     def is_in_pool(self) -> bool:
-        """Whether it is checked, and can get clients."""
+        """Whether it can get new clients."""
         return self.removed is None or self.draining is None
 
 
@@ -61,6 +62,8 @@ class Standing(NamedTuple):
     serves: bool = False
     share: int = 0
     connections: int | None = None
+    is_dead: bool = False
+    """It drains, and by its checks its clients are better off without it."""
 
 
 class Observation(NamedTuple):
@@ -101,6 +104,24 @@ def follow_selection(
     return sort_members(result), selection.error
 
 
+def add_held(source: Source, members: Members, selection: Selection, held: Container[tuple[str, int]]) -> Selection:
+    """Return the selection with the held servers. A response that lacks all primary ones promotes no backup server."""
+    known = {_identify(source, member.server): member.server for member in members if member.removed is None}
+    kept = [server for identity, server in known.items() if identity in held]
+    best = {_identify(source, server) for server in selection.servers if not server.backup}
+    were_backups = {known[identity].backup for identity in best & known.keys()} == {True}
+    servers = selection.servers
+    if were_backups and not all(server.backup for server in kept):
+        servers = tuple(server._replace(backup=True) for server in servers)
+    return selection._replace(servers=(*servers, *kept))
+
+
+def shift_times(member: Member, seconds: float) -> Member:
+    """Return the member after a step of the clock."""
+    removed, draining = (None if moment is None else moment + seconds for moment in (member.removed, member.draining))
+    return member._replace(removed=removed, draining=draining)
+
+
 def _list_again(member: Member, server: Listing, now: float) -> Member:
     if not member.is_in_pool:
         return Member(server, draining=member.draining)
@@ -118,7 +139,7 @@ def advance(source: Source, members: Members, seen: Observation, now: float) -> 
         if member.removed is None:
             result.append(_advance_listed(source, member, standing, now))
         elif member.draining is not None:
-            if not _has_drained(source, member.draining, standing, now):
+            if not standing.is_dead and not _has_drained(source, member.draining, standing, now):
                 result.append(member)
         elif member in needed:
             result.append(member)
@@ -133,7 +154,9 @@ def _advance_listed(source: Source, member: Member, standing: Standing, now: flo
         if standing.serves:
             is_over = not member.server.backup  # a backup server may have to give way at any time
         else:
-            is_over = (member.proven and not standing.up) or _has_drained(source, draining, standing, now)
+            is_over = (
+                standing.is_dead or (member.proven and not standing.up) or _has_drained(source, draining, standing, now)
+            )
         if is_over:
             draining = None
     return member._replace(proven=member.proven or standing.up, draining=draining)

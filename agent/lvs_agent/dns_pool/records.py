@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from ipaddress import IPv4Network, IPv6Network, ip_address
 from typing import NamedTuple
 
+DNS_PORT = 53
 LOOKUP_TIMEOUT = 5.0
 """Seconds for one lookup, with those of all SRV targets."""
 
@@ -43,6 +44,8 @@ class Source(NamedTuple):
     interval: float = 5.0
     max_servers: int = 256
     drain_timeout: float = 300.0
+    hold_time: float | None = None
+    """None for the default of absences.py."""
 
     def identify(self, address: str, port: int) -> tuple[str, int]:
         """Return what tells a server from the others."""

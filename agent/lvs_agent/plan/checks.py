@@ -30,7 +30,7 @@ from ..service_key import ServerKey
 from . import services as plan_paths
 from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
 from .group_marks import plan_mark_services
-from .real_servers import with_shared
+from .real_servers import LeavingServer, with_shared
 from .services import forwarding, hashes_by_fixed_weight, hashes_idle_servers, kernel_services, mark_family
 
 if TYPE_CHECKING:
@@ -59,6 +59,8 @@ class Service:
     real_servers: Mapping[str, model.RealServer]
     paths: tuple[ipvs.Entry, ...] = ()
     has_group_mark: bool = False
+    leaving: Mapping[str, pool_state.Server] = field(default_factory=dict)
+    """The servers from DNS that drain. They are only checked."""
 
     @property
     def label(self) -> str:
@@ -329,6 +331,12 @@ def _service(
                 key, weight, shared.inhibit, frozenset(own), alpha, backup=shared.backup, joining=shared.joining
             )
         )
+    leaving = {}
+    if block.dns_pool:
+        leaving = {key: one for key, one in zip(real_servers, servers) if isinstance(real_servers[key], LeavingServer)}
+        servers = [server for server in servers if server.key not in leaving]
+        for key in leaving:
+            del real_servers[key], destinations[key]
     if not (servers or block.dns_pool) or not services:
         return None
     sorry = _sorry(block, destinations)
@@ -347,7 +355,7 @@ def _service(
         (block.failover_threshold or 100) if servers and servers[-1].backup else None,
         floor_percent=int(block.floor[:-1]) if isinstance(block.floor, str) else 0,
     )
-    return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
+    return Service(name, block, services, pool, destinations, real_servers, tuple(paths), leaving=leaving)
 
 
 def _load_settings(block: model.VirtualServer) -> weights.LoadSettings | None:

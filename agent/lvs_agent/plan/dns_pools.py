@@ -8,7 +8,7 @@ the file's.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields, replace
 from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING, Any
@@ -17,11 +17,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..dns_pool.members import MAX_WEIGHT, Member, Members, sort_members
-from ..dns_pool.records import Listing, Query, Source
+from ..dns_pool.records import DNS_PORT, Listing, Query, Source
 from ..ipvs.table import Destination
 from ..service_key import ServerKey
 from .checks import server_name, service_name, service_numbers
-from .real_servers import JoiningServer, SharedSettings
+from .real_servers import JoiningServer, LeavingServer, SharedSettings
 from .services import kernel_services
 
 if TYPE_CHECKING:
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 
 JOIN_WARMUP = 1.0
 """Seconds within which a new server gets its first check, unless the dns_pool has a warmup."""
-DNS_PORT = 53
 _SERVER_KEYWORDS = tuple(field.name for field in fields(model.RealServer))
 
 
@@ -59,6 +58,7 @@ def plan_source(document: model.Document, block: model.VirtualServer, pool: mode
         pool.interval or defaults["interval"],
         pool.max_servers or defaults["max_servers"],
         defaults["drain_timeout"] if pool.drain_timeout is None else pool.drain_timeout,
+        pool.hold_time,
     )
 
 
@@ -114,6 +114,15 @@ def add_members(block: model.VirtualServer, members: Members) -> model.VirtualSe
             servers = backups if member.server.backup else primaries
             servers.append(server if member.proven else _hold_back(block, server))
     return replace(block, real_servers=tuple(primaries), backup_real_servers=tuple(backups))
+
+
+def add_leaving(block: model.VirtualServer, servers: Iterable[model.RealServer]) -> model.VirtualServer:
+    """Return the virtual server with these draining servers, for their checks. They keep their retries under alpha."""
+    leaving = []
+    for server in servers:
+        values = {**vars(server), "alpha": False, "checks": tuple(map(_without_alpha, server.checks))}
+        leaving.append(LeavingServer(**values))
+    return replace(block, real_servers=(*block.real_servers, *leaving))
 
 
 def expand(document: model.Document, members: Mapping[str, Members]) -> model.Document:

@@ -20,6 +20,10 @@ if TYPE_CHECKING:
     from ..checks.scheduler import Schedule
 
 
+class LeavingServer(model.RealServer):
+    """A server from DNS that drains. It has checks, but no place in the pool."""
+
+
 class JoiningServer(model.RealServer):
     """A server from DNS that has never passed its checks."""
 

@@ -85,7 +85,7 @@ class Site:
 
     def load(self, name, scheduler, drain_timeout=300):
         pool = [f"dns_pool {name} {{", "network 10.1.0.0/24", f"nameserver 127.0.0.1 {PORT}", "interval 1"]
-        pool += [f"drain_timeout {drain_timeout}", "TCP_CHECK {", "connect_timeout 20", "}", "}"]
+        pool += [f"drain_timeout {drain_timeout}", "hold_time 2", "TCP_CHECK {", "connect_timeout 20", "}", "}"]
         lines = [f"virtual_server {VIP} 80 {{", "protocol TCP", "lvs_method NAT", f"lvs_sched {scheduler}"]
         lines += ["mh-port"] * (scheduler == "mh") + ["delay_loop 10"]
         self.director.load("\n".join([*lines, *(f"@lvs_agent {line}" for line in pool), "}\n"]))

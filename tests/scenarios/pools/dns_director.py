@@ -27,7 +27,7 @@ SERVICE_LINES = {
     "alpha": "alpha",
     "failover_threshold": "@lvs_agent failover_threshold 50",
 }
-FEATURES = (*SERVICE_LINES, "SRV", "mh", "sh", "static", "data_path", "HTTP_GET")
+FEATURES = (*SERVICE_LINES, "SRV", "mh", "sh", "static", "data_path", "HTTP_GET", "hold_time")
 
 
 def write_file(features, edits):
@@ -37,6 +37,7 @@ def write_file(features, edits):
     check.append("}")
     pool = [f"dns_pool {'other' if 'name' in edits else 'web'}.example {{", *check, "weight 10"]
     pool += [f"network 10.0.0.0/{28 if 'network' in edits else 24}", f"type {'SRV' if 'SRV' in features else 'A'}"]
+    pool.append(f"hold_time {LOOKUP_INTERVAL if 'hold_time' in features else 0}")
     pool += [f"interval {LOOKUP_INTERVAL}", f"drain_timeout {DRAIN_TIMEOUT}", f"max_servers {MAX_SERVERS}", "}"]
     scheduler = next((name for name in ("mh", "sh") if name in features), "wrr")
     lines = [f"global_defs {{\nrouter_id {'b' if 'other' in edits else 'a'}\n}}"]

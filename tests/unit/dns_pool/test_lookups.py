@@ -7,8 +7,11 @@ from __future__ import annotations
 import os
 import time
 
+import dns.exception
 import dns.message
 import dns.nameserver
+import dns.rcode
+import dns.rrset
 import pytest
 
 from lvs_agent.dns_pool import helper_io, lookup_io
@@ -67,3 +70,29 @@ def test_a_helper_that_fails_is_reported_and_replaced(monkeypatch, fault, error)
     lookups.close()
     loop.close()
     assert responses == [Response(error=f"the helper process {error}"), many]
+
+
+@pytest.mark.parametrize("fault", ["dead first server", "cut additional section", "FORMERR", "NOTIMP", "drops EDNS"])
+def test_every_address_of_every_target_is_found(monkeypatch, fault):
+    def respond(server, request, **_options):
+        is_dead = fault == "dead first server" and server.port == 53
+        if is_dead or (fault == "drops EDNS" and request.edns == 0):
+            timeouts.append(server.port)
+            raise dns.exception.Timeout
+        name, response = request.question[0].name, dns.message.make_response(request)
+        if fault.isupper() and request.edns == 0:
+            response.set_rcode(dns.rcode.from_text(fault))
+        elif name.labels[0] == b"web":
+            response.answer.append(dns.rrset.from_text(name, 5, "IN", "SRV", *(f"0 1 80 {n}.test." for n in range(20))))
+            if fault == "cut additional section":
+                response.additional.append(dns.rrset.from_text("0.test.", 5, "IN", "A", "10.0.0.1"))
+        else:
+            network = f"10.0.{int(name.labels[0])}"
+            response.answer.append(dns.rrset.from_text(name, 5, "IN", "A", f"{network}.1", f"{network}.2"))
+        return dns.message.from_wire(response.to_wire(max_size=65535))
+
+    timeouts = []
+    monkeypatch.setattr(dns.nameserver.Do53Nameserver, "query", respond)  # no packet is sent
+    response = lookup_io.look_up(Query("web.test", "SRV", 4, (("127.0.0.1", 53), ("127.0.0.1", 54))), 60)
+    assert len(response.records) == 40
+    assert len(timeouts) == len(set(timeouts)), "no server is waited for twice"
