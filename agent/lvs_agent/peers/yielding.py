@@ -211,7 +211,7 @@ def _find_remaining_time(grant: Grant, reports: Reports, hold_down: float, *, is
     has_other_master = bool(reports.masters) and grant.holder not in reports.masters
     if is_rival and (not has_other_master or unit.is_shared or _is_master_leaving(reports)):
         return math.inf
-    if has_other_master:
+    if has_other_master or ability.has_any_role(unit, here, Role.TAKEOVER):
         return 0.0
     if ability.is_serving(unit, here):
         return GRACE if holder is not None and _is_about_to_take(reports, holder) else 0.0

@@ -23,7 +23,7 @@ FIRST_OFFER = 1.5
 OFFER_INTERVAL = 10.0
 """Seconds from an offer that nobody took to the next one, and between two claims."""
 POLL_INTERVAL = 0.1
-"""Seconds between two steps during an offer."""
+"""Seconds between two steps during an offer, and while a claim waits."""
 
 
 class Phase(enum.Enum):
@@ -54,7 +54,7 @@ class Timers:
     offer: Offer = Offer.NONE
     """The kind that `offer_at` was set for."""
     claim_at: float = -math.inf
-    """No claim is made before."""
+    """Before this, no claim is repeated against a master with a higher priority, which would take the VIPs back."""
     wake_at: float = math.inf
 
 
@@ -84,8 +84,10 @@ def step(timers: Timers, view: View, now: float) -> Step:
         timers = replace(timers, asked_at=math.inf)
     if now >= timers.asked_at and phase in (Phase.SERVING, Phase.OFFERING):
         return Timers(wake_at=now + POLL_INTERVAL), (PlannedStandBy(warns=view.decision.declines),)
-    timers, events = TABLE[phase, _find_aim(view)](timers, view, now)
-    return timers, (*_align_priority(phase, view), *events)
+    after, events = TABLE[phase, _find_aim(view)](timers, view, now)
+    if now < timers.claim_at:
+        after = replace(after, claim_at=max(after.claim_at, timers.claim_at))
+    return after, (*_align_priority(phase, view), *events)
 
 
 def _is_lowered(decision: Decision) -> bool:
@@ -133,19 +135,16 @@ def _rest(_timers: Timers, _view: View, _now: float) -> Step:
 
 
 def _claim(timers: Timers, view: View, now: float) -> Step:
-    due = max(timers.claim_at, *(router.not_before for router in view.routers))
+    due = max(router.not_before for router in view.routers)
     if now < due:
-        return Timers(claim_at=due, wake_at=due), ()
+        return Timers(wake_at=due), ()
+    if now < timers.claim_at and any(router.master_priority >= router.priority for router in view.routers):
+        return Timers(wake_at=now + POLL_INTERVAL), ()
     return Timers(claim_at=now + OFFER_INTERVAL), (PlannedTakeOver(is_claim=True),)
 
 
 def _serve(timers: Timers, _view: View, _now: float) -> Step:
     return Timers(asked_at=timers.asked_at, wake_at=timers.asked_at), ()
-
-
-def _remember_claim(timers: Timers, _view: View, _now: float) -> Step:
-    """If a master with a higher priority takes the VIPs back, the next claim must not follow at once."""
-    return Timers(claim_at=timers.claim_at), ()
 
 
 def _offer(timers: Timers, view: View, now: float) -> Step:
@@ -172,7 +171,7 @@ TABLE: Mapping[tuple[Phase, Aim], Callable[[Timers, View, float], Step]] = {
     (Phase.FOLLOWING, Aim.CLAIM): _claim,
     (Phase.FOLLOWING, Aim.OFFER): _rest,
     (Phase.SERVING, Aim.ELECT): _serve,
-    (Phase.SERVING, Aim.CLAIM): _remember_claim,
+    (Phase.SERVING, Aim.CLAIM): _rest,
     (Phase.SERVING, Aim.OFFER): _offer,
     (Phase.OFFERING, Aim.ELECT): _await_end,
     (Phase.OFFERING, Aim.CLAIM): _await_end,

@@ -61,5 +61,11 @@ REGRESSIONS = {
         Fault(8.13, "start_with_service", 2, duration=1.01),
         Fault(8.3, "stop"),
     ),
+    "claims against a takeover": _make(
+        Site("nat_one_gateway", features=("equal",)),
+        Fault(0, "lose_path"),
+        Fault(7.71, "lose_back_end", 2),
+        Fault(15.36, "takeover", 2),
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
