@@ -182,6 +182,7 @@ tiers:
   tests/scenarios/test_dns_pools.py: {test_no_property_*: all, "test_no_property_*[*0]": ci, test_no_damaged_*: all, "test_no_damaged_*[None]": ci}
   tests/scenarios/test_linked_directors.py: {test_random_faults: all, "test_random_faults[0]": ci}
   tests/scenarios/test_many_routers.py: ci
+  tests/scenarios/test_needless_failover.py: {"*": ci, test_no_connection_*: all, "test_no_connection_*-0.03]": ci, test_none_is_lost_by_*: all}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
   tests/scenarios/test_mastership.py: {"*": ci, test_the_shortcuts_*: all}
   tests/scenarios/test_pools.py: {test_no_property_*: all, "test_no_property_*[*0]": ci, test_no_damaged_*: all, "test_no_damaged_*[None]": ci}

@@ -73,7 +73,8 @@ def return_slowly(busy, answer_seconds, nft_seconds):
 @pytest.mark.parametrize("answer_seconds", [0.0, 0.7, 2.8, 4.0, 8.0])
 def test_a_return_gets_and_protects_every_connection(busy, answer_seconds, nft_seconds):
     return_slowly(busy, answer_seconds, nft_seconds)
-    busy.run(2 * answer_seconds + 2 * nft_seconds + takeover.SWITCH_DURATION + 0.5)
+    # nft renews the filter, and removes it and the guard of the backup
+    busy.run(2 * answer_seconds + 3 * nft_seconds + takeover.SWITCH_DURATION + 0.5)
     assert not busy.count_missing("d1")
     assert not busy.unprotected
     assert not busy.world.machines["d1"].kernel.filters

@@ -1,10 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Packet filter rules for a serving director that may be cut off from another master. Text for nft(8) and
+"""Packet filter rules for a director that may get another master's clients without notice. Text for nft(8) and
 iptables-restore(8). Pure.
 
-They catch the same packets as takeover_filter.py, but can stay for as long as a director is off: each connection is
-affected only for DELAY seconds, in which the link can bring it. After that its client gets the reset. Refusals of new
+They catch the same packets as takeover_filter.py, but can stay for any time: each connection is
+affected only for a few seconds, in which the link can bring it. After that its client gets the reset. Refusals of new
 connections pass at once, and so do new connections to a server's own address.
 """
 
@@ -17,6 +17,9 @@ from ..system import nftables
 TABLE = "lvs_agent_partition"
 _CHAIN, _DELAY_CHAIN = "LVS-AGENT-PARTITION", "LVS-AGENT-DELAY"
 DELAY = 5
+"""Seconds for which a silent master may only be paused. Each one more also delays the resets after a real crash."""
+BRIEF_DELAY = 1
+"""Seconds in which a master learns that it has had a rival."""
 MEMORY = 300
 """Seconds after its last packet for which a connection is not delayed again."""
 _FAMILIES = (("ip", "ipv4_addr", False), ("ip6", "ipv6_addr", True))
@@ -28,17 +31,19 @@ class PartitionGuard:
 
     addresses: tuple[str, ...] = ()
     servers: tuple[tuple[str, int], ...] = ()
+    delay: int = DELAY
 
     def nft(self) -> str:
         """The nft commands to set the rules. When a set is full, packets pass."""
         table = f"inet {TABLE}"
+        # before the filter of a switch, or the two delays would add up
         lines = [
-            f"add chain {table} own {{ type filter hook output priority 0; policy accept; }}",
-            f"add chain {table} servers {{ type filter hook postrouting priority 0; policy accept; }}",
+            f"add chain {table} own {{ type filter hook output priority -1; policy accept; }}",
+            f"add chain {table} servers {{ type filter hook postrouting priority -1; policy accept; }}",
         ]
         for word, kind, wide in _FAMILIES:
             flow, delay = f"{word} daddr . tcp dport", f"{word}_delay"
-            for name, seconds in (("young", DELAY), ("seen", MEMORY)):
+            for name, seconds in (("young", self.delay), ("seen", MEMORY)):
                 options = f"type {kind} . inet_service; size 262144; flags dynamic,timeout; timeout {seconds}s;"
                 lines.append(f"add set {table} {word}_{name} {{ {options} }}")
             remember = f"update @{word}_seen {{ {flow} }}"
@@ -67,10 +72,10 @@ class PartitionGuard:
         matches += [f"-s {address} --sport {port}" for address, port in self.servers if (":" in address) is wide]
         if not matches:
             return ""
-        young, seen = (f"-m recent --rdest --name lvs_agent_{name}" for name in ("young", "seen"))
+        young, seen = (f"-m recent --rdest --name lvs_agent_{name}{self.delay}" for name in ("young", "seen"))
         delays = (
             f"-p tcp --tcp-flags SYN SYN {seen} --set -j RETURN",
-            f"{young} --rcheck --seconds {DELAY} -j DROP",
+            f"{young} --rcheck --seconds {self.delay} -j DROP",
             f"{seen} --update --seconds {MEMORY} -j RETURN",
             f"{seen} --set {young} --set -j DROP",
         )

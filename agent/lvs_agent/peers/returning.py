@@ -82,6 +82,8 @@ def takeover_blockers(
             may_serve = not serving and ((peer.state.master and is_recent) or peer.has_stalled)
             if now - since < FIRST_ANSWER_TIMEOUT or (awaits_silent and may_serve):
                 blockers.append(f"a response from {name}")
+        elif peer.heard_at < since and not peer.state.master:  # it may have taken over while this one was paused
+            blockers.append(f"a response from {name}")
         elif peer.state.master:
             if peer.state.services != here.services:
                 blockers.append(f"the same virtual services as {name} has")

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which packet filters (takeover_filter.py) protect connections that this director does not know yet. Pure.
 
-A switch is planned, so its filter is set just before it. The end of a partition is not: the clients of another master
-may arrive before the link is back. So the guard is set as soon as such a master is possible.
+A switch is planned, so its filter is set just before it. A failover and the end of a partition are not: the clients
+arrive before nft could set anything. So the guard is set as soon as another master is possible, and on every backup.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class State(enum.Enum):
     """The filters that are set."""
 
     UNKNOWN = "an earlier process may have left the guard"
-    OPEN = "none"
+    OPEN = "none, or the guard with its brief delay"
     GUARDING = "the guard"
     SWITCHING = "the switch's"
     BOTH = "the guard until the switch has settled, and maybe the switch's too"
@@ -43,7 +43,7 @@ class Event(enum.Enum):
     SWITCH = "clients of another director come here"
     HEALED = "they may come, because a partition has ended"
     SETTLED = "SWITCH_DURATION has passed since the last of these, and no answer is awaited"
-    ISOLATED = "this director serves, and another one may be serving the same address"
+    ISOLATED = "another director may have connections to an address that this one has, or may get at any moment"
     LINKED = "that is not so"
 
 
@@ -53,7 +53,7 @@ class Effect(enum.Enum):
     SET_FILTER = "set the switch's filter, or renew it"
     REMOVE_FILTER = "remove it"
     SET_GUARD = "set the guard"
-    REMOVE_GUARD = "remove the guard"
+    REMOVE_GUARD = "remove the guard, or leave it with its brief delay"
 
 
 TABLE: Mapping[tuple[State, Event], tuple[State, Effect | None]] = {

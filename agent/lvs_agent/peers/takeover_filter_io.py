@@ -9,6 +9,7 @@ import logging
 from typing import TYPE_CHECKING
 
 from ..programs_io import TIMED_OUT, run_program
+from ..shares.lease_io import lacks_rules
 
 if TYPE_CHECKING:
     from .partition_guard import PartitionGuard
@@ -16,6 +17,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("peers")
 
+_INET = 1
 _RESTORE: tuple[tuple[str, str], ...] = (
     ("iptables-restore", "ip6tables-restore"),
     ("iptables-legacy-restore", "ip6tables-legacy-restore"),
@@ -37,7 +39,8 @@ class Rules:
         """Set the rules, and return whether that worked. If not, log once that young connections may break."""
         # a renewal leaves no moment without rules: nft replaces them in one transaction, and iptables' do not expire
         if self._by != ("nft",) or not wanted.addresses:
-            if self._is_set and wanted == self._wanted:
+            if self._is_set and (wanted == self._wanted or self._replace_by_iptables(wanted)):
+                self._wanted = wanted
                 return True
             self.remove()
         self._wanted = wanted
@@ -45,9 +48,25 @@ class Rules:
         if not worked:
             self._failing.clear()
             if not self._warned:
-                log.warning("neither nft nor iptables works here: connections that began in this moment may break")
+                log.warning("neither nft nor iptables works here: a failover breaks the newest connections")
         self._is_set, self._warned = worked, not worked
         return worked
+
+    def has_vanished(self, table: str) -> bool:
+        """Return whether another program has removed the rules from this table of nftables."""
+        return self._by == ("nft",) and lacks_rules(_INET, table, 1)
+
+    def _replace_by_iptables(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
+        """Replace the rules of each family in one transaction, if the same families have rules afterwards."""
+        texts = {wide: wanted.iptables(wide=wide) for wide in (False, True)}
+        programs = {program.startswith("ip6"): program for program in self._by if program != "nft"}
+        if len(programs) != len(self._by) or programs.keys() != {wide for wide, text in texts.items() if text}:
+            return False
+        removal = wanted.iptables_removal().removesuffix("COMMIT\n")
+        for wide, program in programs.items():
+            if not _run((program, "--noflush"), removal + texts[wide].removeprefix("*mangle\n")):
+                return False
+        return True
 
     def _set_by_iptables(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
         texts = [wanted.iptables(wide=wide) for wide in (False, True)]

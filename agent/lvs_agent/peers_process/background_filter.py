@@ -26,6 +26,8 @@ class BackgroundFilter:
         self._wanted: TakeoverFilter | PartitionGuard | None = None
         self._is_busy = self._is_outdated = False
         self._waiting: list[Callable[[], None]] = []
+        self.has_failed = False
+        """Whether the last change did."""
 
     def set(self, wanted: TakeoverFilter | PartitionGuard | None) -> None:
         """Set these rules, or renew them. None removes them."""
@@ -39,6 +41,11 @@ class BackgroundFilter:
     def renew(self) -> None:
         """Set the present rules again before they expire, unless a change is under way."""
         if self._wanted is not None and not self._is_busy:
+            self.set(self._wanted)
+
+    def restore(self, table: str) -> None:
+        """Set the rules again if their table is gone, as it is after a reload of a firewall."""
+        if self._wanted is not None and not (self._is_busy or self.has_failed) and self._rules.has_vanished(table):
             self.set(self._wanted)
 
     def remove_leftovers(self, *kinds: TakeoverFilter | PartitionGuard) -> None:
@@ -58,7 +65,7 @@ class BackgroundFilter:
         self.set(None)
 
     def _on_done(self, worked: bool) -> None:
-        self._is_busy = False
+        self._is_busy, self.has_failed = False, not worked
         if self._is_outdated:
             self.set(self._wanted)
             return

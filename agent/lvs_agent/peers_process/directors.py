@@ -116,6 +116,7 @@ class Directors:
         self._standings: Mapping[str, messages.Standing] = {}
         self._silent: set[str] = set()
         self._failed_masters: set[str] = set()
+        self._took_over_at = -math.inf
         self._sequence = 0
         self._latest: dict[str, wire.Report] = {}
         self._started_at, self._sampled_at = loop.now(), -math.inf
@@ -168,6 +169,7 @@ class Directors:
         """Take the states of the virtual routers."""
         before, self._states = self._find_masters(), states
         if self._find_masters().keys() - before.keys():
+            self._took_over_at = self.loop.now()
             self.on_taking_over()
         self.comparison.request_update()
         left = before.keys() - self._find_masters().keys()
@@ -282,8 +284,12 @@ class Directors:
         peers = self.cluster.peers
         silent_at = {name: self._expect_report(name) for name, peer in peers.items() if peer.heard_at > -math.inf}
         self._silent = {name for name, when in silent_at.items() if when <= now or name in self._silent}
-        rivals = any(two_masters.lasting(self.both_master.get(name, {}), now) for name in self._find_answering())
-        self.handover.check_partition(isolated=rivals or bool(self._silent))
+        has_rival = any(self.both_master.get(name) for name in self._find_answering())
+        is_new_master = now - self._took_over_at < INTERRUPTION  # the former one's silence does not show yet
+        self.handover.check_partition(
+            isolated=has_rival or is_new_master or bool(self._silent),
+            has_backups=len(self._find_masters()) < len(self.cluster.plan.routers),
+        )
         self._check_failed_masters(now)
         due = min((when for when in silent_at.values() if when > now), default=None)
         self.loop.wake("partition", due, self._check_partition)
@@ -477,6 +483,10 @@ class Directors:
         self.both_master[name] = comparison.both
         if set(two_masters.lasting(before, now)) - comparison.both.keys():
             self.handover.catch_up(name)
+        elif ours.keys() & (before.keys() - comparison.both.keys()):
+            self.handover.follow_rival(name)
+        if comparison.both and not before:
+            self._check_partition(now)
         for router in comparison.advertise:
             self._send(messages.Advertise(router))
         for router in comparison.announce:

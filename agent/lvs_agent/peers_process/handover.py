@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
-from ..peers import gate, returning, takeover
+from ..peers import gate, partition_guard, returning, takeover
 from ..peers.partition_guard import PartitionGuard
 from ..peers.returning import Peer, PeerState
 from ..peers.takeover_filter import TakeoverFilter
@@ -32,6 +32,8 @@ log = logging.getLogger("peers")
 
 MAX_RETURN_DURATION = 3600.0
 """Seconds after which progress does not extend a return any more."""
+AUDIT_INTERVAL = 5.0
+"""Seconds between two checks that the guard is still set."""
 
 
 @dataclass
@@ -76,8 +78,10 @@ class Handover:
         self._is_permitting = False
         """Whether the permission to take over waits for the filter."""
         self._takeover = takeover.State.UNKNOWN
-        self._guarded = PartitionGuard()
-        self._switched_at = self._renewed_at = self._extended_at = -math.inf
+        self._guarded: PartitionGuard | None = None
+        self._keeps_brief_guard = False
+        """Whether clients can come here before the link shows that another director has had them."""
+        self._switched_at = self._renewed_at = self._extended_at = self._audited_at = -math.inf
         self._settles_at = math.inf
         """The earliest end of the present switch, once its filter is set."""
         self._awaited: dict[str, float] = {}
@@ -278,25 +282,47 @@ class Handover:
         if self._cluster.plan.syncs and self._cluster.here.master:
             self._switch([name], takeover.Event.HEALED)
 
-    def check_partition(self, *, isolated: bool) -> None:
-        """The periodic work. isolated: another director may be serving the same addresses unnoticed."""
-        cluster = self._cluster
-        self.outdated &= set(cluster.find_answering(self._loop.now()))
+    def follow_rival(self, name: str) -> None:
+        """A director was briefly master beside this one: get the connections that began there."""
+        if self._cluster.plan.syncs:
+            self.find_daemon()
+            self._switch([name], takeover.Event.HEALED)
+
+    def check_partition(self, *, isolated: bool, has_backups: bool) -> None:
+        """The periodic work.
+
+        isolated: another director may be serving the same addresses, or did so a moment ago.
+        has_backups: one of the virtual routers is not MASTER here.
+        """
+        cluster, now = self._cluster, self._loop.now()
+        self.outdated &= set(cluster.find_answering(now))
         for name in sorted(self.outdated):
             self._ask(name)
-        self._check_switch(self._loop.now())
-        guards = cluster.plan.syncs and cluster.here.master and (isolated or bool(self.outdated))
+        self._check_switch(now)
+        is_exposed = (isolated or bool(self.outdated)) if cluster.here.master else has_backups
+        guards = cluster.plan.syncs and is_exposed
+        self._keeps_brief_guard = cluster.plan.syncs and (has_backups or cluster.plan.has_short_timers)
         if cluster.plan.syncs or self._takeover is not takeover.State.UNKNOWN:
             self._step_takeover(takeover.Event.ISOLATED if guards else takeover.Event.LINKED)
-        if guards and self._guarded != self._plan_guard():  # after a reload
-            self._set_guard()
+        if guards or self._takeover is takeover.State.OPEN:  # follows a reload
+            self._update_guard()
+        if now >= self._audited_at + AUDIT_INTERVAL:
+            self._audited_at = now
+            self._guard.restore(partition_guard.TABLE)
 
-    def _plan_guard(self) -> PartitionGuard:
-        return PartitionGuard(self._cluster.plan.quiet.addresses, self._cluster.plan.quiet.servers)
+    def lacks_guard(self) -> bool:
+        """Return whether the guard is wanted and cannot be set."""
+        return self._guarded is not None and self._guard.has_failed
 
-    def _set_guard(self) -> None:
-        self._guarded = self._plan_guard()
-        self._guard.set(self._guarded)
+    def _update_guard(self) -> None:
+        quiet, wanted = self._cluster.plan.quiet, None
+        if self._takeover is not takeover.State.OPEN:
+            wanted = PartitionGuard(quiet.addresses, quiet.servers)
+        elif self._keeps_brief_guard:
+            wanted = PartitionGuard(quiet.addresses, quiet.servers, partition_guard.BRIEF_DELAY)
+        if wanted != self._guarded:
+            self._guarded = wanted
+            self._guard.set(wanted)
 
     def _step_takeover(self, event: takeover.Event) -> None:
         inherited = self._takeover is takeover.State.UNKNOWN
@@ -308,10 +334,8 @@ class Handover:
             self._filter.set(self._cluster.plan.quiet)
         elif effect is takeover.Effect.REMOVE_FILTER:
             self._filter.set(None)
-        elif effect is takeover.Effect.SET_GUARD:
-            self._set_guard()
-        elif effect is takeover.Effect.REMOVE_GUARD:
-            self._guard.set(None)
+        elif effect in (takeover.Effect.SET_GUARD, takeover.Effect.REMOVE_GUARD):
+            self._update_guard()
 
     # requests
 

@@ -46,6 +46,11 @@ def list_problems(directors: Directors) -> Iterator[Finding]:
             " them here; let its multicast (by default UDP port 8848) through between the directors"
         )
         yield make_finding("connections-missing", "", text)
+    if directors.cluster.plan.has_short_timers and directors.handover.lacks_guard():
+        text = (
+            "neither nft nor iptables works here, so a short pause of the master resets connections; install nftables"
+        )
+        yield make_finding("connections-unprotected", "", text)
     for name, address in directors.sharing.list_unshared():
         text = f"the director {name} does not share {address}: it needs active_active, with this address first"
         yield make_finding("share-differs", f"{name} {address}", text)

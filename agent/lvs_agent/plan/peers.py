@@ -25,6 +25,8 @@ if TYPE_CHECKING:
     from .checks import Plan as Services
 
 PORT = PEER_PORT
+SHORT_TIMERS = 3.0
+"""Seconds. A failover after a shorter silence can be over before the link has noticed anything."""
 
 
 @dataclass(frozen=True)
@@ -55,6 +57,7 @@ class Plan:
     """Whether peer_wait is the default, which a transfer that makes progress extends."""
     compared: Units = field(default_factory=Units)
     """The services that are compared with those of the others."""
+    has_short_timers: bool = False
 
 
 def is_configured(document: model.Document) -> bool:
@@ -102,7 +105,13 @@ def plan(document: model.Document) -> Plan:
         key_error,
         glob.peer_wait is None,
         compared=plan_units(document, services.services),
+        has_short_timers=any(_has_short_timers(document, one) for one in document.vrrp_instances),
     )
+
+
+def _has_short_timers(document: model.Document, block: model.VrrpInstance) -> bool:
+    silence = effective.down_timer_adverts(document, block) * effective.advert_int(document, block)
+    return silence < SHORT_TIMERS and not block.active_active
 
 
 def plan_filter(document: model.Document, services: Services) -> TakeoverFilter:

@@ -377,6 +377,7 @@ def _settings(
         late_stands_by=block.timer_expired_backup is not None and effective.nopreempt(block),
         other_skew=_other_skew(document, block),
         linked=bool(glob.peers and glob.peer_key),
+        syncs_connections=effective.sync_daemon(document) is not None and bool(document.virtual_servers),
     )
 
 

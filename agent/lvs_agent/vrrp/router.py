@@ -75,6 +75,8 @@ class Settings:
     late_stands_by: bool = False
     other_skew: float = 0.0
     linked: bool = False
+    syncs_connections: bool = False
+    """Whether the file has virtual servers and lvs_sync_daemon."""
 
 
 @dataclass(frozen=True)

@@ -18,7 +18,7 @@ from ..peers import hold as machine
 from ..peers.ability import Masters
 from ..peers.hold import Effect, Hold
 from ..vrrp.reasons import Failback, Reason
-from ..vrrp.router import State
+from ..vrrp.router import State, skew_time
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -63,14 +63,18 @@ class Returning:
             self._ask_peers(self._loop.now())
 
     def check_pause(self, name: str, now: float) -> None:
-        """Before a router handles a timer or an advert. A MASTER that was paused for so long that another one has taken
-        over lacks that one's connections, so it returns as after a start. It keeps its addresses if there is none.
+        """Before a router handles a timer or an advert. A MASTER that was paused for so long that another may have
+        taken over lacks that one's connections, so it returns as after a start. Without one it keeps its addresses.
         """
         if not self.wait:
             return
         router = self._routers[name].router
-        limit = router.settings.down_timer_adverts * router.settings.advert_int
-        if router.state is State.MASTER and router.deadline is not None and now - router.deadline >= limit:
+        if router.state is not State.MASTER or router.deadline is None:
+            return
+        settings = router.settings
+        # In doubt, hand over where that keeps the connections. A floating IP would lose them, and so waits to be sure.
+        skew = skew_time(router) if settings.syncs_connections else settings.advert_int
+        if now - router.deadline >= (settings.down_timer_adverts - 1) * settings.advert_int + skew:
             self.hold(name)
             self._arbiter.offer(name)
 

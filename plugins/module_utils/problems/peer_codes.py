@@ -58,6 +58,13 @@ CODES = (
         "let its multicast (by default UDP port 8848) pass between the directors",
     ),
     Code(
+        "connections-unprotected",
+        WARNING,
+        Source.AGENT,
+        "With short timers and no packet filter, a pause of the master resets the newest connections.",
+        "install nftables, or set advert_int to 1",
+    ),
+    Code(
         "ping-nodes-lost",
         WARNING,
         Source.AGENT,

@@ -15,18 +15,20 @@ from lvs_agent.peers.takeover_filter_io import Rules
 
 pytestmark = pytest.mark.netns(limit=60)
 TCP_REPAIR = 19
+GUARD = partition_guard.PartitionGuard(("10.0.0.1", "fd00::1"), (("10.1.0.1", 80), ("fd01::1", 80)), delay=1)
 
 
 @pytest.mark.parametrize("prefix", ["10.0.0.", "fd00::"])
-def test_the_reset_of_an_unknown_connection_comes_late(monkeypatch, prefix):
-    monkeypatch.setattr(partition_guard, "DELAY", 1)
+def test_the_reset_of_an_unknown_connection_comes_late(prefix):
     family, name = (socket.AF_INET6, "6") if ":" in prefix else (socket.AF_INET, "4")
     bridge(f"br{name}")
     director, client = Host(f"d{name}"), Host(f"c{name}")
     for last, host in enumerate((director, client), 1):
         plug(host, "eth0", f"br{name}", f"10.0.0.{last}/24", f"fd00::{last}/64 nodad")
     with director:
-        Rules().set(partition_guard.PartitionGuard(("10.0.0.1", "fd00::1"), (("10.1.0.1", 80), ("fd01::1", 80))))
+        rules = Rules()
+        rules.set(GUARD)
+        assert not rules.has_vanished(partition_guard.TABLE)
         server = socket.create_server((f"{prefix}1", 80), family=family)
     with client, server, socket.create_connection((f"{prefix}1", 80), 20) as connection:
         with server.accept()[0] as accepted:
@@ -40,6 +42,7 @@ def test_the_reset_of_an_unknown_connection_comes_late(monkeypatch, prefix):
         assert time.monotonic() - began >= 1
     with director:
         Rules().remove_leftovers(partition_guard.PartitionGuard())
+        assert rules.has_vanished(partition_guard.TABLE)
     assert not director.run("nft", "list", "tables")
     director.close()
     client.close()

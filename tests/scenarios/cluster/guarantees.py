@@ -9,6 +9,7 @@ import math
 from collections import Counter
 from dataclasses import dataclass, field
 
+from lvs_agent.peers.partition_guard import BRIEF_DELAY, DELAY
 from lvs_agent.peers.yielding import HOLD_DOWN
 from lvs_agent.vrrp.planned import STANDBY
 
@@ -285,4 +286,14 @@ def _check_convergence(world):
         else:
             has_part = machine.holds(VIP) is (name in masters)
         _require(has_part, f"convergence: {name} does not have its part")
-        _require(not machine.kernel.filters, f"convergence: {name} keeps a packet filter")
+        delays = [getattr(rules, "delay", None) for rules, _since in machine.kernel.filters.values()]
+        _require(delays == _list_delays(site, name in masters), f"convergence: {name} has the packet filters {delays}")
+
+
+def _list_delays(site, is_master):
+    """Of the guard that a director keeps without any fault."""
+    if site.shared or not site.linked:
+        return []
+    if not is_master:
+        return [DELAY]
+    return [BRIEF_DELAY] if site.advert_int < 1 else []

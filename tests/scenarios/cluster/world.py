@@ -12,7 +12,6 @@ from dataclasses import replace
 from unittest import mock
 
 from lvs_agent.peers.ability import Health
-from lvs_agent.peers.partition_guard import DELAY, PartitionGuard
 from lvs_agent.peers_process import wire
 
 from ..directors.cluster import SYNC_DELAY, Cluster
@@ -173,7 +172,7 @@ class World(Cluster):
         """The operator's drains and weights: the key, the setting, and whether that director knew all earlier ones."""
         self.split_until = -math.inf
         """Until then VRRP itself may have two masters."""
-        self.connections, self.lost, self._count_opened, self._delayed = {}, [], 0, {}
+        self.connections, self.lost, self._count_opened = {}, [], 0
         self.missed = set()
         """Directors and the connections that they lack after a partition that was too short to be noticed."""
 
@@ -282,7 +281,9 @@ class World(Cluster):
         self._forget_unavailable()
         for number, cell in list(self.connections.items()):
             for name in self._find_receivers(number, cell):
-                reset = self._is_reset(name, number) and self.connections.pop(number, None) is not None
+                reset = (
+                    self.machines[name].kernel.resets(number, VIP) and self.connections.pop(number, None) is not None
+                )
                 known = reset and any(number in each.kernel.connections for each in self.machines.values())
                 if known and not self._is_unprotected(name, number):
                     self.lost.append((self.now, name))
@@ -311,12 +312,3 @@ class World(Cluster):
             self._sync(kernel, {number})
         else:
             self.connections.pop(number, None)  # too young to be kept
-
-    def _is_reset(self, name, number):
-        kernel = self.machines[name].kernel
-        if number in kernel.connections or kernel.has_takeover_filter(VIP):
-            return False
-        return (
-            PartitionGuard not in kernel.filters
-            or self.now - self._delayed.setdefault((name, number), self.now) > DELAY
-        )

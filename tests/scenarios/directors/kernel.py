@@ -15,6 +15,7 @@ from lvs_agent.ipvs.table import Entry
 from lvs_agent.link import state as link
 from lvs_agent.link.netlink_io import ALREADY_ABSENT, Failure
 from lvs_agent.peers import takeover_filter
+from lvs_agent.peers.partition_guard import PartitionGuard
 from lvs_agent.peers_process import exchange, wire
 
 from .processes import Descriptor, running
@@ -45,12 +46,23 @@ class Kernel:
         self.connections = set()
         self.filters = {}
         """By class: the rules, and when they were set."""
+        self._delayed = {}
+        """By connection and by when the guard was set: when that saw its first reset."""
         self.listeners, self.advert_sockets, self.arp_listeners, self.monitors = {}, [], [], []
         self.share_table = self.beacon_socket = None
 
     def has_takeover_filter(self, address):
         rules, since = self.filters.get(takeover_filter.TakeoverFilter, (None, -math.inf))
         return self.director.cluster.clock.now - since < takeover_filter.LASTS and address in rules.addresses
+
+    def resets(self, connection, address):
+        """Take a packet of a connection, and return whether its client gets a reset."""
+        if connection in self.connections:
+            return False
+        now, (guard, since) = self.director.cluster.now, self.filters.get(PartitionGuard, (None, None))
+        if guard is not None and now - self._delayed.setdefault((connection, since), now) <= guard.delay:
+            return False
+        return not self.has_takeover_filter(address)
 
     def receive_arp(self, address, mac):
         for listener in self.arp_listeners:
@@ -248,6 +260,9 @@ class Rules:
     def remove(self):
         self._process.kernel.filters.pop(self._kind, None)
         return True
+
+    def has_vanished(self, _table):
+        return self._kind not in self._process.kernel.filters
 
     def remove_leftovers(self, *kinds):
         for kind in kinds:

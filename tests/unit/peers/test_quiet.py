@@ -110,3 +110,15 @@ def test_rules_are_set_again_after_a_removal_that_took_too_long(monkeypatch: pyt
     assert not rules.remove()
     assert rules.set(wanted)
     assert ran.count(wanted.iptables(wide=False)) == 2
+
+
+def test_iptables_changes_its_rules_in_one_transaction(monkeypatch: pytest.MonkeyPatch) -> None:
+    ran = []
+    monkeypatch.setattr(takeover_filter_io, "_run", lambda words, text="": ran.append(text) or words[0] != "nft")
+    rules = takeover_filter_io.Rules()
+    rules.set(TakeoverFilter(("192.0.2.80",)))
+    ran.clear()
+    assert rules.set(TakeoverFilter(("192.0.2.81",)))
+    (text,) = ran
+    assert text.count("COMMIT") == 1
+    assert text.index("-D POSTROUTING") < text.index("192.0.2.81")
