@@ -278,3 +278,15 @@ def test_the_status_says_why():
         )
         assert "priority 201: it has a lease from 192.0.2.1" in read_instance(d2)["why"]
         assert read_instance(d2)["priority_reasons"] == ["serves-more"]
+
+
+@pytest.mark.parametrize(("fails_on_backup", "masters"), [("app", ["d2"]), ("other", [])])
+def test_a_lease_goes_only_to_a_director_whose_failed_scripts_fail_here_too(fails_on_backup, masters):
+    scripts = files.script("app", "weight -10") + files.script("other", "weight -10")
+    with start(files.block("track_script", "app", "other"), rest=SERVICES + scripts) as site:
+        d1, d2 = site.directors
+        d1.failing_scripts.add("app")
+        d2.failing_scripts.add(fails_on_backup)
+        lose(d1, R2)
+        site.run(2 * BOUND)
+        assert site.list_masters() == masters

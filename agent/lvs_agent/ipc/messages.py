@@ -322,6 +322,8 @@ class Standings(Fact):
     """From the VRRP process, by instance."""
 
     instances: Mapping[str, Standing]
+    failing: frozenset[tuple[str, str]] = frozenset()
+    """The kind and name of each tracked object that lowers a priority."""
 
 
 class Lease(NamedTuple):

@@ -17,6 +17,8 @@ MAX_PENALTY = 255
 ID_LENGTH = 10
 MAX_IDS = 4000
 """The most services and virtual routers in a report, which has to fit into one message."""
+MAX_FAILING = 16
+"""The most tracked objects in it."""
 
 
 class Health(enum.Enum):
@@ -99,6 +101,8 @@ class Ability:
     """For the same virtual routers. Agents of version 1.1 send none."""
     shapes: frozenset[str] = frozenset()
     """Those of its units."""
+    failing: frozenset[str] = frozenset()
+    """The tracked objects that lower its priorities."""
 
     @property
     def takes_leases(self) -> bool:
@@ -234,7 +238,11 @@ def find_veto(unit: Unit, holder: Ability, grantor: Ability, thirds: Iterable[Ab
     serves_nothing = unit.services <= grantor.failed
     if has_any_role(unit, grantor, Role.TAKEOVER):
         return "an operator asked for a takeover here"
-    if has_worse_tracking(unit, holder, grantor):
+    # Another object may stand for another application, which the move would lose however little it weighs.
+    fails_another = has_any_role(unit, holder, Role.DEGRADED) and not holder.failing <= grantor.failing
+    # Between two last resorts no priority would bring the VIPs back when the lease ends.
+    is_last_resort = has_any_role(unit, holder, Role.FAILING) and not serves_nothing
+    if fails_another or is_last_resort or has_worse_tracking(unit, holder, grantor):
         return "it fails what it tracks"
     may_try_again = has_role(unit, holder, Role.READY) and (serves_nothing or has_role(unit, grantor, Role.IMPAIRED))
     if has_any_role(unit, holder, Role.IMPAIRED) and not may_try_again:

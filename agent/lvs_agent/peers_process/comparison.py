@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING
 from ..ipc import messages
 from ..peers import ability, lease, trial, yielding
 from ..peers.ability import Ability, Health, Rank, Reports, Role, Unit
-from ..plan.units import Units
+from ..plan.units import Units, identify_tracked
 from ..problem import Finding, make_finding
 from ..vrrp.reasons import MAX_LEASE
 from . import comparison_texts as texts
@@ -76,6 +76,7 @@ class Comparison:
         self._states: dict[str, UnitState] = {}
         """By the first virtual router of each unit."""
         self._refused: set[str] = set()
+        self._failing: frozenset[str] = frozenset()
         self._record: Mapping[str, str] = {}
         self._protected: dict[str, bool] = {}
         """By director whose VIPs are claimed: whether the packet filter is set."""
@@ -112,9 +113,10 @@ class Comparison:
         self._services = {service: health.get(name, Health.UNKNOWN) for service, name in self._plan.services.items()}
         self.request_update()
 
-    def on_refused(self, instances: set[str]) -> None:
-        """Take the masters of which the kernel has refused an address, a route or a rule."""
-        self._refused = instances
+    def on_standings(self, standings: messages.Standings) -> None:
+        """Take the failed tracked objects, and the masters of which the kernel has refused something."""
+        self._refused = {name for name, standing in standings.instances.items() if standing.is_refused}
+        self._failing = identify_tracked(standings.failing)
         self.request_update()
 
     def request_update(self) -> None:
@@ -203,7 +205,8 @@ class Comparison:
                         roles[router] |= Role.LENDER
                     if state.granted.grant is not None:
                         roles[router] |= Role.YIELDING
-        report = Ability(self._list_health(), roles, ranks, frozenset(unit.shape for unit in self._plan.units))
+        shapes = frozenset(unit.shape for unit in self._plan.units)
+        report = Ability(self._list_health(), roles, ranks, shapes, self._failing)
         return self.report if self.report is not None and self.report == report else report
 
     def _list_health(self) -> Mapping[str, Health]:

@@ -202,7 +202,7 @@ class Directors:
     def on_standings(self, standings: messages.Standings) -> None:
         """Take the reasons for the priorities of the virtual routers."""
         self._standings = standings.instances
-        self.comparison.on_refused({name for name, standing in self._standings.items() if standing.is_refused})
+        self.comparison.on_standings(standings)
 
     def on_settled(self, *, settled: bool) -> None:
         """Take the checker's answer whether every check has a result."""

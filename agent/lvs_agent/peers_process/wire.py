@@ -213,6 +213,7 @@ _ABILITY = {
     "standby": vol.All(str, vol.Length(max=MAX_IDS), vol.Match(r"[01]*\Z")),
     "ranks": vol.All(str, _MOST_ENTRIES, vol.Match(r"([0-9a-f]{6})*\Z")),
     "shapes": vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}})*\Z")),
+    "failing": vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}})*\Z")),
     "grants": vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH + 2}}}[01])*\Z")),
 }
 """Each entry is an id and one character, so that thousands of services fit into a message. `standby` has one
@@ -315,7 +316,9 @@ def _decode_grants(text: str) -> dict[str, Terms]:
 
 
 @functools.lru_cache(maxsize=8)  # a director repeats its report
-def _decode_ability(services: str, roles: str, standby: str = "", ranks: str = "", shapes: str = "") -> Ability:
+def _decode_ability(
+    services: str, roles: str, standby: str = "", ranks: str = "", shapes: str = "", failing: str = ""
+) -> Ability:
     decoded = {router: Role(int(digit, 32)) for router, digit in _split_entries(roles).items()}
     decoded.update(
         {router: role | Role.STANDBY for (router, role), flag in zip(decoded.items(), standby) if flag == "1"}
@@ -332,6 +335,7 @@ def _decode_ability(services: str, roles: str, standby: str = "", ranks: str = "
         decoded,
         decoded_ranks,
         frozenset(_split_text(shapes, ID_LENGTH)),
+        frozenset(_split_text(failing, ID_LENGTH)),
     )
 
 
@@ -343,6 +347,7 @@ def _encode_ability(ability: Ability, grants: Mapping[str, Terms]) -> dict[str, 
     return {
         "ranks": ranks.hex(),
         "shapes": "".join(sorted(ability.shapes)),
+        "failing": "".join(sorted(ability.failing)),
         "grants": "".join(f"{router}{terms.priority:02x}{terms.is_return:d}" for router, terms in grants.items()),
         "services": "".join(service + health.value for service, health in ability.services.items()),
         "roles": "".join(router + _DIGITS[role.value % len(_DIGITS)] for router, role in ability.roles.items()),

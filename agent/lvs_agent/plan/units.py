@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..peers.ability import ID_LENGTH, MAX_IDS, Unit
+from ..peers.ability import ID_LENGTH, MAX_FAILING, MAX_IDS, Unit
 from .dependencies import Dependencies, list_vips
 
 if TYPE_CHECKING:
@@ -106,6 +106,13 @@ def _is_linked(document: model.Document) -> bool:
 
 def _fits(document: model.Document, services: int) -> bool:
     return services + _IDS_PER_INSTANCE * len(document.vrrp_instances) <= MAX_IDS
+
+
+def identify_tracked(objects: frozenset[tuple[str, str]]) -> frozenset[str]:
+    """Return the ids of tracked objects. More than fit into a report get one id together."""
+    if len(objects) > MAX_FAILING:
+        return frozenset((_digest(sorted(objects)),))
+    return frozenset(map(_digest, objects))
 
 
 def _digest(value: object) -> str:

@@ -16,22 +16,25 @@ from . import interface
 if TYPE_CHECKING:
     from .arbiter import Arbiter
     from .instance import VirtualRouter
+    from .tracking import Tracking
 
 _NAMED_OBJECTS = 3
 
 
-def list_standings(
-    routers: Mapping[str, VirtualRouter], arbiter: Arbiter, verdicts: track.Verdicts
-) -> messages.Standings:
+def list_standings(routers: Mapping[str, VirtualRouter], arbiter: Arbiter, tracking: Tracking) -> messages.Standings:
     """Return the standings of all instances."""
-    standings = {}
+    standings, verdicts = {}, tracking.verdicts
+    failing = {("check", name) for name in tracking.failing_open}
     for name, instance in routers.items():
+        for each in instance.plan.tracked:
+            if (each.weight or each.yields) and track.is_failing(each, verdicts.get((each.kind, each.name))):
+                failing.add((each.kind, each.name))
         penalty = sum(_find_penalties(instance, verdicts).values())
         reasons = frozenset(arbiter.list_reasons(name))
         standings[name] = messages.Standing(
             reasons, arbiter.find_base_priority(name), penalty, bool(instance.kernel.refused)
         )
-    return messages.Standings(standings)
+    return messages.Standings(standings, frozenset(failing))
 
 
 def explain_state(instance: VirtualRouter, arbiter: Arbiter, verdicts: track.Verdicts) -> str:

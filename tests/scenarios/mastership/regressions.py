@@ -67,5 +67,8 @@ REGRESSIONS = {
         Fault(7.71, "lose_back_end", 2),
         Fault(15.36, "takeover", 2),
     ),
+    "each fails another tracked object": _make(
+        Site(features=("script", "quorum_of", "yield_on_failure")), Fault(0, "fail_script"), Fault(8, "lose_path", 2)
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
