@@ -207,6 +207,7 @@ tiers:
     test_a_new_server_that_is_dead_gets_no_clients: ci
   tests/playbooks/test_maintain.py: {"*": all, "test_failing_tasks_*[newest]": ci}
   tests/playbooks/test_peer_key.py: {"*[oldest]": all}
+  tests/playbooks/test_variable_places.py: {"*[oldest]": all}
   tests/runner: ci
   tests/runner/test_jobs.py: quick
 

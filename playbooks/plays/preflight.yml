@@ -34,7 +34,7 @@
       firewall: "{{ real_server_firewall | default('auto') }}"
       tunnel_mtu: "{{ real_server_tunnel_mtu | default(none) }}"
       load_agent: "{{ {} if real_server_load_agent | default(false) | bool else none }}"
-      service_manager: "{{ real_server_service_manager | default('systemd') }}"
+      service_manager: "{{ real_server_service_manager | default('container' if health_in_container | bool else 'systemd') }}"
       state: "{{ real_server_state | default('present') }}"
       phase: add
   tasks:
@@ -44,7 +44,7 @@
         engine: "{{ director_engine | default('agent') }}"
         version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
         ports: "{{ health_ports }}"
-        modules: "{{ director_kernel_modules | default(omit) }}"
+        modules: "{{ [] if health_in_container | bool else director_kernel_modules | default(omit) }}"
         requests: running
         real_server: "{{ health_real_server }}"
       register: health_first

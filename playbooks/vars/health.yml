@@ -1,14 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The variables of the preflight, the stages of a change, and the verdict.
-# site_check is from the inventory. `vars` of import_playbook are not in there, and may say something else.
-health_expected: >-
-  {{ lvs_running_clusters if lvs_change.kind == 'rollback' else
-  site_check.expected if director_state | default('present') == hostvars[inventory_hostname].director_state | default('present')
-  and (inventory_hostname not in site_check.directors or director_config | default(lvs_cluster | default(none))
-  == hostvars[inventory_hostname].director_config | default(hostvars[inventory_hostname].lvs_cluster | default(none)))
-  else {} }}
 health_baseline: "{{ health_preflight.baseline | default({}) | combine(health_renewed.baseline | default({})) }}"
+health_expected: "{{ lvs_running_clusters if lvs_change.kind == 'rollback' else site_check.expected }}"
+health_in_container: "{{ lvs_container | default(false) }}"
 health_ignored: "{{ lvs_ignore_findings | default([]) }}"
 health_ports: "{{ lvs_verify_ports | default([]) }}"
 health_warnings: "{{ [] if lvs_change.kind == 'rollback' else site_check.warned | default([]) }}"

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, segment_interface
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Adds the interface for a director. For other hosts it adds addresses on the same segment, to find the
     interface."""
 

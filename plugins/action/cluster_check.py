@@ -9,11 +9,10 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple, TypedDict
 
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, offline
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming, tags
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
@@ -26,6 +25,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     yaml_numbers_io,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 _SPEC = {
     "directors": {"type": "dict"},
@@ -34,7 +34,19 @@ _SPEC = {
     "await_facts": {"type": "bool", "default": False},
     "partial": {"type": "bool", "default": False},
     "without_facts": {"type": "list", "elements": "str", "default": []},
+    "offline": {"type": "bool", "default": False},
+    "dest": {"type": "path"},
+    "peers": {"type": "bool", "default": False},
 }
+_READ_BY_FILTERS = (
+    inventory.DIRECTORS_GROUP,
+    inventory.REAL_SERVERS_GROUP,
+    "lvs_cluster_name",
+    "lvs_address",
+    "lvs_real_server",
+    "lvs_probe_hosts",
+)
+"""They decide which hosts the later plays have, and a play's `hosts` sees only the inventory."""
 _NO_FACTS = "{}: its configuration uses facts, and they could not be gathered"
 
 
@@ -59,7 +71,7 @@ class _Checked(NamedTuple):
     memberships: dict[str, list[check.Membership]]
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Checks the configurations of all directors, and fails with all mistakes."""
 
     _requires_connection = False
@@ -68,13 +80,22 @@ class ActionModule(ActionBase):
         """See the documentation of the module."""
         result: dict[str, object] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(_SPEC)  # type: ignore[no-untyped-call]
-        known = inventory.of_task(task_vars or {})
+        variables = task_vars or {}
+        known = inventory.of_task(variables)
+        if args["peers"]:
+            return {**result, "changed": False, "peers": known.directors(variables["inventory_hostname"])}
+        if args["offline"]:
+            return {**result, **self._check_offline(known, variables, args["dest"])}
+        if args["await_facts"]:
+            if not tags.select_tags(ansible_private.list_play_tags(self), variables["ansible_run_tags"], ()):
+                return {**result, "changed": False, "is_left_out": True}
+            self.scope.require_in_inventory(_READ_BY_FILTERS, "the playbook's other plays")
         if args["facts"] or args["await_facts"]:
-            facts_of = [host for host in known.every_director() if _wants_facts(known, host)]
+            facts_of = [host for host in known.every_director() if offline.wants_facts(known, host)]
             if facts_of or args["facts"]:
                 return {**result, "changed": False, "facts_of": facts_of}
         if args["directors"] is None:
-            checked = self._check_inventory(known, task_vars or {}, args["without_facts"], is_partial=args["partial"])
+            checked = self._check_inventory(known, variables, args["without_facts"], is_partial=args["partial"])
             return {**result, **checked}
         rendered = {
             host: render.render_description(inventory.plain(config), "director_config")
@@ -84,6 +105,32 @@ class ActionModule(ActionBase):
         configs = self._task.args["directors"]  # validation can drop the positions of the values
         out.cluster_warnings.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
         return {**result, **_summarize(out, known), "directors": {}, "real_servers": {}, "expected": {}}
+
+    def _check_offline(
+        self, known: inventory.Inventory, variables: dict[str, Any], dest: str | None
+    ) -> dict[str, object]:
+        assumptions = offline.assume_facts(self.scope, known)
+        for host in known.every_director():
+            name = "director_config" if "director_config" in known.variables(host) else "lvs_cluster"
+            try:
+                self.scope.require_defined(host, name)
+            except AnsibleError as error:
+                remedy = "define it in the inventory, or pass it with -e @FILE; facts must come from a fact cache"
+                return {"failed": True, "msg": f"{host}: {name}: {error}\n  help: {remedy}"}
+        checked: dict[str, Any] = self._check_inventory(known, variables, [], is_partial=False)
+        if checked.get("failed") or checked["left_out"]:
+            errors = [checked["msg"]] if checked.get("failed") else checked["left_out"].values()
+            return {"failed": True, "msg": "\n".join([*errors, *assumptions])}
+        lines = offline.summarize(checked["expected"])
+        changed = False
+        if dest:
+            try:
+                changed = offline.write_files(dest, offline.list_files(self, known), is_dry=self._task.check_mode)
+            except OSError as error:
+                return {"failed": True, "msg": f"{error.filename}: {error.strerror}; name another directory"}
+            lines.append(f"the directors' files are in {dest}")
+        warnings = [*assumptions, *checked["warnings"]]
+        return {"changed": changed, "lines": lines, "warnings": warnings, "warned": list(warnings)}
 
     def _check_inventory(
         self, known: inventory.Inventory, variables: dict[str, Any], without_facts: list[str], *, is_partial: bool
@@ -229,16 +276,3 @@ def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, Dire
         }
         for host, document in out.documents.items()
     }
-
-
-def _wants_facts(known: inventory.Inventory, host: str) -> bool:
-    """Whether the description of this host uses facts that are not known yet.
-
-    Older versions of Ansible leave undefined variables in the text, newer ones raise an error.
-    """
-    if known.variables(host).get("ansible_facts"):
-        return False
-    try:
-        return "{{" in str(known.description(host))
-    except AnsibleError:
-        return True

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.validation import check_type_bool, check_type_list
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import probe_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, real_server_options, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import witnesses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import estimate_election_time, plan_targets
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Target
@@ -25,7 +25,7 @@ WATCH_INTERVAL = 1.0
 """Seconds between two rounds of a witness."""
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Adds the host's name and the targets of its requests, and explains the error if the host's Python is too old."""
 
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
@@ -80,7 +80,7 @@ class ActionModule(ActionBase):
 
     def _send_requests(self, args: dict[str, Any], targets: list[Target], variables: dict[str, Any]) -> dict[str, Any]:
         """Run the client probe on a probe host. A fault of that host must not stop the play."""
-        source = variables["hostvars"][args["host"]].get("drill_probe_address")
+        source = self.scope.read(args["host"]).get("drill_probe_address")
         waits = check_type_bool(args.get("wait", False))  # type: ignore[no-untyped-call]
         options = {
             "targets": targets,

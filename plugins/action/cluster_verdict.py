@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import ending
@@ -24,6 +23,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health import (
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem, Survey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import estimate_election_time
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import Scope, ScopedAction
 
 _SPEC = {
     "step": {
@@ -44,7 +44,7 @@ _SPEC = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Compares the reports of the hosts."""
 
     _requires_connection = False
@@ -68,7 +68,7 @@ class ActionModule(ActionBase):
         elif args["step"] == "baseline":
             result.update(_record_baseline(surveys, args["warned"]), broken=broken)
         elif args["step"] == "change":
-            result.update(_judge_change(surveys, args, (task_vars or {})["hostvars"]))
+            result.update(_judge_change(surveys, args, self.scope))
         elif args["step"] == "handover":
             result.update(_plan_handover(surveys, str((task_vars or {})["inventory_hostname"]), engines))
             result["election_time"] = 2 * estimate_election_time(args["expected"].values())  # with a failback
@@ -134,7 +134,7 @@ def _record_baseline(surveys: list[Survey], warned: list[str]) -> dict[str, obje
     return {"baseline": baseline, "failing": failing, "silent": silent, "witnesses": planned}
 
 
-def _judge_change(surveys: list[Survey], args: dict[str, Any], hostvars: Any) -> dict[str, object]:
+def _judge_change(surveys: list[Survey], args: dict[str, Any], scope: Scope) -> dict[str, object]:
     rejections: dict[str, str] = {}
     to_revert: list[str] = []
     for survey in surveys:
@@ -144,10 +144,10 @@ def _judge_change(surveys: list[Survey], args: dict[str, Any], hostvars: Any) ->
             hints = witnesses.select_warnings(after.services[regression.names[0]].service, args["warned"])
             found.append(regression._replace(text="\n".join([regression.text, *hints])))
         if found:
-            accepted = plain(hostvars[found[0].directors[0]].get(acceptance.VARIABLE) or [])
+            accepted = plain(scope.read(found[0].directors[0]).get(acceptance.VARIABLE) or [])
             if acceptance.find_error(accepted):  # a wrong value must not prevent a revert
                 accepted = []
-            is_protected = boolean(hostvars[found[0].directors[0]].get(PROTECT), strict=False)  # type: ignore[no-untyped-call]
+            is_protected = boolean(scope.read(found[0].directors[0]).get(PROTECT), strict=False)  # type: ignore[no-untyped-call]
             rejections.update(regressions.format_rejections(found, accepted, is_protected=is_protected))
         if rejections.keys() & survey.directors.keys():
             to_revert += survey.directors

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Runs the module with the text for this director."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:

@@ -17,7 +17,6 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, guard_states, messages, state_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import (
     ApplyRequest,
@@ -47,13 +46,14 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
     make_rejection,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 Values = dict[str, Any]
 CONFIRMATION_TIME = 8
 """The seconds of confirm_within that the witnesses must leave for the confirmation."""
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Reads the state of the director, applies the change and confirms it. In check mode, or without a change, it only
     reads."""
 
@@ -309,8 +309,10 @@ class ActionModule(ActionBase):
 
 def _list_peers(variables: Values) -> list[str]:
     """The other directors of this one's cluster. None count with director_force."""
-    if "hostvars" not in variables or boolean(variables.get(FORCE, False), strict=False):  # type: ignore[no-untyped-call]
+    if "hostvars" not in variables:
         return []
     own = str(variables["inventory_hostname"])
     known = inventory.of_task(variables)
+    if boolean(known.variables(own).get(FORCE, False), strict=False):  # type: ignore[no-untyped-call]
+        return []
     return [host for host in known.directors(own) if host != own] if known.is_director(own) else []

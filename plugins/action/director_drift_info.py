@@ -10,7 +10,6 @@ import secrets
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import Preview
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
@@ -23,9 +22,10 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, guard
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.running import runs_confirmed
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Runs the module with the expected state of the director. Without a description, the module only returns the
     state."""
 
@@ -53,7 +53,7 @@ class ActionModule(ActionBase):
         pools = _find_wanted_pools(variables) if args.get("revision") and result["differs"] else set()
         if "preview" in result:
             result["expected"] = _derive_running(Preview.load(result["preview"]), args, variables)
-        is_unmanaged = args.get("service_manager") == "none"  # something else may run its engine
+        is_unmanaged = args.get("service_manager", "systemd") != "systemd"  # something else may run its engine
         replaces_file = (
             (result["director"]["engine"] or is_unmanaged) and "file" in result["differs"] and not result["leaves"]
         )

@@ -8,15 +8,15 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Puts the content of each `src` into the module's options."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:

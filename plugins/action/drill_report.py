@@ -9,12 +9,12 @@ import json
 import pathlib
 from typing import Any
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import records
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, routers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import compare, failover_time, junit, page, report
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.bounds import KINDS, Bound
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import Timeline, timeline
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 SPEC: dict[str, dict[str, object]] = {
     "log": {"type": "path", "required": True},
@@ -32,7 +32,7 @@ SPEC: dict[str, dict[str, object]] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Reads the log of a probe and writes the report."""
 
     _requires_connection = False

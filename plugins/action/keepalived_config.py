@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Fails if the text has errors. Otherwise it runs the module and adds findings, needs and the diff."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:

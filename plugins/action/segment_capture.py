@@ -11,14 +11,14 @@ import time
 import zlib
 from typing import Any
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, segment_interface
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captures_io, clock_io
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ScopedAction):
     """Runs the module, then writes its capture."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:

@@ -29,9 +29,9 @@ options:
     type: path
     default: /etc/keepalived/keepalived.conf
   service_manager:
-    description: V(systemd) installs the unit C(lvs-agent.service), V(none) does not.
+    description: V(systemd) installs the unit C(lvs-agent.service), the others do not.
     type: str
-    choices: [systemd, none]
+    choices: [systemd, none, container]
     default: systemd
   state:
     description:
@@ -154,7 +154,7 @@ def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
             "config_file": {"type": "path", "default": CONFIG_FILE},
-            "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
+            "service_manager": {"type": "str", "choices": ["systemd", "none", "container"], "default": "systemd"},
             "state": {"type": "str", "choices": ["present", "absent", "unpacked"], "default": "present"},
             # Set by the action plugin: the digest of the archive and, if it was copied to the host, its path.
             # Documented under the alias, because ansible-doc lists names with an underscore first.

@@ -51,6 +51,21 @@ options:
     type: bool
     default: false
     version_added: 1.2.0
+  offline:
+    description:
+      - Check as C(lvs.cluster.check) does. It assumes the usual facts, and returns only C(lines), a summary.
+    type: bool
+    default: false
+    version_added: 1.2.0
+  dest:
+    description: With O(offline), a directory on the controller for the files of each director.
+    type: path
+    version_added: 1.2.0
+  peers:
+    description: Do not check anything. Return C(peers), the directors of the cluster of the task's host.
+    type: bool
+    default: false
+    version_added: 1.2.0
   partial:
     description: Fail only if every cluster has errors. Otherwise leave those with errors out, and return RV(refused).
     type: bool

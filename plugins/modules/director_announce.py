@@ -31,9 +31,9 @@ options:
     description: The text of the file. The action plugin sets it from O(description).
     type: str
   service_manager:
-    description: V(none) writes the file and does not touch the service.
+    description: V(none) and V(container) write the file and do not touch the service.
     type: str
-    choices: [systemd, none]
+    choices: [systemd, none, container]
     default: systemd
   state:
     description: V(present) announces the addresses, V(absent) ends that.
@@ -68,7 +68,7 @@ def main() -> None:
         argument_spec={
             "description": {"type": "raw"},
             "content": {"type": "str", "no_log": True},
-            "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
+            "service_manager": {"type": "str", "choices": ["systemd", "none", "container"], "default": "systemd"},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
         supports_check_mode=True,

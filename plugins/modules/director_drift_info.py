@@ -48,9 +48,9 @@ options:
     choices: [auto, nftables, firewalld, ufw, none]
     default: auto
   service_manager:
-    description: V(none) skips the check of the service.
+    description: V(none) and V(container) skip the check of the service.
     type: str
-    choices: [systemd, none]
+    choices: [systemd, none, container]
     default: systemd
   scripts:
     description: The scripts, like O(lvs.cluster.director_scripts#module:scripts).

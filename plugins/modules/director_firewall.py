@@ -40,6 +40,11 @@ options:
     type: str
     choices: [auto, nftables, firewalld, ufw, none]
     default: auto
+  container:
+    description: Leave out what a container cannot set, with a warning.
+    type: bool
+    default: false
+    version_added: 1.2.0
   state:
     description: V(present) sets the rules, V(absent) removes them.
     type: str
@@ -76,6 +81,7 @@ def main() -> None:
         argument_spec={
             "needs": {"type": "dict", "default": {}},
             "backend": {"type": "str", "choices": ["auto", *firewall.BACKENDS, "none"], "default": "auto"},
+            "container": {"type": "bool", "default": False},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
         supports_check_mode=True,
@@ -84,7 +90,7 @@ def main() -> None:
     is_present = module.params["state"] == "present"
     needs, backend = (module.params["needs"], module.params["backend"]) if is_present else ({}, "none")
     try:
-        chosen = firewall_choice.choose(run, needs, backend)
+        chosen = firewall_choice.choose(run, needs, backend, is_container=module.params["container"])
     except (linux_io.HostError, ValueError) as error:
         module.fail_json(msg=str(error))
     for interface in chosen.unknown:

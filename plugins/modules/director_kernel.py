@@ -43,6 +43,11 @@ options:
       - By default it has one bucket for each 8 KiB of memory. An option of your own in C(modprobe.d) or on the kernel's
         command line takes precedence.
     type: int
+  container:
+    description: Leave out what a container cannot set, with a warning.
+    type: bool
+    default: false
+    version_added: 1.2.0
   state:
     description: V(present) sets them, V(absent) restores all of them.
     type: str
@@ -69,7 +74,11 @@ EXAMPLES = r"""
 RETURN = r"""#"""
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table, connection_table_io
+from ansible_collections.lvs.cluster.plugins.module_utils.host import (
+    connection_table,
+    connection_table_io,
+    container_io,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.host.director import kernel, mistake
 from ansible_collections.lvs.cluster.plugins.module_utils.host.learned_routes_io import keep_learned_routes
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError
@@ -83,6 +92,7 @@ def main() -> None:
             "modules": {"type": "list", "elements": "str", "default": []},
             "sysctls": {"type": "dict", "default": {}},
             "conn_tab_bits": {"type": "int"},
+            "container": {"type": "bool", "default": False},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
         supports_check_mode=True,
@@ -101,7 +111,12 @@ def main() -> None:
         module.fail_json(msg=str(error))
     for warning in table.warnings:
         module.warn(warning)
-    settle(module, "director", kernel(modules, sysctls, table.bits))
+    desired = kernel(modules, sysctls, table.bits)
+    if module.params["container"]:
+        for warning in container_io.warn_of_omissions(desired):
+            module.warn(warning)
+        desired = container_io.select_possible(desired)
+    settle(module, "director", desired)
 
 
 if __name__ == "__main__":

@@ -258,9 +258,11 @@ options:
                 seconds.
             type: str
   service_manager:
-    description: V(systemd) installs a unit that applies the settings at boot. V(none) changes only the running host.
+    description:
+      - V(systemd) installs a unit that applies the settings at boot. V(none) changes only the running host.
+      - V(container) writes the unit, and leaves out the load agent and what a container cannot set.
     type: str
-    choices: [systemd, none]
+    choices: [systemd, none, container]
     default: systemd
   state:
     description: V(present) prepares the host, V(absent) restores everything that was changed for this cluster.

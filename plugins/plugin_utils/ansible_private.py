@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
+from ansible.vars.hostvars import HostVarsVars
 
 try:
     from ansible._internal._datatag._tags import Origin
@@ -115,3 +116,31 @@ def list_play_tags(action: Any) -> list[str]:
         return list(action._task.get_play().tags)
     except AttributeError:
         return [tag for tag in action._task.tags if tag != "always"]
+
+
+def read_task_variables(action: Any, host: str) -> dict[str, Any] | None:
+    """Return the variables that the task would have on a host, with their templates. None if Ansible does not tell."""
+    try:
+        manager = action._task.get_variable_manager()
+        target = manager._inventory.get_host(host)
+        return dict(manager.get_vars(play=action._task.get_play(), host=target, task=action._task))
+    except (AttributeError, TypeError):
+        return None
+
+
+def list_play_hosts(action: Any, variables: Mapping[str, Any]) -> list[str]:
+    """Return the hosts that the play names, with those that --limit leaves out. Else without them."""
+    try:
+        inventory, pattern = action._task.get_variable_manager()._inventory, action._task.get_play().hosts
+        return [host.name for host in inventory.get_hosts(pattern, ignore_limits=True, ignore_restrictions=True)]
+    except (AttributeError, TypeError):
+        return list(variables["ansible_play_hosts_all"])
+
+
+def template_on_access(action: Any, host: str, variables: dict[str, Any]) -> Mapping[str, Any] | None:
+    """Return the variables as `hostvars` would. None if this Ansible cannot do that."""
+    arguments = (variables, action._loader, host) if HAS_ORIGIN else (variables, action._loader)
+    try:
+        return HostVarsVars(*arguments)
+    except TypeError:
+        return None

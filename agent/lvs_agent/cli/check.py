@@ -13,6 +13,7 @@ from dataclasses import replace
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, files_io, fold
 
 from ..config.load import Config, Unreadable, cluster, load
+from ..config.tls_files import excuse_missing_file
 from .advice import list_advice
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
@@ -122,7 +123,7 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
             worst = max(worst, UNREADABLE)
             continue
         if not options.as_start:
-            config = config.strictly()
+            config = replace(config, findings=tuple(map(excuse_missing_file, config.findings))).strictly()
         if options.cluster:  # the cluster's rules judge this by the real priorities
             config = replace(config, findings=tuple(one for one in config.findings if one.code != "weight-too-small"))
         configs.append(config)

@@ -8,7 +8,7 @@ import re
 
 from ..convert.conversion import detect_format
 
-PLAY = "ansible-playbook -i INVENTORY lvs.cluster.site --check --diff"
+PLAY = "ansible-playbook -i INVENTORY lvs.cluster.check"
 _EXAMINED_CHARACTERS = 65536
 _YAML = re.compile(r"\s*(?:---|-|[\w.-]+:)(?:\s|$)")
 _COMMENTS_AND_STRINGS = re.compile(r'"[^"\n]*"|[#!].*')

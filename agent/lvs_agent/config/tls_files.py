@@ -6,10 +6,18 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+
+_IF_MISSING = "correct the path, or install the file on the directors: a reload there refuses a missing one"
+
+
+def excuse_missing_file(finding: conf.Finding) -> conf.Finding:
+    """Make a missing file a mere warning, for `check`. A pre-commit hook runs where the directors' files are not."""
+    return replace(finding, tolerated=False) if finding.help == _IF_MISSING else finding
 
 
 def check_tls_files(document: model.Document, path: str) -> list[conf.Finding]:
@@ -27,6 +35,8 @@ def check_tls_files(document: model.Document, path: str) -> list[conf.Finding]:
             unprivileged = isinstance(error, PermissionError) and os.geteuid() != 0
             message = f"{keywords} cannot be loaded: {error.strerror}"
             remedy = "run the check as root" if unprivileged else "correct the path, or finish installing the files"
+            if isinstance(error, FileNotFoundError):
+                remedy = _IF_MISSING
             findings.append(
                 conf.Finding(conf.WARNING, "unsupported", message, remedy, path, 1, 0, "", tolerated=not unprivileged)
             )

@@ -8,7 +8,7 @@
     baseline: "{{ health_baseline }}"
     ignore: "{{ health_ignored }}"
     partial: "{{ not health_strict | default(false) }}"
-    required: "{{ health_strict | default(false) or lvs_require_serving | default(false) | bool }}"
+    required: "{{ health_strict | default(false) or (lvs_require_serving | default(false) | bool and not health_in_container | bool) }}"
     show:
       failure: "{{ lvs_plan.failure | default(health_failure | default('')) }}"
       notes: "{{ lvs_plan.notes | default([]) }}"

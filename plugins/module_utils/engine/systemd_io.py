@@ -66,7 +66,10 @@ def read_units(run: Run) -> dict[str, Unit]:
     While keepalived's name is an alias of the agent, its unit is given as it will be without the alias.
     """
     if not os.path.isdir(SYSTEMD_MARKER):
-        raise ServiceError("systemd does not run this host: set service_manager (director_service_manager) to none")
+        raise ServiceError(
+            "systemd does not run this host: set service_manager (director_service_manager) to none,"
+            " or for tests lvs_container to true"
+        )
     blocks = show_engines(run, _PROPERTIES)
     names = {service: engine for engine, service in ENGINES.items()}
     units = {

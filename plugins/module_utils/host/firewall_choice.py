@@ -9,7 +9,7 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from . import director, firewall, firewall_host, forwarded, linux_io, nft_rules, selinux, service_rules
+from . import container_io, director, firewall, firewall_host, forwarded, linux_io, nft_rules, selinux, service_rules
 from .openings import Opening, family_of
 
 if TYPE_CHECKING:
@@ -28,11 +28,13 @@ class Choice(NamedTuple):
     warnings: Sequence[str] = ()
 
 
-def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:
+def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str, *, is_container: bool = False) -> Choice:
     """The rules for `needs`, the option of the module director_firewall. For `backend` see firewall_host.detect.
 
     Raises ValueError and linux_io.HostError.
     """
+    if is_container:
+        return _choose_in_container(run, needs, container_io.choose_firewall(backend))
     director.check_tunnel_types(needs.get("tunnel_types") or (), os.uname().release)
     policy = selinux.settings(run, needs.get("engine") or "agent", needs.get("check_ports") or ())
     host = firewall_host.detect(run, backend)
@@ -53,6 +55,16 @@ def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:
     return Choice(
         host.backend, {**limited, **desired, **policy}, unknown, [*warnings, *firewall_host.unsupported(host, needed)]
     )
+
+
+def _choose_in_container(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:
+    if not container_io.can_change_network() or run(["nft", "list", "tables"], None)[0]:
+        return Choice("none", None, [], ["left out in this container: the firewall's rules"])
+    try:
+        chosen = choose(run, needs, backend)
+    except ValueError as error:  # this kernel is not the director's
+        return Choice("none", None, [], [f"left out in this container: {error}"])
+    return chosen._replace(desired=container_io.select_possible(chosen.desired or {}) or None)
 
 
 def _require_tables(run: linux_io.Run, host: firewall_host.Firewall, needs: Mapping[str, Any]) -> list[nft_rules.Rules]:

@@ -8,6 +8,7 @@ Needs iproute2's `ip` (`ip -json`, so 4.17 or newer) and kmod's `modprobe`.
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import re
@@ -236,7 +237,15 @@ def _apply(run: Run, step: Step) -> None:
         elif kind in (Kind.FILE, Kind.SYMLINK):
             os.unlink(name)
     except OSError as error:
-        raise HostError(f"{kind.name.lower()} {name}: {error.strerror}") from error
+        reason = _explain_sysctl_error(name, error) if kind is Kind.SYSCTL else error.strerror
+        raise HostError(f"{kind.name.lower()} {name}: {reason}") from error
+
+
+def _explain_sysctl_error(name: str, error: OSError) -> str | None:
+    for_tests = "In a container for tests, set lvs_container: true"
+    if name.startswith("net.ipv4.vs.") and not os.path.isdir("/proc/sys/net/ipv4/vs"):
+        return f"the kernel has no ip_vs, or director_kernel_modules leaves it out. {for_tests}"
+    return f"{error.strerror}. {for_tests}" if error.errno == errno.EROFS else error.strerror
 
 
 def _load(run: Run, module: str) -> None:

@@ -9,7 +9,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
-from ..host import real_server, tunnels
+from ..host import container_io, real_server, tunnels
 from ..host.linux_io import Run, has_systemd, read_facts
 from ..host.real_server import OWNER
 from ..host.real_server_firewall import HostRules
@@ -62,7 +62,7 @@ OPTIONS: dict[str, Any] = {
     "phase": {"type": "str", "choices": ["all", "add", "remove"], "default": "all"},
     "only": {"type": "list", "elements": "str"},
     "load_agent": {"type": "dict", "options": load_agent.OPTIONS},
-    "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
+    "service_manager": {"type": "str", "choices": ["systemd", "none", "container"], "default": "systemd"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     "unchanged": {"type": "dict"},  # the action plugin uses it
 }
@@ -84,7 +84,9 @@ def describe(run: Run, record: Record, options: Options, describe_load_agent: De
     if options["tunnel_mtu"] is not None and not 576 <= options["tunnel_mtu"] <= 65535:
         raise ValueError(f"tunnel_mtu: {options['tunnel_mtu']} is not between 576 and 65535")
     units, phase = options["service_manager"] == "systemd", options["phase"]
-    rules = HostRules(run, options["firewall"], units=units, mtu=options["tunnel_mtu"])
+    is_container = options["service_manager"] == container_io.CONTAINER
+    backend = container_io.choose_firewall(options["firewall"]) if is_container else options["firewall"]
+    rules = HostRules(run, backend, units=units, mtu=options["tunnel_mtu"])
     by_owner = _describe_clusters(options, record, rules)
     if options["only"] is not None:
         by_owner = {owner: desired for owner, desired in by_owner.items() if owner[len(OWNER) :] in options["only"]}
@@ -94,7 +96,9 @@ def describe(run: Run, record: Record, options: Options, describe_load_agent: De
     others = {OWNER + name for name in real_server.owners(record)} - set(by_owner)
     is_real_server = bool(others) or any(desired is not None for desired in by_owner.values())
     agent = None
-    if options["load_agent"] is not None and is_real_server and describe_load_agent:
+    if options["load_agent"] is not None and is_container:
+        rules.warnings.append("left out in this container: the load agent")
+    elif options["load_agent"] is not None and is_real_server and describe_load_agent:
         agent = _describe_agent(options, rules, describe_load_agent)
     by_owner[load_agent.OWNER] = combined[load_agent.OWNER] = agent
     if outdated and not is_real_server:  # directors ask its load agent until it has left
@@ -126,8 +130,13 @@ def _describe_cluster(options: Options, rules: HostRules, cluster: dict[str, Any
         desired = {**real_server.live(services, options["route"]), **(real_server.DIRECTOR if director else {})}
     except real_server.AddressError as error:
         raise ValueError(f"virtual_ipaddress: {error}") from error
-    if options["service_manager"] == "systemd":
+    if options["service_manager"] != "none":
         desired.update(at_boot(name, desired, has_systemd()))
+    if options["service_manager"] == container_io.CONTAINER:
+        rules.warnings += container_io.warn_of_omissions(desired)
+        desired = container_io.select_possible(desired)
+        if not container_io.can_change_network():
+            return desired
     return {**desired, **rules.of_cluster(name, cluster, options["route"])}
 
 

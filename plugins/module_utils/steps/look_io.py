@@ -19,7 +19,7 @@ from ..director_files import bird_io, file_io, peer_key_io, scripts
 from ..engine import commands
 from ..engine import install_io as package
 from ..engine import systemd_io as service
-from ..host import connection_table, connection_table_io, director, firewall, firewall_choice, linux_io
+from ..host import connection_table, connection_table_io, container_io, director, firewall, firewall_choice, linux_io
 from ..host.learned_routes_io import keep_learned_routes
 from ..host.module import differs
 from ..host.real_server import LINKS, owners
@@ -36,7 +36,7 @@ OPTIONS: Values = {
     "sysctls": {"type": "dict", "default": {}},
     "conn_tab_bits": {"type": "int"},
     "firewall": {"type": "str", "choices": ["auto", *firewall.BACKENDS, "none"], "default": "auto"},
-    "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
+    "service_manager": {"type": "str", "choices": ["systemd", "none", "container"], "default": "systemd"},
     "scripts": {"type": "list", "elements": "dict", "default": []},
     "path": {"type": "path", "default": CONFIG_FILE},
     # Set by the action plugin, from the description.
@@ -73,9 +73,11 @@ def differing(task: Task, record: Record, present: DirectorState) -> Iterator[st
     modules = options["modules"] if options["modules"] is not None else needs["modules"]
     sysctls = {str(k): str(v).strip() for k, v in {**needs["sysctls"], **options["sysctls"]}.items()}
     table = connection_table.choose(options["conn_tab_bits"], modules, connection_table_io.read_facts())
-    if differs(run_tool, record, {"director": director.kernel(modules, keep_learned_routes(sysctls), table.bits)}):
+    is_container = options["service_manager"] == container_io.CONTAINER
+    kernel = director.kernel(modules, keep_learned_routes(sysctls), table.bits)
+    if differs(run_tool, record, {"director": container_io.select_possible(kernel) if is_container else kernel}):
         yield "kernel"
-    chosen = firewall_choice.choose(run_tool, needs["firewall"], options["firewall"])
+    chosen = firewall_choice.choose(run_tool, needs["firewall"], options["firewall"], is_container=is_container)
     if differs(run_tool, record, {firewall_choice.OWNER: chosen.desired}):
         yield "firewall"
     systemd = options["service_manager"] == "systemd"

@@ -31,16 +31,11 @@ SETTINGS: Mapping[str, object] = {
 
 
 def name_revision(action: ActionBase, task_vars: Mapping[str, Any], digests: Mapping[str, str]) -> str:
-    """The id. digests: those of the files of the cluster's directors. Raises AnsibleError and OSError for a script.
-
-    A variable that the inventory does not have for the task's host is one of the play, and counts for all directors.
-    """
+    """The id. digests: those of the files of the cluster's directors. Raises AnsibleError and OSError for a script."""
     known = inventory.of_task(task_vars)
-    own = known.variables(str(task_vars["inventory_hostname"]))
-    defaults = {name: value if name in own else task_vars.get(name, value) for name, value in SETTINGS.items()}
     parts = {}
     for host, digest in digests.items():
-        values = {name: inventory.plain(known.variables(host).get(name, value)) for name, value in defaults.items()}
+        values = {name: inventory.plain(known.variables(host).get(name, value)) for name, value in SETTINGS.items()}
         values["director_scripts"] = with_content(action, values["director_scripts"], known.variables(host))
         parts[host] = [digest, values, values["director_engine"]]
     version = archive.build().digest if any(part[-1] == "agent" for part in parts.values()) else ""
@@ -55,12 +50,7 @@ def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> s
     known, own = inventory.of_task(task_vars), str(task_vars["inventory_hostname"])
     try:
         hosts = known.clusters().get(known.cluster_name(own), ())
-        # An engine that only the play sets applies to all directors.
-        engine = None if "director_engine" in known.variables(own) else task_vars.get("director_engine")
-        texts = {
-            host: render.of_host(known.description(host) or "", host, known, "lvs_cluster", engine).text
-            for host in hosts
-        }
+        texts = {host: render.of_host(known.description(host) or "", host, known, "lvs_cluster").text for host in hosts}
         digests = {host: file_io.digest(octets(texts[host] or "")) for host in hosts}
         return name_revision(action, task_vars, digests) if texts.get(own) == text else ""
     except (AnsibleError, OSError):  # the variables of another director cannot be read in this play

@@ -101,9 +101,17 @@ class Run:
         self.kind = Kind(self._begun.get("kind", Kind.SITE.value))
         self._named = parse_names(self._begun.get("clusters"))
         self._check = {} if self.kind is Kind.ROLLBACK else self._read_shared("site_check")
+        if self._is_left_out_by_tags():
+            self._selected = {}
         self._preflight = self._read_shared("health_preflight")
         self._renewed = self._read_shared("health_renewed")
         self._broken = {**self._check.get("left_out", {}), **self._preflight.get("broken", {})}
+
+    def _is_left_out_by_tags(self) -> bool:
+        """The plays have the tag `always`. They must contact no host if --tags selects only other plays."""
+        if self.kind is Kind.ROLLBACK:
+            return not (self._read_shared("lvs_changes_directors") or self._read_shared("lvs_changes_servers"))
+        return bool(self._check.get("is_left_out"))
 
     def _list_probe_hosts(self) -> list[str]:
         """cluster_check and cluster_health_info report an invalid variable."""

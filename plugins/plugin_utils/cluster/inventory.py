@@ -22,6 +22,8 @@ DIRECTORS, REAL_SERVERS = "directors", "real_servers"
 DIRECTORS_GROUP, REAL_SERVERS_GROUP = "lvs_directors_group", "lvs_real_servers_group"
 """The variables that select other groups."""
 DEFAULT_NAME = "default"
+SCOPE = "_lvs_scope"
+"""Where plugin_utils/scope.py puts its reader among the variables of a task."""
 
 
 class Inventory(NamedTuple):
@@ -158,12 +160,17 @@ def plain(item: object) -> Any:
 
 def of_task(task_vars: Mapping[str, Any]) -> Inventory:
     """The inventory, from the variables of a task."""
-    hostvars = task_vars["hostvars"]
+    if SCOPE in task_vars:
+        read = task_vars[SCOPE]
+        own = read(task_vars["inventory_hostname"])
+    else:
+        read = functools.cache(task_vars["hostvars"].__getitem__)  # Ansible merges all variables of a host each time
+        own = task_vars
     return Inventory(
         task_vars["groups"],
-        functools.cache(hostvars.__getitem__),  # Ansible merges all variables of a host each time
-        str(task_vars.get(DIRECTORS_GROUP) or DIRECTORS),
-        str(task_vars.get(REAL_SERVERS_GROUP) or REAL_SERVERS),
+        read,
+        str(own.get(DIRECTORS_GROUP) or DIRECTORS),
+        str(own.get(REAL_SERVERS_GROUP) or REAL_SERVERS),
     )
 
 

@@ -3,7 +3,7 @@
 director_engine: agent
 director_firewall: auto
 director_sysctls: {}
-director_service_manager: systemd
+director_service_manager: "{{ 'container' if lvs_container | default(false) | bool else 'systemd' }}"
 director_state: present
 director_watch: 20
 lvs_accept_regressions: []  # noqa: var-naming[no-role-prefix]

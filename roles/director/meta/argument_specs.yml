@@ -67,7 +67,7 @@ argument_specs:
       director_firewall:
         description:
           - The firewall that is prepared for the traffic between directors and for forwarding by IPVS. The ports of
-            services are opened if the inventory has C(lvs_open_ports=true).
+            services are opened with C(lvs_open_ports=true).
           - V(auto) uses firewalld or ufw if one of them runs, else an nftables ruleset if it drops by default.
             V(nftables) also drops the directors' traffic from all other hosts, in a table of its own; the inventory
             must then have the addresses from which directors send. V(none) writes only the rules of the keywords
@@ -107,12 +107,37 @@ argument_specs:
         type: list
         elements: dict
         default: []
+      lvs_directors_group:
+        description: The group of the directors.
+        type: raw
+      lvs_real_servers_group:
+        description: The group of the real servers.
+        type: raw
+      lvs_address:
+        description: The host's address in the service's network, or one for each IP version.
+        type: raw
+      lvs_open_ports:
+        description: Whether the services' ports are opened in the firewall.
+        type: raw
+      lvs_cluster_name:
+        description: Directors with the same name are one cluster.
+        type: raw
+      lvs_fwmarks:
+        description: The addresses behind each firewall mark.
+        type: raw
+      lvs_container:
+        description:
+          - The host is a container for tests, without systemd or ip_vs. The role writes its files, starts nothing, and
+            warns of the settings that it cannot make.
+          - It makes V(container) the default of O(director_service_manager).
+        type: bool
+        version_added: 1.2.0
       director_service_manager:
         description:
           - With V(none) everything is installed and nothing started. That is for hosts where something other than
             systemd starts the program.
         type: str
-        choices: [systemd, none]
+        choices: [systemd, none, container]
         default: systemd
       director_watch:
         description:

@@ -20,11 +20,13 @@
     modules: "{{ director_kernel_modules | default(director_written.needs.modules) }}"
     sysctls: "{{ director_written.needs.sysctls | combine(director_sysctls) }}"
     conn_tab_bits: "{{ director_conn_tab_bits | default(omit) }}"
+    container: "{{ director_service_manager == 'container' }}"
 
 - name: Allow VRRP from the other directors
   lvs.cluster.director_firewall:
     needs: "{{ director_written.needs.firewall }}"
     backend: "{{ director_firewall }}"
+    container: "{{ director_service_manager == 'container' }}"
 
 - name: Install the agent
   lvs.cluster.agent_package:

@@ -1,9 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Gives this director the key of the peer link. It asks all directors of the cluster, also those that --limit leaves out.
+- name: Find the directors that share the key
+  lvs.cluster.cluster_check:
+    peers: true
+  register: director_cluster
+
 - name: Ask the directors which key of the peer link they have
   lvs.cluster.director_peer_key:
-  loop: "{{ (hostvars | lvs.cluster.peer_key_plan(groups, inventory_hostname, ansible_play_batch)).directors }}"
+  loop: "{{ director_cluster.peers }}"
   delegate_to: "{{ item }}"
   register: director_keys
   no_log: true # one unreachable host would make Ansible print the results of all

@@ -8,5 +8,5 @@ real_server_firewall: auto
 real_server_phase: all
 real_server_load_agent: false
 real_server_load_agent_settings: {}
-real_server_service_manager: systemd
+real_server_service_manager: "{{ 'container' if lvs_container | default(false) | bool else 'systemd' }}"
 real_server_state: present

@@ -96,10 +96,29 @@ argument_specs:
             3333.
         type: dict
         default: {}
+      lvs_directors_group:
+        description: The group of the directors.
+        type: raw
+      lvs_real_servers_group:
+        description: The group of the real servers.
+        type: raw
+      lvs_address:
+        description: The host's address in the service's network, or one for each IP version.
+        type: raw
+      lvs_open_ports:
+        description: Whether the services' ports are opened in the firewall.
+        type: raw
+      lvs_container:
+        description:
+          - The host is a container for tests, without systemd or ip_vs. The role writes its files, starts nothing, and
+            warns of the settings that it cannot make.
+          - It makes V(container) the default of O(real_server_service_manager).
+        type: bool
+        version_added: 1.2.0
       real_server_service_manager:
         description: With V(none) only the running host is changed, and nothing is set at boot.
         type: str
-        choices: [systemd, none]
+        choices: [systemd, none, container]
         default: systemd
       real_server_state:
         description: V(present) prepares the host, V(absent) restores it.

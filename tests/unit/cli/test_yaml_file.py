@@ -98,7 +98,7 @@ def test_one_line_says_what_to_run(file, capsys, command, change):
     file.write_text(CLUSTER.replace(*change))
     assert main([command, str(file)]) == 2
     (line,) = "".join(capsys.readouterr()).splitlines()
-    assert "lvs.cluster.site --check" in line
+    assert "lvs.cluster.check" in line
 
 
 @pytest.mark.parametrize("command", ["check", "dump", "simulate", "prove"])

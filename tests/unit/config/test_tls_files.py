@@ -11,6 +11,7 @@ import subprocess
 import pytest
 
 from lvs_agent.checks.runner_io import Runner
+from lvs_agent.cli.check import check as run_check
 from lvs_agent.config.load import load
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
@@ -52,7 +53,7 @@ def load_with(directory, files, check=GET, port=443):
         (GOOD, IMAP, "tls_ca", "absent: No such file"),
     ],
 )
-def test_check_and_reload_refuse_them_and_a_start_does_not(directory, files, check, keyword, reason):
+def test_a_reload_refuses_them_and_a_start_does_not(directory, files, check, keyword, reason):
     config = load_with(directory, files, check)
     assert not config.errors
     assert config.strictly().errors
@@ -87,3 +88,17 @@ def test_they_give_no_verdict_on_a_server_until_they_are_repaired(directory):
         assert loop.run_until(lambda: not runner.context.failing, 30)
         runner.stop()
         loop.close()
+
+
+@pytest.mark.parametrize(
+    ("files", "check", "status"),
+    [
+        ("ca DIR/absent", GET, 0),
+        ("certificate DIR/old.crt\nkey DIR/absent", GET, 0),
+        (GOOD, IMAP, 0),
+        ("certificate DIR/new.crt\nkey DIR/old.key", GET, 2),
+    ],
+)
+def test_check_only_warns_of_a_file_that_this_machine_lacks(directory, files, check, status, capsys):
+    assert run_check([load_with(directory, files, check).file]) == status
+    assert "cannot be loaded" in capsys.readouterr().err

@@ -1,0 +1,108 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a check without hosts needs besides the usual one: assumed facts, a summary, and the files for a review."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Mapping
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io, output
+from ansible_collections.lvs.cluster.plugins.module_utils.host import director
+from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, check, director_needs, endpoints
+
+if TYPE_CHECKING:
+    from ansible.plugins.action import ActionBase
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Description
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import Scope
+
+ASSUMED_INTERFACE = "eth0"
+
+
+def wants_facts(known: Inventory, host: str) -> bool:
+    """Return whether the description of this host uses facts that are not known yet.
+
+    Older versions of Ansible leave undefined variables in the text, newer ones raise an error.
+    """
+    if known.variables(host).get("ansible_facts"):
+        return False
+    try:
+        return "{{" in str(known.description(host))
+    except AnsibleError:
+        return True
+
+
+def assume_facts(scope: Scope, known: Inventory) -> list[str]:
+    """Give the usual facts to the directors that need some. Return the warning about it, if any does."""
+    hosts = [host for host in known.every_director() if wants_facts(known, host)]
+    for host in hosts:
+        facts: dict[str, object] = {"hostname": host.partition(".")[0], "fqdn": host, "nodename": host}
+        facts["default_ipv4"] = {"interface": ASSUMED_INTERFACE}
+        for address in known.addresses(host):
+            facts[f"default_ipv{endpoints.family_of(address)}"] = {"interface": ASSUMED_INTERFACE, "address": address}
+        scope.assume(host, facts)
+    if not hosts:
+        return []
+    warning = (
+        f"{', '.join(hosts)}: no facts are gathered. Name and default address are taken from the inventory, and the"
+        f" default interface is {ASSUMED_INTERFACE}. Other facts must come from a fact cache"
+    )
+    return [warning]
+
+
+def summarize(clusters: Mapping[str, Description]) -> list[str]:
+    """Return a line for each cluster, virtual router and service."""
+    lines = []
+    for name, cluster in clusters.items():
+        lines.append(f"the cluster {name} is valid; directors: {', '.join(cluster['directors'])}")
+        parts = []
+        for expected in cluster["directors"].values():
+            for router in expected["routers"]:
+                addresses = ", ".join(item["address"] for item in router["addresses"])
+                parts.append(f"{router['name']}: {addresses} on {router['interface']}")
+            parts += [f"{service['name']}: servers: {len(service['servers'])}" for service in expected["services"]]
+        lines += dict.fromkeys(parts)
+    return lines
+
+
+def list_files(action: ActionBase, known: Inventory) -> dict[str, str]:
+    """Return the texts of a valid inventory by HOST/PATH. The secrets of keepalived.conf and BIRD are masked."""
+    outcome = check.check_all(known)
+    files = {}
+    for host, document in outcome.documents.items():
+        variables, needs = known.variables(host), director_needs.needs(document)
+        modules = variables.get("director_kernel_modules", needs.modules)
+        kernel = director.kernel(modules, {**needs.sysctls, **(variables.get("director_sysctls") or {})})
+        own = {setting.name: text for setting, text in kernel.items() if setting.kind is Kind.FILE}
+        own[CONFIG_FILE] = output.masked(outcome.texts[host])
+        bird = bird_config.of_host(document, host, known)
+        if bird:
+            own[bird_io.PATHS[0]] = bird_io.hidden(bird)
+        for script in with_content(action, variables.get("director_scripts"), variables):
+            own[str(script["dest"])] = str(script["content"])
+        files.update({host + posixpath.normpath(f"/{path}"): text for path, text in own.items()})
+    return files
+
+
+def write_files(dest: str, files: Mapping[str, str], *, is_dry: bool) -> bool:
+    """Return whether a file differs. Only the owner can read them, as a script may have a secret. Raises OSError."""
+    changed = False
+    for name, text in files.items():
+        path = Path(dest, name)
+        if path.is_file() and path.read_bytes() == octets(text):
+            continue
+        changed = True
+        if not is_dry:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            replace_file(str(path), octets(text), 0o600)
+    return changed
