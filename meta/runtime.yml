@@ -37,6 +37,7 @@ action_groups:
     - real_server_health_info
     - real_server_state
     - real_server_weight
+    - sandbox
     - segment_capture
 plugin_routing:
   action:

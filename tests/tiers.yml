@@ -303,6 +303,8 @@ tiers:
   tests/lab/plays: all
   tests/lab/pools: all
   tests/lab/safe: all
+  tests/lab/sandbox: all
+  tests/lab/sandbox/test_sandbox_isolation.py: {"*": all, test_a_floating_ip_*: ci}
   tests/lab/ufw: all
   tests/lab/verdict: all
   tests/lab/versions: all

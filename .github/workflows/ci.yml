@@ -23,6 +23,20 @@ jobs:
       - name: Run the checks
         run: git config --system --add safe.directory '*' && .ci/run
 
+  molecule:  # as a user runs it, on the runner's own kernel
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - name: Install Molecule and the collection
+        run: |
+          python3 -m venv /tmp/v && /tmp/v/bin/pip install molecule
+          sudo /tmp/v/bin/ansible-galaxy collection install ./
+      - name: Test the README's cluster
+        run: |
+          /tmp/v/bin/python tests/lab/sandbox/user_project.py /tmp/project readme
+          cd /tmp/project && sudo env PATH="/tmp/v/bin:$PATH" molecule test -- -e lvs_sandbox_strict=true
+
   ansible-core:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest

@@ -1,6 +1,7 @@
 ---
 minor_changes:
   - The playbook ``lvs.cluster.check`` validates an inventory without contacting a host, and can write each director's files for a review.
+  - The playbook ``lvs.cluster.sandbox`` builds a copy of your cluster in namespaces, causes faults and reports what a client saw, alone or under Molecule.
   - Roles - with ``lvs_container=true`` they converge in a container without systemd, ip_vs or privileges.
 bugfixes:
   - >-

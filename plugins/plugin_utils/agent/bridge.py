@@ -13,6 +13,13 @@ import importlib
 import importlib.util
 import pathlib
 import sys
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from lvs_agent.checks.outcome import Outcome
+    from lvs_agent.plan.checkers import CheckKey
 
 PACKAGE = "lvs_agent"
 FOLDER = pathlib.Path(__file__).absolute().parents[3] / "agent" / PACKAGE
@@ -59,9 +66,17 @@ __all__ = [
     "names",
     "note_obstacles",
     "restore",
+    "run_checks_once",
     "sip",
     "table_diff",
     "udp",
     "unsupported",
     "vrrp",
 ]
+
+
+def run_checks_once(document: model.Document) -> dict[CheckKey, Outcome]:
+    """Run the health checks of a file from this process."""
+    from lvs_agent.prove import run_once  # noqa: PLC0415 - it needs Linux, and a controller may have macOS
+
+    return run_once.run_checks_once(document)

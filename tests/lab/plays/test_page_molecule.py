@@ -34,12 +34,11 @@ def molecule(namespace, text, folder):
 
 
 @pytest.mark.parametrize(
-    ("number", "last"),
-    [(0, "Check that the virtual address is gone"), (1, "Ask for the page")],
+    ("line", "last"),
+    [("molecule test", "Check that the virtual address is gone"), ("molecule test -s full", "Ask for the page")],
     ids=["default", "full"],
 )
-def test_a_scenario_passes(number, last, tmp_path_factory):
-    line = shown("molecule", "molecule test").splitlines()[number]
+def test_a_scenario_passes(line, last, tmp_path_factory):
     assert last in molecule(["unshare", "--net"], line, tmp_path_factory.mktemp("m"))
 
 

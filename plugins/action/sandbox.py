@@ -1,0 +1,112 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The whole of the module sandbox: it runs on the controller only."""
+
+from __future__ import annotations
+
+import json
+import os
+import textwrap
+import time
+from pathlib import Path
+from typing import Any
+
+from ansible import constants, context
+from ansible_collections.lvs.cluster.plugins.plugin_utils import offline
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox import blueprint, launch_io
+from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.report_io import Event
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
+
+_SPEC = {
+    "inventory": {"type": "list", "elements": "str"},
+    "arguments": {"type": "list", "elements": "str", "default": []},
+    "prepare": {"type": "str"},
+    "hosts": {"type": "dict", "default": {}},
+    "faults": {"type": "list", "elements": "str", "choices": list(blueprint.FAULTS), "default": list(blueprint.FAULTS)},
+    "strict": {"type": "bool", "default": False},
+    "blueprint": {"type": "path"},
+}
+_PASSED_ON = {"extra_vars": "--extra-vars", "vault_ids": "--vault-id", "vault_password_files": "--vault-password-file"}
+
+
+class ActionModule(ScopedAction):
+    """Runs the test, and shows its steps as they happen."""
+
+    _requires_connection = False
+    _supports_check_mode = True
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
+        """See the documentation of the module."""
+        result: dict[str, object] = {**super().run(tmp, task_vars), "changed": False}
+        args = inventory.plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
+        variables = task_vars or {}
+        try:
+            if args["blueprint"]:
+                self._write_blueprint(args["blueprint"], variables)
+                return result
+            request = self._make_request(args, variables)
+            _prepare_environment()
+            return {**result, **self._run_test(request, is_strict=args["strict"])}
+        except blueprint.SandboxError as error:
+            self._display.display(f"\nFAILED: {error}\n", color="red")  # a result would show it as one line of JSON
+            return {**result, "failed": True, "msg": " ".join(str(error).splitlines()[:2])}
+
+    def _write_blueprint(self, path: str, variables: dict[str, Any]) -> None:
+        known = inventory.of_task(variables)
+        needs_facts = bool(offline.assume_facts(self.scope, known))
+        sources, warnings = variables["ansible_inventory_sources"], variables["check_result"]["warned"]
+        described = blueprint.describe_inventory(known, sources, warnings, needs_facts=needs_facts)
+        Path(path).write_text(json.dumps(inventory.plain(described)), encoding="utf-8")
+
+    def _make_request(self, args: dict[str, Any], variables: dict[str, Any]) -> blueprint.Request:
+        project = Path(os.environ.get("MOLECULE_PROJECT_DIRECTORY") or Path.cwd())
+        for name in filter(None, [*(args["inventory"] or ()), args["prepare"]]):
+            if not (project / name).exists():
+                raise blueprint.SandboxError(f"{project / name} does not exist: give a path from {project}")
+        sources = [str(source) for source in variables["ansible_inventory_sources"] if not _is_of_molecule(source)]
+        arguments = [
+            f"{option}={value}" for key, option in _PASSED_ON.items() for value in context.CLIARGS.get(key) or ()
+        ]
+        return {
+            "project": str(project),
+            "inventories": args["inventory"] or [source for source in sources if Path(source).exists()],
+            "arguments": [*args["arguments"], *arguments],
+            "prepare": str(project / args["prepare"]) if args["prepare"] else "",
+            "hosts": blueprint.read_stated_hosts(args["hosts"]),
+            "faults": args["faults"],
+            "is_verbose": self._display.verbosity > 0,
+        }
+
+    def _run_test(self, request: blueprint.Request, *, is_strict: bool) -> dict[str, object]:
+        began = time.monotonic()
+        lines, unproved = [], []
+        for event, text in launch_io.run_sandbox(request):
+            if event is Event.UNABLE and is_strict:
+                raise blueprint.SandboxError(f"lvs_sandbox_strict is set, and this machine cannot prove {text}")
+            if event in (Event.UNABLE, Event.UNPROVED):
+                unproved.append(text)
+                continue
+            if event is Event.STEP:
+                lines.append(f"{time.monotonic() - began:4.0f} s  {text}")
+            else:
+                lines.append(textwrap.indent(text, " " * 10))
+            self._display.display(lines[-1])
+        ending = f"\nPASSED in {time.monotonic() - began:.0f} s{', but' if unproved else ''}"
+        ending += "".join(f"\nNOT PROVED: {text}" for text in unproved)
+        self._display.display(f"{ending}\n\n", color="yellow" if unproved else "green")
+        return {"lines": lines, "unproved": unproved}
+
+
+def _is_of_molecule(path: str) -> bool:
+    directory = os.environ.get("MOLECULE_EPHEMERAL_DIRECTORY")
+    return bool(directory and Path(path).is_relative_to(directory))
+
+
+def _prepare_environment() -> None:
+    """The plays in the sandbox use this collection, and the project's ansible.cfg instead of Molecule's."""
+    if _is_of_molecule(os.environ.get("ANSIBLE_CONFIG", "")):
+        del os.environ["ANSIBLE_CONFIG"]
+    others = constants.config.get_config_value("COLLECTIONS_PATHS")
+    os.environ["ANSIBLE_COLLECTIONS_PATH"] = os.pathsep.join([launch_io.COLLECTIONS, *others])
