@@ -16,7 +16,7 @@ description:
   - Run it on all directors of the cluster at the same time, like the playbook C(lvs.cluster.drain).
   - With the agent as the engine, the agent drains the server and keeps it drained across reloads and restarts. With
     C(@lvs_agent slow_start) in its file, the weight increases gradually when the server returns.
-  - With keepalived, the module sets the weight itself. keepalived restores the weight of its file after a reload or
+  - With keepalived, the module sets the weight itself. keepalived restores the weight of its file after a
     restart, or when the server goes down and comes up again. For a lasting change see V(maintenance) in O(state).
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -115,9 +115,17 @@ from typing import TYPE_CHECKING, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import snapshot_io
-from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, ledger, plan, records_io, target_io
+from ansible_collections.lvs.cluster.plugins.module_utils.drain import (
+    engines_io,
+    hold,
+    ledger,
+    plan,
+    records_io,
+    target_io,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
+from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
@@ -161,20 +169,42 @@ def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) ->
     draining = module.params["state"] != "serving"
     if not served_names and (draining or not was_drained(target)):
         refuse_unknown(module, places, target)
-    todo = [name for name in served_names if (name in out) is not draining]
+    if draining:
+        todo = [name for name in served_names if name not in out]
+    else:
+        todo = [name for name in served_names if any(overlap(name, drained) for drained in out)]
     rows = table()
     planned = (
         plan.drain(rows, plan.matching_rows(rows, target), {}, module.params["floor"]) if draining else plan.Plan()
     )
     if planned.refused:
         module.fail_json(msg="\n".join(planned.refused), refused=True)
+    if module.check_mode or len(served_names) > 1:
+        try_commands(module, served_names, draining)
     if not module.check_mode:
         send_to_agent(module, todo, draining)
-        repeat_commands([name for name in served_names if name not in todo], drains)
+        if not draining:
+            records_io.release_drain(target)  # a maintenance from the time of keepalived
+        repeat_commands(module, [name for name in served_names if name not in todo], drains)
     words = ("serving", "drained") if draining else ("drained", "serving")
     before, after = ("".join(f"{name} {word}\n" for name in todo) for word in words)
     weights = {plan.place(row): weight for row, weight in planned.changes}
     return {"changed": bool(todo), "weights": weights, "diff": {"before": before, "after": after}}
+
+
+def overlap(one: str, other: str) -> bool:
+    """Whether two names, with or without a port, include the same server."""
+    (address, port), (other_address, other_port) = parse_server(one), parse_server(other)
+    return address == other_address and (port == other_port or None in (port, other_port))
+
+
+def try_commands(module: AnsibleModule, names: list[str], draining: bool) -> None:
+    """Fail if the agent would refuse. The table does not show that a server with a weight fails its checks."""
+    for name in names:
+        answer = ask_agent("drain" if draining else "undrain", server=name, floor=module.params["floor"], dry_run=True)
+        # An earlier version refuses the key dry_run, and then lists no drains.
+        if answer and not answer.get("ok") and "drains" in answer and not answer.get("unknown"):
+            module.fail_json(msg=answer["error"], refused=True)
 
 
 def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> None:
@@ -188,20 +218,24 @@ def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> No
             module.fail_json(msg=f"the agent did not {command} it: {(answer or {}).get('error', 'no answer')}")
 
 
-def repeat_commands(names: list[str], drains: list[Drain]) -> None:
+def repeat_commands(module: AnsibleModule, names: list[str], drains: list[Drain]) -> None:
     """Let the agent record commands that change nothing here, so that they win over older ones on other directors."""
     requested = {row["server"]: row for row in drains if "maintenance" not in row}
     for name in names:
         if name in requested:
             left = requested[name].get("seconds_left")
-            ask_agent("drain", server=name, floor=0, deadline=None if left is None else max(1.0, left))
+            ask_agent(
+                "drain", server=name, floor=module.params["floor"], deadline=None if left is None else max(1.0, left)
+            )
         else:
-            ask_agent("undrain", server=name)
+            send_to_agent(module, [name], draining=False)
 
 
 def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
     """Set the weights in the kernel's table. For a lasting change, also write the files that keepalived tracks."""
     record, held, state = records_io.weights(), records_io.read_hold_records(), module.params["state"]
+    for damage in records_io.list_damage():
+        module.warn(damage)
     document = records_io.document(module.params["path"])
     pool_entries = list(hold.pool_entries(document)) if document else []
     rows = table({entry.place[0] for entry in pool_entries if entry.place[0]})
@@ -249,6 +283,7 @@ def carry_out(
         records_io.remember_weights(planned.record)
     if module.params["state"] == "serving":
         records_io.release_drain(target)
+        engines_io.end_stored_drains(target, table())
     for row, weight in planned.changes:
         module.run_command([program, *plan.command(row, weight)], check_rc=True)  # type: ignore[no-untyped-call]
     if module.params["state"] == "maintenance" and files:

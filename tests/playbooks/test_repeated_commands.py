@@ -18,17 +18,18 @@ SERVER = "10.0.0.1"
     ("state", "drains", "expected"),
     [
         ("serving", [], ("undrain", {})),
-        ("drained", [{"server": SERVER, "seconds_left": None}], ("drain", {"floor": 0, "deadline": None})),
-        ("drained", [{"server": SERVER, "seconds_left": 30.0}], ("drain", {"floor": 0, "deadline": 30.0})),
+        ("drained", [{"server": SERVER, "seconds_left": None}], ("drain", {"floor": 1, "deadline": None})),
+        ("drained", [{"server": SERVER, "seconds_left": 30.0}], ("drain", {"floor": 1, "deadline": 30.0})),
     ],
 )
 def test_a_repeated_command_is_recorded_and_is_no_change(monkeypatch, state, drains, expected, check_mode):
     def ask_agent(command, **fields):
-        if fields.pop("server", None) == SERVER:
+        if fields.pop("server", None) == SERVER and "dry_run" not in fields:
             sent.append((command, fields))
         return {"ok": True}
 
     sent = []
+    monkeypatch.setattr(real_server_state.records_io, "release_drain", lambda _target: None)
     monkeypatch.setattr(real_server_state, "ask_agent", ask_agent)
     monkeypatch.setattr(real_server_state, "table", list)
     monkeypatch.setattr(plan, "places_of_agent", lambda _status: [(None, f"{SERVER}:80")])

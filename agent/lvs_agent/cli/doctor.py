@@ -20,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import (
     host_io,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
 
 from ..control import unix
 from ..problem import make_finding
@@ -32,14 +33,15 @@ if TYPE_CHECKING:
 
     from ..config.load import Config
 
+NOTE = "note"
 _HOST_FAULTS = ("missing-script", "unusable-script", "no-packet-filter")
 """The findings of `lvs-agent check` that are faults of the host and not of the file."""
 
 
 def main(arguments: list[str]) -> int:
-    """Run `lvs-agent doctor`; exit status 0 no finding, 1 warnings, 2 errors, 3 cannot be examined."""
+    """Run `lvs-agent doctor`; exit status 0 at most notes, 1 warnings, 2 errors, 3 cannot be examined."""
     parser = request_parser("doctor", "Name what keeps this host from serving, each with its remedy; change nothing.")
-    parser.epilog = "exit status: 0 no findings, 1 warnings, 2 errors, 3 the file or the host cannot be read"
+    parser.epilog = "exit status: 0 at most notes, 1 warnings, 2 errors, 3 the file or the host cannot be read"
     parser.add_argument(
         "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"
     )
@@ -60,11 +62,13 @@ def main(arguments: list[str]) -> int:
     except host_io.ProbeError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return UNREADABLE
+    findings = [each._replace(level=NOTE) if look_up(each.code).is_requested else each for each in findings]
     if options.format == "json":
         print(json.dumps([finding.as_doctor_row() for finding in findings], indent=1))
     else:
         print("\n".join(finding.name_subject().render() for finding in findings) or "no fault was found on this host")
-    return ERRORS if any(finding.level == ERROR for finding in findings) else WARNED if findings else OK
+    levels = {finding.level for finding in findings} - {NOTE}
+    return ERRORS if ERROR in levels else WARNED if levels else OK
 
 
 def examine_host(config: Config, socket_path: str) -> list[Finding]:

@@ -12,24 +12,35 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Sequence
+from typing import Any
 
 from ..director_files import file_io
 from ..director_files.original_state import File, read_file_state
 from ..host.settings import RecordError
+from ..state_file_io import StateFile, parse_rows
 from .revision import MARKER, Revision
 
 STORE = "/var/lib/lvs-cluster/confirmed"
 _DAMAGE = (ValueError, KeyError, TypeError, AttributeError, RecordError)
 
 
+def _open_list() -> StateFile[list[tuple[Revision, bytes | None]]]:
+    return StateFile(f"{STORE}/revisions.json", lambda rows: parse_rows(_parse_revision, rows))
+
+
+def _parse_revision(row: Any) -> tuple[Revision, bytes | None]:
+    try:
+        revision = Revision.load(row)
+    except RecordError as error:
+        raise ValueError(str(error)) from error
+    return revision, revision.data
+
+
 def read_history() -> tuple[Revision, ...]:
     """The confirmed revisions, the one that was in use last first. Empty if the list is missing or out of date."""
-    try:
-        rows = json.loads(file_io.content(f"{STORE}/revisions.json") or b"[]")
-        history = tuple(Revision.load(row) for row in rows)
-        contents = [revision.data for revision in history]
-    except _DAMAGE:
-        return ()
+    rows = _open_list().read() or ()
+    history = tuple(revision for revision, _data in rows)
+    contents = [data for _revision, data in rows]
     current = file_io.content(f"{STORE}/current.conf")
     is_outdated = bool(current) and contents[:1] != [current]
     return () if is_outdated else history
@@ -38,7 +49,9 @@ def read_history() -> tuple[Revision, ...]:
 def describe_damage() -> str:
     """Return a warning if stored revisions cannot be used, or ''."""
     if read_history():
-        return ""
+        stored = _open_list()
+        stored.read()
+        return stored.describe_damage()
     names = ["revisions.json"] if os.path.exists(f"{STORE}/revisions.json") else []
     for name in ("current", "previous"):
         if os.path.exists(f"{STORE}/{name}.conf") and _read_single_file(name) is None:
@@ -74,8 +87,8 @@ def read_earlier_format(path: str) -> tuple[Revision, ...]:
 
 def write_history(history: Sequence[Revision]) -> None:
     """Replace the history. Only root can read it, as it contains secrets."""
-    os.makedirs(STORE, mode=0o700, exist_ok=True)
-    contents: dict[str, bytes | None] = {"revisions.json": json.dumps([one.dump() for one in history]).encode()}
+    _open_list().write([one.dump() for one in history])
+    contents: dict[str, bytes | None] = {}
     for name, revision in (("previous", next(iter(history[1:]), None)), ("current", history[0])):
         data = revision.data if revision else None
         contents[f"{name}.conf"] = data

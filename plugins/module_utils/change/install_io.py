@@ -12,6 +12,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Callable
 
 from ..director_files import file_io, original_state, scripts
+from ..drain import engines_io, records_io
 from ..engine import commands, layout, systemd_io
 from ..engine import install_io as package
 from ..host import firewalls, ipvs_table, linux_io, settings
@@ -116,6 +117,9 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
         original_state.remember_services(director.units)
     starts = any(order[0] in ("start", "restart") for order in orders)
     had_services = bool(ipvs_table.servers_by_service(read_text(IP_VS)))
+    drains = engines_io.list_drains(director.engine, _read_rows()) if starts else []
+    if drains and revision.engine == "agent":
+        engines_io.give_to_agent(drains)
     if starts:
         run(["systemctl", "reset-failed", *commands.ENGINES.values()])
     try:
@@ -133,8 +137,16 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
         unit = systemd_io.read_units(run_tool)["keepalived"]
         systemd_io.carry_out(run_tool, commands.restore_commands(unit, *revision.keepalived))
         original_state.forget_services()
+    if starts and revision.engine == "agent" and records_io.weights():
+        records_io.remember_weights({})
+    elif revision.engine == "keepalived":
+        engines_io.give_to_keepalived(drains, _read_rows, run_tool)
     if starts and (director.engine or had_services):  # otherwise there is no earlier table to compare with
         time.sleep(START_DELAY)
+
+
+def _read_rows() -> list[ipvs_table.Row]:
+    return list(ipvs_table.rows(read_text(IP_VS)))
 
 
 def _apply_settings(revision: Revision) -> None:

@@ -99,7 +99,7 @@ def list_warnings(
         name = f"{service or 'a group'} -> {destination}"
         if persistent:
             yield (
-                f"{name}: a reload or restart of keepalived, or a check that fails and succeeds, brings it back; what "
+                f"{name}: a restart of keepalived, or a check that fails and succeeds, brings it back; what "
                 "lasts is weight 0 in the file, or a FILE_CHECK with a file of its own"
             )
         elif not any(service in (None, row.service) for row in rows):

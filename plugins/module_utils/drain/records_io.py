@@ -9,14 +9,13 @@ contents of the files are saved permanently.
 
 from __future__ import annotations
 
-import json
 import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ..change import snapshot_io
-from ..host.linux_io import write_file
 from ..paths import DRAINED_WEIGHTS_FILE, MAINTENANCE_FILE
+from ..state_file_io import StateFile
+from .plan import split
 
 if TYPE_CHECKING:
     from ..conf import model
@@ -41,18 +40,17 @@ class HoldRecord(NamedTuple):
 
 def weights() -> dict[str, int]:
     """The saved weights, by `service -> destination`."""
-    return {str(name): int(weight) for name, weight in _read(WEIGHTS).items()}
+    return StateFile(WEIGHTS, _parse_weights).read() or {}
 
 
 def remember_weights(record: Mapping[str, int]) -> None:
     """Save the weights."""
-    os.makedirs(os.path.dirname(WEIGHTS), mode=0o700, exist_ok=True)
-    write_file(WEIGHTS, json.dumps(dict(record)), 0o600)
+    StateFile(WEIGHTS, _parse_weights).write(dict(record))
 
 
 def read_hold_records() -> dict[str, HoldRecord]:
     """The files that keep servers out of service, by path."""
-    return {path: HoldRecord(*words) for path, words in _read(FILES).items()}
+    return StateFile(FILES, _parse_holds).read() or {}
 
 
 def hold(texts: Mapping[str, str], servers: list[str]) -> None:
@@ -127,9 +125,11 @@ def _save_files(records: Mapping[str, HoldRecord]) -> None:
     folder = os.path.dirname(FILES)
     if records:
         os.makedirs(folder, mode=0o755, exist_ok=True)
-        write_file(FILES, json.dumps(dict(records)), 0o600)
+        StateFile(FILES, _parse_holds).write(dict(records))
     elif os.path.exists(FILES):
-        _remove(FILES)
+        StateFile(FILES, _parse_holds).write(None)
+        if not os.listdir(folder):
+            os.rmdir(folder)
 
 
 def _remove(path: str) -> None:
@@ -140,9 +140,19 @@ def _remove(path: str) -> None:
         os.rmdir(folder)
 
 
-def _read(path: str) -> dict[str, Any]:
-    try:
-        content = json.loads(snapshot_io.read_text(path))
-    except ValueError:
-        return {}
-    return content if isinstance(content, dict) else {}
+def list_damage() -> list[str]:
+    """Return a warning for each record that is or was damaged."""
+    files: list[StateFile[Any]] = [StateFile(WEIGHTS, _parse_weights), StateFile(FILES, _parse_holds)]
+    for file in files:
+        file.read()
+    return [damage for file in files if (damage := file.describe_damage())]
+
+
+def _parse_weights(content: Any) -> dict[str, int]:
+    for name in content:
+        split(name)
+    return {name: int(weight) for name, weight in content.items()}
+
+
+def _parse_holds(content: Any) -> dict[str, HoldRecord]:
+    return {path: HoldRecord(*words) for path, words in content.items()}

@@ -158,7 +158,7 @@ def check_scripts(routers: Sequence[Router], unusable: Mapping[str, str]) -> lis
 def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
     """Why the agent gives a server no clients, by its address and port. Servers without such a reason are left out."""
     checker, reasons = status.get("checker") or {}, {}
-    drained = {row["server"] for row in checker.get("drains") or ()}
+    drained = {row["server"] for row in checker.get("drains") or () if not row.get("deferred")}
     for server in (server for service in checker.get("services", ()) for server in service["servers"]):
         key = ServerKey.parse(server["name"])
         failed = [f"{one['check']}: {one.get('text', 'not run yet')}" for one in server["checks"] if not one["up"]]

@@ -60,6 +60,8 @@ class Code(NamedTuple):
     """The patience is at most the time of a VRRP election."""
     no_revert: str = ""
     """Why the guard keeps a change after which the agent reports this ERROR."""
+    is_requested: bool = False
+    """The operator has asked for it. `doctor` gives a note, or `drain; deploy; doctor && undrain` would stop."""
 
 
 OBSERVED = "its effect on clients is observed directly"

@@ -293,6 +293,7 @@ CODES = (
         Source.AGENT,
         "A real server is drained, by a command, a maintenance file or its load agent.",
         "end the drain when the maintenance is over",
+        is_requested=True,
         not_in_verdict=IN_LINES,
     ),
     Code(

@@ -227,6 +227,7 @@ CODES = (
         Source.AGENT,
         "This director is in standby, and serves only if no other one does.",
         "`lvs-agent standby --end` when the work is done",
+        is_requested=True,
     ),
     Code(
         "no-master-heard",

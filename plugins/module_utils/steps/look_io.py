@@ -163,7 +163,7 @@ def examine(task: Task) -> tuple[Values, DirectorState | None]:
         "real_server_of": owners(record),
     }
     standing = read_standing(present, own)
-    if standing is None and present is not None and (damage := history_io.describe_damage()):
+    if present is not None and (damage := history_io.describe_damage()):
         task.warn(damage)
     is_managed = present is not None and present.units and task.options["state"] == "present"
     version = task.options["version"] if is_managed and task.options["engine"] == "agent" else ""

@@ -37,6 +37,8 @@ SHARED_FILES = (
     "programs_io.py",
     "text.py",
     "drain/commands.py",
+    "drain/engines_io.py",
+    "drain/plan.py",
     "drain/last_server.py",
     "drain/ledger.py",
     "drain/ledger_io.py",

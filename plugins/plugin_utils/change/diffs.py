@@ -94,6 +94,10 @@ def kernel_diff(
     running = preview.Running() if old is None else preview.Running.of(preview.places(old))
     table = restore.read(saved)
     changes = preview.list_changes(new, table, running, weights=weights)
+    if old is not None and any(getattr(change.before, "weight", None) == 0 for change in changes):
+        # The weight 0 of a drain differs from the old file too, and no engine's reload ends it.
+        drift = preview.list_changes(old, table, running, weights=weights)
+        changes = [change for change in changes if getattr(change.before, "weight", None) != 0 or change not in drift]
     return [_count_connections(change, table, counts) for change in changes]
 
 

@@ -100,3 +100,14 @@ def test_an_emptied_copy_loses_no_revision(store):
     (store / "current.conf").write_bytes(b"")
     assert present_io.read_history(PATH) == history
     assert not history_io.describe_damage()
+
+
+def test_a_damaged_revision_costs_no_other_and_its_file_outlasts_the_next_change(store):
+    history = (make("c"), make("b"), make("a"))
+    history_io.write_history(history)
+    damaged = (store / "revisions.json").read_text()[:-1] + ", 5]"
+    (store / "revisions.json").write_text(damaged)
+    assert present_io.read_history(PATH) == history
+    history_io.write_history(history[1:])
+    assert (store / "revisions.json.damaged").read_text() == damaged
+    assert "revisions.json.damaged" in history_io.describe_damage()

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import difflib
+import re
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
@@ -219,3 +220,9 @@ def test_connections_that_a_removed_server_still_has():
     assert warning.startswith("192.0.2.11:80 leaves 192.0.2.80:80 with 12 active connections")
     assert "-e drain_server=192.0.2.11" in warning
     assert diffs.cut_connection_warnings([change._replace(active=0) for change in gone]) == []
+
+
+def test_the_diff_does_not_announce_the_end_of_a_drain():
+    drained = re.sub(r"-w \d+", "-w 0", SAVED, count=1)
+    assert drained != SAVED
+    assert diffs.kernel_diff(document(), document(), drained, COUNTS) == []

@@ -58,3 +58,8 @@ def test_neither_checks_nor_a_new_size_take_a_pool_below_its_floor(percent, even
             now, _effects = state.step(pool, now, [state.Verdict(event[0], "check", event[1])])
         up = sum(one.up for one in now.server_states.values())
         assert len(state.table_entries(pool, now)) == now.sum == max(up, pool.floor_count)
+
+
+@pytest.mark.parametrize(("floor", "warns"), [("50", True), ("5", False), ("50%", False)])
+def test_a_floor_above_the_number_of_servers_gets_a_warning(floor, warns):
+    assert any(finding.code == "floor-out-of-reach" for finding in read(floor).findings) is warns

@@ -220,6 +220,25 @@ A service with a firewall mark accepts packets to any port, and DR and TUN canno
 +     }
 + }
 
+@ floor-out-of-reach
+The floor is larger than the number of servers, so dead ones keep their clients. A percentage needs its sign.
+- virtual_server 10.0.0.1 80 {
+-     lvs_sched rr
+-     lvs_method NAT
+-     protocol TCP
+-     @lvs_agent floor 50
+-     real_server 10.1.0.1 80 {
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     lvs_sched rr
++     lvs_method NAT
++     protocol TCP
++     @lvs_agent floor 50%
++     real_server 10.1.0.1 80 {
++     }
++ }
+
 @ quorum-out-of-reach
 The quorum is larger than the sum of all weights. keepalived reduces it.
 - virtual_server 10.0.0.1 80 {

@@ -184,8 +184,8 @@ class IntOrPercent(Int):
 
     def read(self, words: Sequence[str]) -> Any:
         word = first_word(words, "a number or a percentage")
-        if words[1:2] and words[1] == "%":
-            raise InvalidValue("a percentage is one word", f"write {word}%", code="not-a-number")
+        if (words[1:2] and words[1] == "%") or word.endswith(" %"):
+            raise InvalidValue("a percentage is one word", f"write {word.rstrip(' %')}%", code="not-a-number")
         if not word.endswith("%"):
             return super().read(words)
         percent = integer(word[:-1], 0, 100)

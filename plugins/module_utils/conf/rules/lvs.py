@@ -213,6 +213,15 @@ def quorum_can_be_reached(context: RuleContext, server: model.VirtualServer) -> 
     _sorry(context, server)
 
 
+def floor_can_be_reached(context: RuleContext, server: model.VirtualServer) -> None:
+    """A floor above the number of servers is probably a percentage without its sign."""
+    floor, count = server.floor, len(server.real_servers)
+    if isinstance(floor, int) and floor > count > 0 and server.dns_pool is None:
+        message = f"a floor of {floor} servers is more than the {count} here: no check can ever remove one"
+        help_text = f"for a percentage write {min(floor, 100)}%; to keep every server, 100%"
+        context.warning("floor-out-of-reach", message, server, "floor", help_text=help_text)
+
+
 def _sorry(context: RuleContext, server: model.VirtualServer) -> None:
     sorry = server.sorry_server
     if sorry is None:
@@ -349,6 +358,7 @@ SERVER_RULES = (
     servers_have_servers,
     families_match,
     quorum_can_be_reached,
+    floor_can_be_reached,
     sorry_words_need_a_sorry_server,
     backup_servers_fit,
     persistence_makes_sense,
