@@ -63,6 +63,17 @@ def test_a_response_without_the_primary_servers_promotes_no_backup(start):
     assert publish(director, Response(records[1:]), 25) == {R1: 0, R2: 1}
 
 
+def test_partial_responses_are_not_inferred_from_restarts(start):
+    director = start([R1, R2])
+    for _restart in range(3):
+        director.cluster.dead_servers = {R2}
+        publish(director, [R1], 6)
+        director.cluster.dead_servers = set()
+        publish(director, [R1, R2], 6)
+    director.kernel.busy_servers.add(R2)
+    assert publish(director, [R1], 34) == {R1: 1, R2: 0}
+
+
 def test_held_servers_leave_room_for_new_ones(start):
     assert publish(start([R1, R2], "max_servers 2"), [R1, R3], 5) == {R1: 1, R2: 0, R3: 1}
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import shutil
 from pathlib import Path
 
 import pytest
@@ -179,3 +180,17 @@ def test_a_bad_file_is_kept_and_reported_and_costs_nothing_else(start, name, tex
         assert kept.read_text() == text
         kept.unlink()
         assert "state-damaged" not in d1.list_problems()
+
+
+def test_the_state_of_version_1_1_opens_whole_and_keeps_its_form(start):
+    vectors = Path(__file__).parents[1] / "vectors/state/ab65e0fb"
+    _cluster, d1 = start(files.instance(100) + files.service(80, (R1, R2), files.dns_pool("web.example")))
+    shutil.copytree(vectors, d1.disk, dirs_exist_ok=True)
+    reboot(d1)
+    assert read_weights(d1) == {R1: 0, R2: 5, R3: 1}
+    assert "in-standby" in d1.list_problems()
+    for path in vectors.iterdir():
+        old, new = json.loads(path.read_text()), json.loads(Path(d1.disk, path.name).read_text())
+        if path.name == "ledger.json":  # that version ignores further keys and columns
+            new = {**{key: new[key] for key in old}, "records": [row[:6] for row in new["records"]]}
+        assert new == old

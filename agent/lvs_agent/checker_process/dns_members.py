@@ -96,6 +96,7 @@ class FollowedPool:
         failed = {key for key, one in missing.items() if standings[one].has_result and not standings[one].up}
         self.absences = absences.record_response(source, self.absences, present, missing, self.responded_at)
         held = absences.select_held(source, self.absences, missing, failed, 0 if self.is_renamed else room)
+        self.absences = absences.forget_servers(self.absences, failed - held)
         self.is_renamed = False
         self.lingering = frozenset(one for one in missing.values() if standings[one].in_table)
         serving = {server for server, standing in standings.items() if standing.serves}

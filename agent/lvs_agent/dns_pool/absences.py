@@ -72,5 +72,10 @@ def select_held(
     return set(held[: max(0, room)])
 
 
+def forget_servers(absences: Absences, servers: Collection[Identity]) -> Absences:
+    """Forget servers that were really gone. Their returns in a rolling deploy would look like partial responses."""
+    return absences._replace(seconds={key: value for key, value in absences.seconds.items() if key not in servers})
+
+
 def _find_default(source: Source) -> float:
     return max(MIN_HOLD_TIME, HOLD_LOOKUPS * source.interval)
