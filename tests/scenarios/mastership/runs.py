@@ -16,6 +16,8 @@ STEP = 0.25
 """Seconds between two samples."""
 QUIET_TIME = 30.0
 """A run ends so many seconds after the last fault and the last move."""
+REPAIR_TIME = 3.0
+"""Seconds more after a move. If it did not help, the next one follows a pause as long as QUIET_TIME."""
 MAX_SETTLING_TIME = 240.0
 
 
@@ -118,7 +120,8 @@ class Run:
             return len(self.samples) == len(self._linked.samples)
         last_fault, arrivals = max(self.events), self.cluster.arrivals
         last_move = arrivals[-1].time if arrivals else 0.0
-        return self.cluster.now > min(max(last_fault, last_move) + QUIET_TIME, last_fault + MAX_SETTLING_TIME)
+        end = max(last_fault + QUIET_TIME, last_move + QUIET_TIME + REPAIR_TIME)
+        return self.cluster.now > min(end, last_fault + MAX_SETTLING_TIME)
 
     def _take_sample(self):
         cluster = self.cluster
