@@ -25,7 +25,8 @@ def main():
     parser.add_argument("--no-shrink", action="store_true", help="print failing schedules as they were drawn")
     parser.add_argument("--log", action="store_true", help="print the logs of both runs of a failing schedule")
     options = parser.parse_args()
-    gc.set_threshold(50_000)
+    if hasattr(gc, "set_threshold"):  # not in PyPy
+        gc.set_threshold(50_000)
     began, failures = time.monotonic(), 0
     for done, seed in enumerate(range(options.first, sys.maxsize), 1):
         failures += not _try_seed(seed, options)
