@@ -9,7 +9,6 @@ import logging
 from typing import TYPE_CHECKING
 
 from ..programs_io import TIMED_OUT, run_program
-from ..shares.lease_io import lacks_rules
 
 if TYPE_CHECKING:
     from .partition_guard import PartitionGuard
@@ -17,7 +16,6 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("peers")
 
-_INET = 1
 _RESTORE: tuple[tuple[str, str], ...] = (
     ("iptables-restore", "ip6tables-restore"),
     ("iptables-legacy-restore", "ip6tables-legacy-restore"),
@@ -52,9 +50,9 @@ class Rules:
         self._is_set, self._warned = worked, not worked
         return worked
 
-    def has_vanished(self, table: str) -> bool:
-        """Return whether another program has removed the rules from this table of nftables."""
-        return self._by == ("nft",) and lacks_rules(_INET, table, 1)
+    def uses_nft(self) -> bool:
+        """Return whether nft has set the present rules."""
+        return self._by == ("nft",)
 
     def _replace_by_iptables(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
         """Replace the rules of each family in one transaction, if the same families have rules afterwards."""

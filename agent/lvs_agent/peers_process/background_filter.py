@@ -7,6 +7,8 @@ from __future__ import annotations
 import functools
 from typing import TYPE_CHECKING, Callable
 
+from ..shares.lease_io import lacks_rules
+
 if TYPE_CHECKING:
     from ..loop import Loop
     from ..peers.partition_guard import PartitionGuard
@@ -16,6 +18,7 @@ if TYPE_CHECKING:
 
 RETRY_INTERVAL = 5.0
 """Seconds after a failed change at which it is tried again."""
+_INET = 1
 
 
 class BackgroundFilter:
@@ -45,7 +48,9 @@ class BackgroundFilter:
 
     def restore(self, table: str) -> None:
         """Set the rules again if their table is gone, as it is after a reload of a firewall."""
-        if self._wanted is not None and not (self._is_busy or self.has_failed) and self._rules.has_vanished(table):
+        if self._wanted is None or self._is_busy or self.has_failed:
+            return
+        if self._rules.uses_nft() and lacks_rules(_INET, table, 1):
             self.set(self._wanted)
 
     def remove_leftovers(self, *kinds: TakeoverFilter | PartitionGuard) -> None:

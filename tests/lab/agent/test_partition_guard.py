@@ -12,9 +12,10 @@ from netns import Host, bridge, plug
 
 from lvs_agent.peers import partition_guard
 from lvs_agent.peers.takeover_filter_io import Rules
+from lvs_agent.shares.lease_io import lacks_rules
 
 pytestmark = pytest.mark.netns(limit=60)
-TCP_REPAIR = 19
+TCP_REPAIR, INET = 19, 1
 GUARD = partition_guard.PartitionGuard(("10.0.0.1", "fd00::1"), (("10.1.0.1", 80), ("fd01::1", 80)), delay=1)
 
 
@@ -28,7 +29,8 @@ def test_the_reset_of_an_unknown_connection_comes_late(prefix):
     with director:
         rules = Rules()
         rules.set(GUARD)
-        assert not rules.has_vanished(partition_guard.TABLE)
+        assert rules.uses_nft()
+        assert not lacks_rules(INET, partition_guard.TABLE, 1)
         server = socket.create_server((f"{prefix}1", 80), family=family)
     with client, server, socket.create_connection((f"{prefix}1", 80), 20) as connection:
         with server.accept()[0] as accepted:
@@ -42,7 +44,7 @@ def test_the_reset_of_an_unknown_connection_comes_late(prefix):
         assert time.monotonic() - began >= 1
     with director:
         Rules().remove_leftovers(partition_guard.PartitionGuard())
-        assert rules.has_vanished(partition_guard.TABLE)
+        assert lacks_rules(INET, partition_guard.TABLE, 1)
     assert not director.run("nft", "list", "tables")
     director.close()
     client.close()

@@ -272,7 +272,7 @@ def _list_models():
         (sharing_io.Kernel, sharing.SharingKernel),
         (sharing_io.receive_too, sharing.BeaconSocket),
         (lease_io.delete_tables, sharing.delete_tables),
-        (lease_io.lacks_rules, lambda _family, table, _count: table in running.process.director.lost_tables),
+        (lease_io.lacks_rules, kernel.lacks_rules),
         (forwarding_io.list_blocked, _list_blocked),
         (list_lost_settings, functools.partial(_call_in_root, list_lost_settings)),
         (list_stuck_clients, functools.partial(_call_in_root, list_stuck_clients)),

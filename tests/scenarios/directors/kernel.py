@@ -14,7 +14,7 @@ from lvs_agent.ipvs.stats import STATE_BACKUP, Counters, DestinationStats, Servi
 from lvs_agent.ipvs.table import Entry
 from lvs_agent.link import state as link
 from lvs_agent.link.netlink_io import ALREADY_ABSENT, Failure
-from lvs_agent.peers import takeover_filter
+from lvs_agent.peers import partition_guard, takeover_filter
 from lvs_agent.peers.partition_guard import PartitionGuard
 from lvs_agent.peers_process import exchange, wire
 
@@ -243,6 +243,12 @@ class Worker:
         self._loop.cancel(self)
 
 
+def lacks_rules(_family, table, _count):
+    if table == partition_guard.TABLE:
+        return PartitionGuard not in running.process.kernel.filters
+    return table in running.process.director.lost_tables
+
+
 class Rules:
     """The takeover filter or the partition guard."""
 
@@ -261,8 +267,8 @@ class Rules:
         self._process.kernel.filters.pop(self._kind, None)
         return True
 
-    def has_vanished(self, _table):
-        return self._kind not in self._process.kernel.filters
+    def uses_nft(self):
+        return True
 
     def remove_leftovers(self, *kinds):
         for kind in kinds:
