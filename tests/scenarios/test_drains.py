@@ -194,3 +194,16 @@ def test_the_state_of_version_1_1_opens_whole_and_keeps_its_form(start):
         if path.name == "ledger.json":  # that version ignores further keys and columns
             new = {**{key: new[key] for key in old}, "records": [row[:6] for row in new["records"]]}
         assert new == old
+
+
+@pytest.mark.parametrize(("drained", "undrained"), [(R1, f"{R1}:80"), (f"{R1}:80", R1)])
+def test_commands_conflict_however_they_spell_the_server(start, drained, undrained):
+    cluster, d1, d2 = start()
+    cluster.cut_link(d1, d2)
+    d1.request("drain", server=drained)
+    d2.request("undrain", server=undrained)
+    cluster.restore_links()
+    cluster.run(SETTLE)
+    assert "commands-conflict" in d2.list_problems()
+    d2.request("undrain", server=undrained)
+    assert d2.list_problems() == []

@@ -4,7 +4,8 @@
 """Translates a command to the changes of the ledger that give it its effect, however the server was spelled. Pure.
 
 ADDRESS and ADDRESS:PORT are different keys for the same server. Changing only the one that the command names would
-leave the server drained under the other. Shared with the agent.
+leave the server drained under the other. That gets a tombstone even if nothing is set for it here, so that a command
+on another director shows as a conflict. Shared with the agent.
 """
 
 from __future__ import annotations
@@ -22,8 +23,13 @@ def plan_changes(
     ports: those on which the address is a server.
     """
     if key.port == ALL_PORTS:
-        return {**dict.fromkeys(each for each in settings if each.whole == key), key: setting}
+        ended = [each for each in settings if each.whole == key]
+        if not isinstance(setting, Period):  # two drains do not contradict each other
+            ended += (key._replace(port=port) for port in sorted(ports))
+        return {**dict.fromkeys(ended), key: setting}
     whole = settings.get(key.whole)
+    if whole is None and setting is None and key.port in ports:
+        return {key.whole: None, key: None}
     would_cut = isinstance(whole, Period) and whole.deadline is not None
     if whole is None or (setting is not None and not would_cut):
         return {key: setting}

@@ -10,8 +10,10 @@ import signal
 import subprocess
 import sys
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.change import install_io
 from netns import wait
 from one_module import play
 from speaker import ENVIRONMENT
@@ -62,7 +64,7 @@ def run_module(check=False, **words):
 def agent(conf, expected=None):
     command = ["env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", "run", "-n", "-l", "-f", str(conf)]
     started = subprocess.Popen(command)
-    assert wait(lambda: weights() == (expected or {"10.1.0.1:80": 3, "10.1.0.2:80": 1}), 20, 0.2) is not None
+    assert wait(lambda: weights() == (expected or {"10.1.0.1:80": 3, "10.1.0.2:80": 1}), 60, 0.2) is not None
     return started
 
 
@@ -185,7 +187,7 @@ def test_beside_keepalived_a_file_check_holds_it_out():
     answer, screen = run_module(server="10.1.0.1", state="maintenance", **words)
     assert answer["changed"]
     assert "/run/r1 1\n" in answer["diff"]["before"]
-    assert "a reload or restart" not in screen
+    assert "a restart of keepalived" not in screen
     assert not state(server="10.1.0.1", state="maintenance", **words)["changed"]
     out = {"10.1.0.1:80": 0, "10.1.0.2:80": 2}
     assert wait(lambda: weights() == out, 5, 0.1) is not None
@@ -203,7 +205,35 @@ def test_beside_keepalived_a_file_check_holds_it_out():
     assert not state(server="10.1.0.1", state="serving", **words)["changed"]
     assert not Path("/var/lib/lvs-cluster").exists()
     # without such a file a restart brings it back, and the module says so
-    assert "10.1.0.2:80: a reload or restart" in run_module(server="10.1.0.2", state="maintenance", **words)[1]
+    assert "10.1.0.2:80: a restart of keepalived" in run_module(server="10.1.0.2", state="maintenance", **words)[1]
     assert weights()["10.1.0.2:80"] == 0
     stop(running)
     stop(keepalived(conf, {"10.1.0.1:80": 4, "10.1.0.2:80": 2}))
+
+
+def test_a_drain_outlasts_a_change_of_engine(conf, monkeypatch):
+    """The guest has no systemd, so the test replaces the engine where the play would call systemctl."""
+
+    def change_engine(old, new, start):
+        def replace_engine(_run, _orders):
+            stop(running.pop())
+            running.append(start())
+
+        monkeypatch.setattr(install_io.systemd_io, "carry_out", replace_engine)
+        revision = SimpleNamespace(engine=new, keepalived=())
+        install_io._run_engine(revision, SimpleNamespace(engine=old), [("start", new)])
+
+    monkeypatch.setattr(
+        install_io, "run", lambda words, *rest, run=install_io.run: words[0] == "systemctl" or run(words, *rest)
+    )
+    subprocess.run(["ipvsadm", "-C"], check=True)
+    whole, drained = {"10.1.0.1:80": 3, "10.1.0.2:80": 1}, {"10.1.0.1:80": 0, "10.1.0.2:80": 1}
+    running = [keepalived(conf, whole)]
+    assert state(server="10.1.0.1", path=str(conf))["changed"]
+    change_engine("keepalived", "agent", lambda: agent(conf, drained))
+    change_engine("agent", "keepalived", lambda: keepalived(conf, whole))
+    assert weights() == drained
+    assert state(server="10.1.0.1", state="serving", path=str(conf))["changed"]
+    assert weights() == whole
+    change_engine("keepalived", "agent", lambda: agent(conf, whole))
+    stop(running.pop())

@@ -38,7 +38,8 @@ def read_weights(director, service=SERVICE):
 
 def read_settings(director):
     status = director.peek("checker")
-    settings = {("weight", row["server"].partition(":")[0]): row["weight"] for row in status.get("weights", ())}
+    weights = sorted(status.get("weights", ()), key=lambda row: row["server"])  # that of a port wins
+    settings = {("weight", row["server"].partition(":")[0]): row["weight"] for row in weights}
     for row in status["drains"]:
         settings["drain", row["server"].partition(":")[0]] = True
     return settings
