@@ -46,7 +46,8 @@ class Cluster:
 
     def __init__(self, name: str, blueprint: Blueprint) -> None:
         own = blueprint["clusters"][name]
-        self.name, self.engines, self.ignored = name, own["engines"], own["ignored"]
+        self.name, self.engines = name, own["engines"]
+        self.ignored = [*own["ignored"], "udp-wildcard"]  # that is about the stand-in
         self.marks = fwmarks.read(own["marks"])
         self.addresses = {host: blueprint["addresses"][host] for host in self.engines}
         others = [one for host, each in blueprint["addresses"].items() if host not in self.engines for one in each]

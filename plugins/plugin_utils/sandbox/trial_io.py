@@ -88,14 +88,15 @@ class Trial:
         histories = self._watch(cluster.targets, cluster.estimate_start_time(), cluster.estimate_failover_time())
         report(Event.DETAIL, *(history.describe(with_losses=False) for history in histories))
         master = self._find_master(cluster.targets)
+        report(Event.DETAIL, f"master: {master}")
         failures = self._directors[master].call(partial(director_io.list_failing_checks, cluster.documents[master]))
         measurements = self._network.hosts[CLIENT].call(partial(client_io.measure, cluster.targets))
         failures += [f"{one['service']}: {one['detail']}" for one in measurements if one["result"] != SERVED]
         judged = self._judge(measurements)
-        lines = [*judged.lines[1:], *(problem.render() for problem in judged.problems)]
+        lines = [*(problem.render() for problem in judged.problems), *judged.lines[1:]]
         if failures or judged.serves is False:
             raise SandboxError("\n".join([f"{self._step}:", *failures, *lines]))
-        report(Event.DETAIL, *lines)
+        report(Event.DETAIL, *(problem.render() for problem in judged.problems))
 
     def _kill_servers(self) -> None:
         """Each service loses a server that the client uses, because a persistent client would not notice another."""
