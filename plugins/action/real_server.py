@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, real_server_options
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
@@ -18,12 +17,7 @@ class ActionModule(ScopedAction):
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        if (
-            task_vars
-            and "lvs_real_server" in task_vars
-            and not self.scope.play_hosts.issuperset(inventory.of_task(task_vars).every_director())
-        ):
-            self.scope.require_in_inventory(["lvs_real_server"], "the directors")
+        self.scope.require_known_to_directors()
         try:
             args = real_server_options.complete(self._task.args, task_vars or {})
         except ValueError as error:

@@ -70,6 +70,12 @@ class Scope:
                     " inventory, its group_vars or its host_vars"
                 )
 
+    def require_known_to_directors(self) -> None:
+        """Raise AnsibleError if the play says who the task's host is, and a director is set up by another play."""
+        names = [name for name in ("lvs_address", "lvs_cluster_name", "lvs_real_server") if name in self._task_vars]
+        if names and not self.play_hosts.issuperset(inventory.of_task(self._task_vars).every_director()):
+            self.require_in_inventory(names, "the directors outside it")
+
     def require_defined(self, host: str, name: str) -> None:
         """Raise AnsibleError if a variable uses an undefined one. Before 2.19 Ansible leaves that in the text."""
         value = self.read(host).get(name)

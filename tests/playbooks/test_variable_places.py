@@ -95,8 +95,9 @@ def test_a_play_s_variables_and_its_vault_count_for_all_hosts(tmp_path, oldest):
                 {"role": "lvs.cluster.real_server", "lvs_open_ports": True, "vars": {"lvs_real_server": {"weight": 2}}}
             ],
         },
+        {"hosts": "d1", "roles": [{"role": "lvs.cluster.director", "lvs_cluster_name": "web"}]},
     ],
-    ids=["import", "role"],
+    ids=["import", "real_server", "director"],
 )
 def test_a_variable_that_other_plays_need_is_refused(tmp_path, play):
     status, output = run(tmp_path, [play], vault_pass="sesame12")

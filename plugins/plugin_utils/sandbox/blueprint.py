@@ -124,7 +124,7 @@ def _read_interfaces(value: object, place: str) -> dict[str, list[str]]:
         raise SandboxError(f"{place}: {remedy}")
     interfaces = {name: _read_list(addresses) for name, addresses in value.items()}
     for name, addresses in interfaces.items():
-        if not re.fullmatch(r"[\w.-]{1,15}", name) or not all("/" in address for address in addresses):
+        if not re.fullmatch(r"(?!lo$)[\w.-]{1,15}", name) or not all("/" in address for address in addresses):
             raise SandboxError(f"{place}.{name}: {remedy}")
         for address in addresses:
             try:

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import math
+import select
 import time
 from collections import deque
 from collections.abc import Sequence
@@ -20,6 +22,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 if TYPE_CHECKING:
+    import socket
+
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement, Target
 
 _INTERVAL, _MAX_RATE, _TIMEOUT = 0.1, 100, 0.9
@@ -46,10 +50,10 @@ class History:
         """Return the requests since the last failure, the newest first."""
         return list(itertools.takewhile(lambda sample: sample.host, reversed(self.samples)))
 
-    def add(self, sample: Sample, quiet: float) -> None:
+    def add(self, sample: Sample, quiet: float, since: float = 0) -> None:
         """The target is served when requests have succeeded for `quiet` seconds, and each server has had its turn."""
         self.samples.append(sample)
-        latest = self.list_latest_successes()
+        latest = [success for success in self.list_latest_successes() if success.sent >= since]
         self.is_served = len(latest) >= self.target["count"] and latest[0].sent - latest[-1].sent >= quiet
 
     def describe(self, *, with_losses: bool = True) -> str:
@@ -64,7 +68,8 @@ class History:
         losses = f"{len(failed)} of {len(self.samples)} requests failed"
         if not self.is_served:
             return f"{name}: NOT SERVED after {self.samples[-1].sent:.0f} s: {losses} ({failed[-1].error})"
-        return f"{name}: {losses}, within {failed[-1].sent - failed[0].sent + _INTERVAL:.1f} s; then served by {hosts}"
+        seconds = self.list_latest_successes()[-1].sent - failed[0].sent
+        return f"{name}: {losses}, within {seconds:.1f} s; then served by {hosts}"
 
 
 class _NameDialogue(Dialogue):
@@ -82,15 +87,21 @@ def measure(targets: Sequence[Target]) -> list[Measurement]:
     return rounds_io.measure(targets, lambda _targets, _timeout: SocketTransport(links, []), rounds_io.Patience())
 
 
-def watch(targets: Sequence[Target], quiet: float, limit: float) -> list[History]:
-    """Send requests until all targets are served, which must begin within `limit` seconds."""
+def watch(targets: Sequence[Target], quiet: float, limit: float, signals: socket.socket) -> list[History]:
+    """Send requests until all targets are served, which must begin within `limit` seconds after the fault.
+
+    signals: gets a byte when the fault may begin, and sends one when it is done. A later start would shorten outages.
+    """
     histories = [History(target) for target in targets]
     interval = max(_INTERVAL, len(targets) / _MAX_RATE)
     limit += quiet + interval * max((target["count"] for target in targets), default=0)
     waiting: deque[tuple[History, float, Dialogue, rounds_io.Attempt]] = deque()
-    began, due = time.monotonic(), 0.0
+    began, due, since = time.monotonic(), 0.0, math.inf
+    signals.send(b".")
     with contextlib.closing(SocketTransport({}, [])) as transport:
-        while (now := time.monotonic() - began) < limit and not all(history.is_served for history in histories):
+        while (now := time.monotonic() - began) < since + limit and not all(one.is_served for one in histories):
+            if since > now and select.select([signals], [], [], 0)[0]:
+                since = time.monotonic() - began
             if now >= due:
                 due = now + interval
                 for history in histories:
@@ -105,7 +116,8 @@ def watch(targets: Sequence[Target], quiet: float, limit: float) -> list[History
                 if dialogue.outcome is None:
                     break
                 result, detail, _is_handshake = dialogue.outcome
-                history.add(Sample(sent, detail, "") if result == records.SERVED else Sample(sent, "", detail), quiet)
+                sample = Sample(sent, detail, "") if result == records.SERVED else Sample(sent, "", detail)
+                history.add(sample, quiet, since)
                 attempt.close()
                 waiting.popleft()
     return histories

@@ -47,7 +47,7 @@ class Cluster:
     def __init__(self, name: str, blueprint: Blueprint) -> None:
         own = blueprint["clusters"][name]
         self.name, self.engines = name, own["engines"]
-        self.ignored = [*own["ignored"], "udp-wildcard"]  # that is about the stand-in
+        self.ignored = [*own["ignored"], "udp-wildcard", "reboot-needed"]  # about the stand-in and this kernel
         self.marks = fwmarks.read(own["marks"])
         self.addresses = {host: blueprint["addresses"][host] for host in self.engines}
         others = [one for host, each in blueprint["addresses"].items() if host not in self.engines for one in each]
@@ -89,14 +89,19 @@ class Cluster:
             return "it has a VRF"
         return ""
 
-    def list_unheld_addresses(self) -> list[str]:
-        """Explain the services that no director gets. The verdict does that itself if the kernel can balance."""
-        if self.is_balancing:
-            return []
-        routers = [router for expected in self.expected.values() for router in expected["routers"]]
-        held = {item["address"] for router in routers for item in router["addresses"]}
-        unheld = sorted({target["address"] for target in self.targets} - held)
-        return [f"no vrrp_instance has {address}: add it to virtual_ipaddress" for address in unheld]
+    def list_further_causes(self) -> list[str]:
+        """Return the causes of failed requests that the verdict does not find."""
+        causes = []
+        asked = {target["address"] for target in self.targets}
+        unheld = set() if self.is_balancing else set(asked)
+        for document in self.documents.values():
+            for instance in document.vrrp_instances:
+                held = {real_server_plan.normalise(item.address) for item in endpoints.router_addresses([instance])}
+                unheld -= held
+                if held & asked and not effective.accept(document, instance):
+                    causes.append(f"{instance.name} drops the packets to its VIPs: remove no_accept or vrrp_strict")
+        causes += [f"no vrrp_instance has {address}: add it to virtual_ipaddress" for address in sorted(unheld)]
+        return list(dict.fromkeys(causes))
 
     def list_modules(self) -> list[str]:
         """Return the kernel modules of directors and real servers."""

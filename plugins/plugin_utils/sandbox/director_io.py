@@ -33,13 +33,12 @@ _START_TIMEOUT, _POLL_INTERVAL = 120, 0.2
 
 
 def add_accounts(names: Iterable[str]) -> None:
-    """Add the missing users and groups as other names of root, which is the only user of a user namespace."""
+    """Make users and groups other names of root, which is the only user of a user namespace."""
+    aliases = set(names) - {"root"}
     for path, rest in (("/etc/passwd", "x:0:0::/:/bin/false"), ("/etc/group", "x:0:")):
-        lines = Path(path).read_text(encoding="utf-8").splitlines()
-        present = {line.partition(":")[0] for line in lines}
-        lines += [f"{name}:{rest}" for name in sorted(set(names) - present)]
-        Path(path).unlink()
-        Path(path).write_text("\n".join(lines) + "\n", encoding="utf-8")
+        lines = [line for line in host_io.read_text(path).splitlines() if line.partition(":")[0] not in aliases]
+        lines += [f"{name}:{rest}" for name in sorted(aliases)]
+        replace_file(path, octets("\n".join(lines) + "\n"), 0o644)
 
 
 def mark_packets(marks: Sequence[Mark]) -> None:

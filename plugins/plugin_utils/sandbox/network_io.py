@@ -53,6 +53,11 @@ class Network:
         names = [only] if only else list(self.layout.hosts[host])
         _configure({}, [f"link set {self._ports[host, name]} {state}" for name in names])
 
+    def cut_power(self, host: str) -> None:
+        """End a host for good. Its cables go first, or the resets of its connections would warn its peers."""
+        self.set_cables(host, "down")
+        self.hosts.pop(host).kill()
+
     def start_stand_in(self, host: str) -> None:
         """Return when it listens."""
         families = {4, 6} if Path("/proc/sys/net/ipv6").exists() else {4}

@@ -126,7 +126,7 @@ class Controller:
                 }
                 if name not in blueprint["addresses"]:
                     hosts[name]["lvs_address"] = network.layout.servers[name]
-            groups[f"lvs_sandbox_{group}"] = {"hosts": hosts}
+            groups[f"lvs_sandbox_{group}"] = {"hosts": hosts, "vars": {"real_server_only": list(blueprint["clusters"])}}
         path = DIRECTORY / "inventory" / "hosts.yml"
 
         def write() -> None:
@@ -149,7 +149,9 @@ class Controller:
         if "\nchanged: " in second:
             tasks = second[second.find("TASK [") :].strip()
             raise SandboxError(f"the second run has changed a host; look for a value that varies:\n{tasks}")
-        return re.findall(r"left out in this container: (.*)", output)
+        # Before 2.19, Ansible wraps its warnings.
+        omissions = re.findall(r"left out in this container: (.*(?:\n(?!\[|\w+: ).+)*)", output)
+        return [" ".join(text.split()) for text in omissions]
 
     def _play(self, playbooks: Sequence[str], variables: Mapping[str, object]) -> str:
         arguments = [*self._limit, "--extra-vars", json.dumps({**_OVERRIDES, **variables})]

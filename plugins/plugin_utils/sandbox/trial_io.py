@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+import contextlib
+import socket
 import time
 from collections.abc import Collection, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import SERVED
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
@@ -112,10 +114,10 @@ class Trial:
             untried = [target for target in untried if target not in users[victim]]
             before = self._list_active_servers()
             self._begin(f"kill the real server {victim}")
-            self._network.set_cables(victim, "down")
+            kill = partial(self._network.set_cables, victim, "down")
             self._away.add(victim)
             redundant = [target for target in cluster.targets if self._list_servers(target) != {victim}]
-            self._await_recovery(redundant, cluster.estimate_removal_time(), "server")
+            self._await_recovery(kill, redundant, cluster.estimate_removal_time(), "server")
             self._begin(f"bring {victim} back")
             self._network.set_cables(victim, "up")
             self._away.remove(victim)
@@ -153,11 +155,12 @@ class Trial:
         if targets:
             master = self._find_master(targets)
             self._begin(f"kill the service on the master {master}")
-            self._network.kill_stand_in(master)
-            self._await_recovery(targets, cluster.estimate_failover_time() + cluster.find_preempt_delay(), "service")
+            kill = partial(self._network.kill_stand_in, master)
+            self._await_recovery(
+                kill, targets, cluster.estimate_failover_time() + cluster.find_preempt_delay(), "service"
+            )
             self._begin("start the service again")
-            self._network.start_stand_in(master)
-            self._await_failback()
+            self._await_failback(partial(self._network.start_stand_in, master))
 
     def _cut_links(self) -> None:
         """With one interface, this would look like the death of the master."""
@@ -180,44 +183,56 @@ class Trial:
             master = self._find_master(cluster.targets)
             interface = interfaces[master][number]
             self._begin(f"cut the link {interface} of the master {master}")
-            self._network.set_cables(master, "down", interface)
+            cut = partial(self._network.set_cables, master, "down", interface)
             self._await_recovery(
-                cluster.targets, cluster.estimate_failover_time() + cluster.find_preempt_delay(), "link"
+                cut, cluster.targets, cluster.estimate_failover_time() + cluster.find_preempt_delay(), "link"
             )
             self._begin("repair the link")
-            self._network.set_cables(master, "up", interface)
-            self._await_failback()
+            self._await_failback(partial(self._network.set_cables, master, "up", interface))
 
     def _kill_master(self) -> None:
         master = self._find_master(self._cluster.targets)
         self._begin(f"kill the master {master}")
-        self._network.set_cables(master, "down")
-        self._directors.pop(master).kill()
-        del self._network.hosts[master]
+        del self._directors[master]
         # A backup with ha_suspend begins its checks now, and the master may have been a real server too.
         limit = self._cluster.estimate_start_time()
         if master in self._network.layout.servers:
             limit += self._cluster.estimate_removal_time()
-        self._await_recovery(self._cluster.targets, limit, "master")
+        self._await_recovery(partial(self._network.cut_power, master), self._cluster.targets, limit, "master")
 
     def _find_master(self, targets: Sequence[Target]) -> str:
         held = {name: host.call(director_io.list_held_addresses) for name, host in self._directors.items()}
         return max(held, key=lambda name: sum(target["address"] in held[name] for target in targets))
 
-    def _await_recovery(self, targets: Sequence[Target], limit: float, fault: str) -> None:
-        report(Event.DETAIL, *(history.describe() for history in self._watch(targets, limit, _QUIET, _HELP[fault])))
+    def _await_recovery(self, cause: Callable[[], None], targets: Sequence[Target], limit: float, fault: str) -> None:
+        histories = self._watch(targets, limit, _QUIET, cause, _HELP[fault])
+        report(Event.DETAIL, *(history.describe() for history in histories))
 
-    def _await_failback(self) -> None:
+    def _await_failback(self, repair: Callable[[], None]) -> None:
         seconds = self._cluster.estimate_failover_time()
-        histories = self._watch(
-            self._cluster.targets, seconds + self._cluster.estimate_removal_time(), seconds + _QUIET
-        )
+        limit = seconds + self._cluster.estimate_removal_time()
+        histories = self._watch(self._cluster.targets, limit, seconds + _QUIET, repair)
         report(Event.DETAIL, *(history.describe() for history in histories))
 
     def _watch(
-        self, targets: Sequence[Target], limit: float, quiet: float, remedy: str = ""
+        self,
+        targets: Sequence[Target],
+        limit: float,
+        quiet: float,
+        act: Callable[[], None] = lambda: None,
+        remedy: str = "",
     ) -> list[client_io.History]:
-        histories = self._network.hosts[CLIENT].call(partial(client_io.watch, targets, quiet, limit + _MARGIN))
+        ours, theirs = socket.socketpair()
+        with theirs:
+            client = self._network.hosts[CLIENT].begin(
+                partial(client_io.watch, targets, quiet, limit + _MARGIN, theirs)
+            )
+        with ours:
+            ours.recv(1)
+            act()
+            with contextlib.suppress(BrokenPipeError):  # it has ended, and its result says why
+                ours.send(b".")
+        histories = client.wait()
         failures = [history.describe() for history in histories if not history.is_served]
         if failures:
             raise self._explain([*failures, f"  help: {remedy}"] if remedy else failures)
@@ -228,8 +243,7 @@ class Trial:
         for name, host in self._directors.items():
             lines = host.read(director_io.LOG).splitlines()[-_LOG_LINES:]
             report(Event.DETAIL, *(f"log of {name}: {line}" for line in lines))
-        causes = [problem.render() for problem in judged.problems]
-        causes += self._cluster.list_unheld_addresses()
+        causes = [*self._cluster.list_further_causes(), *(problem.render() for problem in judged.problems)]
         return SandboxError("\n".join([f"{self._step}:", *failures, *causes, *judged.lines[1:]]))
 
     def _judge(self, measurements: list[Measurement]) -> verdict.Verdict:
@@ -248,4 +262,4 @@ class Trial:
                 calls[name] = host.begin(partial(probe_io.examine_host, {**options, "host": name}))
         survey = Survey(cluster.name, description, {name: call.wait() for name, call in calls.items()}, cluster.ignored)
         survey.add_measurements(CLIENT, measurements)
-        return verdict.judge_cluster(survey, after_change=True)
+        return verdict.judge_cluster(survey)

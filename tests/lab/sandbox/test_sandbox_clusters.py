@@ -11,7 +11,10 @@ from variations import MISTAKES, add_other_services
 pytestmark = pytest.mark.uml(limit=3600, mem="1500M")
 
 
-@pytest.mark.parametrize(("example", "step"), [("readme", "kill the real server r1"), ("nat", "cut the link eth1"), ("haproxy", "kill the service")])
+@pytest.mark.parametrize(
+    ("example", "step"),
+    [("readme", "kill the real server r1"), ("nat", "cut the link eth1"), ("haproxy", "kill the service")],
+)
 def test_an_example_passes(tmp_path, example, step):
     project = Project(tmp_path, example)
     assert project.run() == 0

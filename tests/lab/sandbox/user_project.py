@@ -64,6 +64,7 @@ class Project:
             "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
             "PYTHONPATH": "",
             "NO_COLOR": "1",
+            "PYTHONUNBUFFERED": "1",
         }
         return subprocess.Popen(
             command,

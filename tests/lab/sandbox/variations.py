@@ -59,5 +59,6 @@ MISTAKES = [
     ("readme", check_the_wrong_server, "a health check that connects to that server"),
     ("nat", forbid_forwarding_on_the_backup, "ip_forward"),
     ("haproxy", track_with_a_weight_despite_nopreempt, "leave out its weight"),
+    ("haproxy", drop_packets_to_the_vip, "remove no_accept"),
     ("haproxy", check_a_closed_port, "refused"),
 ]
