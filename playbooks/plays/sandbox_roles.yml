@@ -4,6 +4,7 @@
 - name: Set up the directors
   hosts: lvs_sandbox_directors
   gather_facts: false
+  strategy: ansible.builtin.linear
   any_errors_fatal: true
   pre_tasks:
     - name: Gather the facts that the configuration uses
@@ -15,4 +16,5 @@
 - name: Set up the real servers
   hosts: lvs_sandbox_servers
   gather_facts: false
+  strategy: ansible.builtin.linear
   roles: [lvs.cluster.real_server]
