@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Five minutes of partial responses from dnsmasq and from Unbound, each behind a dead name server, with clients.
 
-Both resolve from a source that gives 8 of 12 records at random, as Route 53 does. With -s it prints the counts.
+Both resolve from a source that gives 8 of 12 records at random, as Route 53 does. With -rP it prints the counts.
 """
 
 from __future__ import annotations
