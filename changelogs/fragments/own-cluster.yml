@@ -10,5 +10,6 @@ bugfixes:
   - >-
     Playbooks - the check, the real servers and the verdict follow ``vars`` of ``import_playbook``, as they follow ``-e``. Variables
     that select hosts, such as ``lvs_directors_group``, are refused there instead of being ignored.
+  - Role director - each director got another key of the peer link if ``ansible_host`` or the interpreter was made from ``inventory_hostname``.
   - Playbooks - an imported ``site``, ``upgrade`` or ``rollback`` contacts no host if ``--tags`` selects only other plays.
   - lvs-agent - ``check`` only warns of a certificate or key that the machine does not have. A reload still refuses it.

@@ -17,7 +17,8 @@ from testrun.oldest_ansible import build_playbook_command
 pytestmark = pytest.mark.needs("netns")
 HOSTS = ("a1", "a2", "b1", "b2", "b3")
 PLAY = """
-- hosts: directors
+- hosts: lbs
+  vars: {lvs_directors_group: lbs}
   gather_facts: false
   tasks:
     - ansible.builtin.import_role: {name: lvs.cluster.director, tasks_from: peer_key}
@@ -37,10 +38,14 @@ def test_each_cluster_gets_one_key_also_if_a_director_is_dead(tmp_path, oldest):
     for host in HOSTS:
         (tmp_path / host).mkdir()
         enter = f"""exec unshare -m sh -c 'mount --bind {tmp_path / host} /var/lib && exec {sys.executable} "$@"' sh "$@" """
-        python = write_script(tmp_path / f"{host}.sh", enter)
+        write_script(tmp_path / f"{host}.sh", enter)
+        python = str(tmp_path / "{{ inventory_hostname }}.sh")
         hosts[host] = {"lvs_cluster_name": host[0], "ansible_connection": "local", "ansible_python_interpreter": python}
-    hosts["b1"].update(ansible_connection="ssh", ansible_ssh_executable=write_script(tmp_path / "ssh", "exit 255"))
-    (tmp_path / "inventory.json").write_text(json.dumps({"directors": {"hosts": hosts}}))
+    ssh = write_script(tmp_path / "ssh", f'echo "$@" >>{tmp_path}/asked; exit 255')
+    hosts["b1"].update(
+        ansible_connection="ssh", ansible_ssh_executable=ssh, ansible_host="{{ inventory_hostname }}.invalid"
+    )
+    (tmp_path / "inventory.json").write_text(json.dumps({"lbs": {"hosts": hosts}}))
     (tmp_path / "play.yml").write_text(PLAY)
     done = subprocess.run(
         [*build_playbook_command(oldest=oldest), "-i", "inventory.json", "play.yml", "-vvv", "--diff", "--limit=!b1"],
@@ -57,3 +62,4 @@ def test_each_cluster_gets_one_key_also_if_a_director_is_dead(tmp_path, oldest):
     assert a1 == a2 != b2 == b3
     assert (a1 in done.stdout, b2 in done.stdout) == (False, False)
     assert "b2 has a new key. b1 could not be asked" in done.stdout
+    assert "b1.invalid" in (tmp_path / "asked").read_text()
