@@ -139,6 +139,7 @@ class Host:
             root_io.enter_new_root(map(str, Path("/").iterdir()))
         else:
             code = [sys.base_prefix, sys.prefix, str(Path(__file__).parents[3])]
+            code += [path for path in sys.path if path.endswith("-packages")]
             root_io.enter_new_root([*_SYSTEM, *code, *map(os.path.realpath, code)])
             socket.sethostname(self.name[:64])
             _make_fresh_directories()

@@ -17,9 +17,10 @@ import threading
 from collections.abc import Collection
 from typing import TYPE_CHECKING, cast
 
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
+with contextlib.suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without it
+    from cryptography import x509
+    from cryptography.hazmat.primitives import hashes, serialization
+    from cryptography.hazmat.primitives.asymmetric import ec
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.cluster import Listener
@@ -103,7 +104,6 @@ def _listen(version: int, protocol: str, port: int) -> socket.socket:
 
 
 def _make_tls_context() -> ssl.SSLContext:
-    """ansible-core depends on cryptography, so the controller has it."""
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "stand-in")])
     now = dt.datetime.now(dt.timezone.utc)
