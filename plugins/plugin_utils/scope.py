@@ -29,6 +29,7 @@ _OF_ONE_HOST = (
     "real_server_virtual_ipaddress",
 )
 """A play that sets one of these says nothing about the hosts outside it."""
+_UNKNOWN = object()
 
 
 class Scope:
@@ -64,7 +65,7 @@ class Scope:
         host = self._task_vars["inventory_hostname"]
         of_inventory = self._task_vars["hostvars"][host]
         for name in names:
-            if name in self._task_vars and self.read(host).get(name) != of_inventory.get(name):
+            if name in self._task_vars and _evaluate(self.read(host), name) != _evaluate(of_inventory, name):
                 raise AnsibleError(
                     f"{name} is set in the play, where {readers} cannot see it: nothing was changed. Move it to the"
                     " inventory, its group_vars or its host_vars"
@@ -100,6 +101,14 @@ class Scope:
                 if name in of_inventory:
                     variables[name] = of_inventory[name]
         return variables
+
+
+def _evaluate(variables: Mapping[str, Any], name: str) -> object:
+    """A template may need facts, or a variable that only other hosts have. Whoever needs its value reports that."""
+    try:
+        return inventory.plain(variables.get(name))
+    except AnsibleError:
+        return _UNKNOWN
 
 
 class ScopedAction(ActionBase):
