@@ -109,6 +109,13 @@ class ActionModule(ScopedAction):
     def _check_offline(
         self, known: inventory.Inventory, variables: dict[str, Any], dest: str | None
     ) -> dict[str, object]:
+        for host in (*known.every_director(), *known.groups.get(known.real_servers_group, ())):
+            try:
+                self.scope.require_defined(host, "lvs_address")
+                known.addresses(host)
+            except AnsibleError as error:
+                remedy = "no host is asked for facts: write the address in the inventory, or use a fact cache"
+                return {"failed": True, "msg": f"{host}: lvs_address: {error}\n  help: {remedy}"}
         assumptions = offline.assume_facts(self.scope, known)
         for host in known.every_director():
             name = "director_config" if "director_config" in known.variables(host) else "lvs_cluster"

@@ -29,6 +29,10 @@ _SPEC = {
     "blueprint": {"type": "path"},
 }
 _PASSED_ON = {"extra_vars": "--extra-vars", "vault_ids": "--vault-id", "vault_password_files": "--vault-password-file"}
+_OWN_VARIABLES = [f"lvs_sandbox_{option}" for option in _SPEC if option != "blueprint"]
+_OF_THE_CLUSTER = ("lvs_", "director_", "real_server_")
+_SEEN = "lvs_sandbox_seen"
+"""Inside the sandbox: those of its own variables that the play outside has."""
 
 
 class ActionModule(ScopedAction):
@@ -46,6 +50,7 @@ class ActionModule(ScopedAction):
             if args["blueprint"]:
                 self._write_blueprint(args["blueprint"], variables)
                 return result
+            _refuse_play_variables(variables)
             request = self._make_request(args, variables)
             _prepare_environment()
             return {**result, **self._run_test(request, is_strict=args["strict"])}
@@ -56,6 +61,13 @@ class ActionModule(ScopedAction):
     def _write_blueprint(self, path: str, variables: dict[str, Any]) -> None:
         known = inventory.of_task(variables)
         needs_facts = bool(offline.assume_facts(self.scope, known))
+        for host in (*known.every_director(), *known.groups.get(known.real_servers_group, ())):
+            for name in _OWN_VARIABLES:
+                if name in known.variables(host) and name not in variables[_SEEN]:
+                    raise blueprint.SandboxError(
+                        f"{name} is set for {host} in the inventory, where it has no effect: move it to the vars of"
+                        " the import of lvs.cluster.sandbox, or pass it with -e"
+                    )
         sources, warnings = variables["ansible_inventory_sources"], variables["check_result"]["warned"]
         described = blueprint.describe_inventory(known, sources, warnings, needs_facts=needs_facts)
         Path(path).write_text(json.dumps(inventory.plain(described)), encoding="utf-8")
@@ -69,6 +81,7 @@ class ActionModule(ScopedAction):
         arguments = [
             f"{option}={value}" for key, option in _PASSED_ON.items() for value in context.CLIARGS.get(key) or ()
         ]
+        arguments += ["--extra-vars", json.dumps({_SEEN: [name for name in _OWN_VARIABLES if name in variables]})]
         return {
             "project": str(project),
             "inventories": args["inventory"] or [source for source in sources if Path(source).exists()],
@@ -97,6 +110,17 @@ class ActionModule(ScopedAction):
         ending += "".join(f"\nNOT PROVED: {text}" for text in unproved)
         self._display.display(f"{ending}\n\n", color="yellow" if unproved else "green")
         return {"lines": lines, "unproved": unproved}
+
+
+def _refuse_play_variables(variables: dict[str, Any]) -> None:
+    """The test would pass without them. Nothing is templated, because a lookup would run outside the sandbox."""
+    passed_on = variables["hostvars"].raw_get(variables["inventory_hostname"])
+    for name, value in variables.items():
+        if name.startswith(_OF_THE_CLUSTER) and name not in _OWN_VARIABLES and (name, value) not in passed_on.items():
+            raise blueprint.SandboxError(
+                f"{name} is set in the play, where the plays in the sandbox cannot see it. Move it to the inventory,"
+                f" or write lvs_sandbox_arguments: [-e, {name}=VALUE]. Its own variables: {', '.join(_OWN_VARIABLES)}"
+            )
 
 
 def _is_of_molecule(path: str) -> bool:

@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox import blueprint
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.client_io import History, Sample
-from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.cluster import Cluster
+from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.cluster import Cluster, select_masters
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.layout import Layout
 
 PAGES = Path(__file__).parents[2] / "docs/howto"
@@ -75,6 +75,25 @@ def test_a_network_that_cannot_be_derived_is_asked_for():
 def test_a_wrong_statement_is_refused_with_its_place(stated):
     with pytest.raises(blueprint.SandboxError, match=r"lvs_sandbox_hosts\.d"):
         plan(make_inventory(describe()), stated)
+
+
+def test_a_vip_without_a_request_is_named():
+    variables = describe({"virtual_ipaddress": ["192.0.2.80/24", "192.0.2.81/24"]})
+    assert plan(make_inventory(variables))[0].list_unasked_addresses() == ["192.0.2.81"]
+    assert plan(make_inventory({**variables, "lvs_verify_ports": [25]}))[0].list_unasked_addresses() == []
+
+
+def test_the_gateway_of_nat_servers_needs_no_request():
+    variables = yaml.safe_load(re.findall(r"```yaml\n(.*?)```", (PAGES / "nat.md").read_text(), re.DOTALL)[0])
+    assert plan(make_inventory(variables, r1="10.0.0.11", r2="10.0.0.12"))[0].list_unasked_addresses() == []
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "masters"),
+    [("a", "b", ["d1", "d2"]), ("", "ab", ["d2"]), ("ab", "ab", ["d1"]), ("", "", ["d1"])],
+)
+def test_each_vip_s_master_gets_the_faults(first, second, masters):
+    assert select_masters({"d1": set(first), "d2": set(second)}, {"a", "b"}) == masters
 
 
 def test_no_script_of_the_user_is_left_and_no_argument_is_shown():

@@ -96,13 +96,21 @@ def test_a_play_s_variables_and_its_vault_count_for_all_hosts(tmp_path, oldest):
             ],
         },
         {"hosts": "d1", "roles": [{"role": "lvs.cluster.director", "lvs_cluster_name": "web"}]},
+        {"import_playbook": "lvs.cluster.sandbox", "vars": {"director_engine": "keepalived"}},
     ],
-    ids=["import", "real_server", "director"],
+    ids=["import", "real_server", "director", "sandbox"],
 )
 def test_a_variable_that_other_plays_need_is_refused(tmp_path, play):
     status, output = run(tmp_path, [play], vault_pass="sesame12")
     assert status == 2
     assert "Move it to the inventory" in output
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_a_template_of_the_inventory_may_be_undefined_on_a_host_that_does_not_need_it(tmp_path, oldest):
+    play = {"hosts": "d1", "tasks": [{"lvs.cluster.cluster_check": {"await_facts": True}}]}
+    server = {"weight": "{{ {'r1': 4}[inventory_hostname] }}"}
+    assert run(tmp_path, [play], oldest=oldest, vault_pass="sesame12", lvs_real_server=server)[0] == 0
 
 
 def test_foreign_tags_contact_no_host(tmp_path):
@@ -139,3 +147,11 @@ def test_check_fails_for_an_undefined_variable(tmp_path, oldest):
     status, output = run(tmp_path, [{"import_playbook": "lvs.cluster.check"}], oldest=oldest)
     assert status == 2
     assert "vault_pass" in output
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_check_asks_for_an_address_that_comes_from_facts(tmp_path, oldest):
+    play = {"import_playbook": "lvs.cluster.check", "vars": {"lvs_address": "{{ ansible_default_ipv4.address }}"}}
+    status, output = run(tmp_path, [play], oldest=oldest, vault_pass="sesame12")
+    assert status == 2
+    assert "write the address in the inventory" in output

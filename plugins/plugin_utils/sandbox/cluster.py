@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
@@ -103,6 +103,18 @@ class Cluster:
         causes += [f"no vrrp_instance has {address}: add it to virtual_ipaddress" for address in sorted(unheld)]
         return list(dict.fromkeys(causes))
 
+    def list_unasked_addresses(self) -> list[str]:
+        """Return the VIPs that no request tests. Responses test the gateway of NAT servers."""
+        held: set[str] = set()
+        covered = {target["address"] for target in self.targets}
+        covered.update(service["address"] for service in self.services.values())
+        for document in self.documents.values():
+            items = endpoints.router_addresses(document.vrrp_instances)
+            held.update(real_server_plan.normalise(item.address) for item in items)
+            for gateways in endpoints.all_gateways(document, self.marks).values():
+                covered.update(map(real_server_plan.normalise, gateways))
+        return sorted(address for address in held - covered if not address.startswith("fe80:"))
+
     def list_modules(self) -> list[str]:
         """Return the kernel modules of directors and real servers."""
         modules = set()
@@ -191,6 +203,17 @@ class Cluster:
             if isinstance(check, model.HttpGet):
                 for url in check.urls:
                     yield listener._replace(path=url.path or "/", status=effective.status_codes(url)[0][0])
+
+
+def select_masters(held: Mapping[str, Collection[str]], addresses: Collection[str]) -> list[str]:
+    """Return directors that together hold these VIPs, and at least one. held: the addresses of each director."""
+    masters = []
+    remaining = set(addresses)
+    for name, own in held.items():
+        if remaining.intersection(own):
+            masters.append(name)
+            remaining.difference_update(own)
+    return masters or list(held)[:1]
 
 
 def _list_server_ports(service: Service, protocol: str, port: int) -> Iterator[Listener]:

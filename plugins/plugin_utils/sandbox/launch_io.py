@@ -47,7 +47,7 @@ def run_sandbox(request: Request) -> Iterator[tuple[Event, str]]:
             raise SandboxError(f"the sandbox has ended without a result: {reason or 'it was killed'}")
     yield Event.STEP, "check the inventory"
     with tempfile.TemporaryDirectory() as directory:
-        plays_io.run_playbook(request, Path(directory), ["lvs.cluster.check"], [])
+        plays_io.run_playbook(request, Path(directory), plays_io.CHECKS, [f"-elvs_sandbox_blueprint={os.devnull}"])
     remedy = "Run it as root (in a container: privileged), or allow user namespaces"
     yield Event.UNABLE, f"anything but the check, as this machine allows no sandbox ({reason}). {remedy}"
 

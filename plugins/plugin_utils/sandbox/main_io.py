@@ -39,6 +39,7 @@ def main() -> None:
         raise SystemExit("this is a part of the playbook lvs.cluster.sandbox")
     request = json.load(sys.stdin)
     os.umask(0o022)
+    os.chdir(request["project"])  # root_io keeps the working directory writable
     try:
         root_io.call_libc("unshare", _NEW_MOUNTS_AND_NETWORK)
         root_io.mount("tmpfs", root_io.MEMORY)

@@ -26,12 +26,14 @@ if TYPE_CHECKING:
 
 DIRECTORY = Path("/lvs-sandbox")
 _PLAYS = Path(__file__).parents[3] / "playbooks" / "plays"
+CHECKS = ("lvs.cluster.check", str(_PLAYS / "sandbox_blueprint.yml"))
 _FIRST_PLAY = "PLAY [Set up the directors]"
 _TIMEOUT = 3600
 _SETTINGS = {
     "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
     "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
     "ANSIBLE_DISPLAY_SKIPPED_HOSTS": "0",
+    "ANSIBLE_LOG_PATH": os.devnull,
     "ANSIBLE_NOCOLOR": "1",
     "ANSIBLE_FORCE_COLOR": "0",
     "ANSIBLE_NOCOWS": "1",
@@ -109,7 +111,7 @@ class Controller:
     def check_inventory(self) -> Blueprint:
         """Run `check`, and return what the inventory describes."""
         path = str(DIRECTORY / "blueprint.json")
-        self._play(["lvs.cluster.check", str(_PLAYS / "sandbox_blueprint.yml")], {"lvs_sandbox_blueprint": path})
+        self._play(CHECKS, {"lvs_sandbox_blueprint": path})
         blueprint: Blueprint = json.loads(self._host.read(path))
         return blueprint
 

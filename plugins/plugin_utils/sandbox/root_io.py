@@ -69,8 +69,7 @@ class _Root:
         lines = Path("/proc/self/mounts").read_bytes().splitlines()
         self._mounts = {Path(os.fsdecode(line.split()[1]).replace("\\040", " ")) for line in lines}
         # In a user namespace, root's directories belong to nobody. One that the upper layer has too is ours.
-        patterns = () if is_real_root() else _WRITTEN
-        self._written = [path for pattern in patterns for path in Path("/").glob(pattern) if _is_directory(path)]
+        self._written = [] if is_real_root() else _list_written_directories()
         self.error = ""
         self.top = tempfile.mkdtemp(dir=MEMORY)
         mount("tmpfs", self.top, "mode=755")
@@ -108,6 +107,13 @@ class _Root:
                 Path(upper, directory.relative_to(path)).mkdir(parents=True, exist_ok=True)
         os.chdir(path)  # its name may have commas and colons
         mount("overlay", str(target), f"lowerdir=.,upperdir={upper},workdir={work}")
+
+
+def _list_written_directories() -> list[Path]:
+    """The user's own are among them: below one of root's, as in /var/lib/jenkins, a write would fail with EOVERFLOW."""
+    paths = [Path.cwd(), Path(os.environ.get("HOME", "/")).resolve()]
+    paths += [path for pattern in _WRITTEN for path in Path("/").glob(pattern)]
+    return [path for path in paths if _is_directory(path)]
 
 
 def _is_directory(path: Path) -> bool:

@@ -20,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import S
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import explain_absence
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox import client_io, director_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.blueprint import SandboxError
+from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.cluster import select_masters
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.layout import CLIENT
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.report_io import Event, report
 
@@ -62,7 +63,7 @@ class Trial:
         if "link" in faults:
             self._cut_links()
         if "master" in faults:
-            self._kill_master()
+            self._kill_masters()
 
     def _begin(self, step: str) -> None:
         self._step = step
@@ -87,11 +88,14 @@ class Trial:
         for name, service in cluster.services.items():
             if all(target["service"] != name for target in cluster.targets):
                 report(Event.UNPROVED, f"{name}: {explain_absence(service)}")
+        for address in cluster.list_unasked_addresses():
+            report(Event.UNPROVED, f"{address}: no request was sent to this VIP; name its ports in lvs_verify_ports")
         histories = self._watch(cluster.targets, cluster.estimate_start_time(), cluster.estimate_failover_time())
         report(Event.DETAIL, *(history.describe(with_losses=False) for history in histories))
-        master = self._find_master(cluster.targets)
-        report(Event.DETAIL, f"master: {master}")
-        failures = self._directors[master].call(partial(director_io.list_failing_checks, cluster.documents[master]))
+        failures = []
+        for name in self._list_masters(cluster.targets):
+            report(Event.DETAIL, f"master: {name}")
+            failures += self._directors[name].call(partial(director_io.list_failing_checks, cluster.documents[name]))
         measurements = self._network.hosts[CLIENT].call(partial(client_io.measure, cluster.targets))
         failures += [f"{one['service']}: {one['detail']}" for one in measurements if one["result"] != SERVED]
         judged = self._judge(measurements)
@@ -152,8 +156,9 @@ class Trial:
         untracked = sorted({target["address"] for target in floating} - tracked)
         report(Event.UNPROVED, *(f"that {address} leaves a dead service: nothing is tracked" for address in untracked))
         targets = [target for target in floating if target["address"] in tracked]
-        if targets:
-            master = self._find_master(targets)
+        if not targets:
+            return
+        for master in self._list_masters(targets):
             self._begin(f"kill the service on the master {master}")
             kill = partial(self._network.kill_stand_in, master)
             self._await_recovery(
@@ -180,29 +185,38 @@ class Trial:
         if count < 2:
             return
         for number in range(count):
-            master = self._find_master(cluster.targets)
-            interface = interfaces[master][number]
-            self._begin(f"cut the link {interface} of the master {master}")
-            cut = partial(self._network.set_cables, master, "down", interface)
-            self._await_recovery(
-                cut, cluster.targets, cluster.estimate_failover_time() + cluster.find_preempt_delay(), "link"
-            )
-            self._begin("repair the link")
-            self._await_failback(partial(self._network.set_cables, master, "up", interface))
+            for master in self._list_masters(cluster.targets):
+                interface = interfaces[master][number]
+                self._begin(f"cut the link {interface} of the master {master}")
+                cut = partial(self._network.set_cables, master, "down", interface)
+                self._await_recovery(
+                    cut, cluster.targets, cluster.estimate_failover_time() + cluster.find_preempt_delay(), "link"
+                )
+                self._begin("repair the link")
+                self._await_failback(partial(self._network.set_cables, master, "up", interface))
 
-    def _kill_master(self) -> None:
-        master = self._find_master(self._cluster.targets)
-        self._begin(f"kill the master {master}")
-        del self._directors[master]
+    def _kill_masters(self) -> None:
+        """All but the last only lose their cables, because they are needed as its backups."""
+        *others, last = self._list_masters(self._cluster.targets)
+        for master in others:
+            self._begin(f"disconnect the master {master}")
+            self._await_failover(master, partial(self._network.set_cables, master, "down"))
+            self._begin(f"bring {master} back")
+            self._await_failback(partial(self._network.set_cables, master, "up"))
+        self._begin(f"kill the master {last}")
+        del self._directors[last]
+        self._await_failover(last, partial(self._network.cut_power, last))
+
+    def _await_failover(self, master: str, cause: Callable[[], None]) -> None:
         # A backup with ha_suspend begins its checks now, and the master may have been a real server too.
         limit = self._cluster.estimate_start_time()
         if master in self._network.layout.servers:
             limit += self._cluster.estimate_removal_time()
-        self._await_recovery(partial(self._network.cut_power, master), self._cluster.targets, limit, "master")
+        self._await_recovery(cause, self._cluster.targets, limit, "master")
 
-    def _find_master(self, targets: Sequence[Target]) -> str:
+    def _list_masters(self, targets: Sequence[Target]) -> list[str]:
         held = {name: host.call(director_io.list_held_addresses) for name, host in self._directors.items()}
-        return max(held, key=lambda name: sum(target["address"] in held[name] for target in targets))
+        return select_masters(held, {target["address"] for target in targets})
 
     def _await_recovery(self, cause: Callable[[], None], targets: Sequence[Target], limit: float, fault: str) -> None:
         histories = self._watch(targets, limit, _QUIET, cause, _HELP[fault])

@@ -80,3 +80,21 @@ def test_without_namespaces_only_the_check_runs(tmp_path, strict, status):
     project.settings["lvs_sandbox_strict"] = strict
     assert project.run(["setpriv", "--bounding-set=-sys_admin", *PLAYBOOK]) == status
     assert "anything but the check, as this machine allows no sandbox (unshare" in project.output
+
+
+def test_a_setting_of_the_sandbox_in_the_inventory_is_refused(tmp_path):
+    project = Project(tmp_path, "readme")
+    project.variables["lvs_sandbox_strict"] = True
+    assert project.run(["setpriv", "--bounding-set=-sys_admin", *PLAYBOOK]) == 2
+    assert "lvs_sandbox_strict is set for d1 in the inventory" in project.output
+
+
+def test_in_a_user_namespace_the_project_may_be_below_a_directory_of_another_user(tmp_path):
+    project = Project(tmp_path / "theirs/ours", "haproxy")
+    project.write()
+    os.chown(tmp_path / "theirs", 2, 2)
+    project.cluster["vrrp_instances"][0]["interface"] = f"{{{{ lookup('pipe', 'touch {project.folder}/x') }}}}eth0"
+    with project.start(["unshare", "--map-user=1", "--map-group=1", *PLAYBOOK]) as play:
+        assert any("build the hosts" in line for line in play.stdout)
+        play.kill()
+    assert not (project.folder / "x").exists()
