@@ -7,7 +7,9 @@ minor_changes:
   - lvs-agent check - warns of a ``floor`` above the number of servers.
 bugfixes:
   - drain - a drain that was given on a backup, or arrived after a partition, could take the master's last server. It is now
-    refused, or deferred (``drain-deferred``). A dead server that ``floor`` holds no longer counts as remaining.
+    refused, or deferred (``drain-deferred``). A failing server that ``floor`` or ``retry`` holds no longer counts as remaining.
+  - drain, undrain, weight - on a backup whose peer link does not reach the master, these commands exit with 1 instead of 0.
+  - real_server_state - with keepalived, ``drained`` warns of what ends the drain.
   - drain - a returning or reinstalled director could undo a later drain. The drain now holds, with the problem ``commands-conflict``.
   - drain - drains of version 1.0 are shared, and drains outlast a change of engine.
   - undrain - it returns the server however that is spelled, and fails while a file in ``maintenance_dir`` drains it.

@@ -108,3 +108,33 @@ def test_a_step_of_the_clock_does_not_change_a_drain(start, step):
     director.restart()
     assert publish(director, [R1], 10) == {R1: 1, R2: 0}
     assert publish(director, [R1], 8) == {R1: 1}
+
+
+def test_a_missing_server_that_dies_loses_its_flows_although_dns_has_died_too(start):
+    director = start([R1, R2], protocol="UDP")
+    publish(director, [R1], 3)
+    director.lost_servers.add(R2)
+    assert publish(director, Response(error="timeout"), 8) == {R1: 1}
+
+
+BLUE, GREEN = [R1, R2, R3], ["10.1.0.21", "10.1.0.22", "10.1.0.23"]
+
+
+@pytest.mark.parametrize(
+    "steps",
+    [(GREEN, BLUE), (GREEN, BLUE + GREEN, BLUE), ([R1, R2], BLUE, [R1, R3], BLUE, [R2, R3], BLUE, [R1])],
+    ids=["switch back", "overlap", "rolling"],
+)
+def test_a_deploy_does_not_prolong_the_hold_time(start, steps):
+    director = start(BLUE)
+    for listed in steps:
+        publish(director, listed, 4)
+    assert [server for server, weight in publish(director, steps[-1], 30).items() if weight] == steps[-1]
+
+
+def test_the_floor_does_not_keep_a_dead_server_for_the_long_hold_time(start):
+    director = start(BLUE, line=files.own("floor 100%"))
+    for listed in ([R1, R2], [R2, R3], [R1, R3]) * 2:
+        publish(director, listed, 2)
+    director.lost_servers.add(R3)
+    assert publish(director, [R1, R2], 36) == {R1: 1, R2: 1}

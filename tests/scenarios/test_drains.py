@@ -12,6 +12,9 @@ from pathlib import Path
 
 import pytest
 
+from lvs_agent.cli import main as cli
+from lvs_agent.control import unix
+
 from .directors import files
 from .directors.cluster import Cluster
 from .directors.files import R1, R2, R3, VIP
@@ -207,3 +210,39 @@ def test_commands_conflict_however_they_spell_the_server(start, drained, undrain
     assert "commands-conflict" in d2.list_problems()
     d2.request("undrain", server=undrained)
     assert d2.list_problems() == []
+
+
+def test_a_server_that_is_using_up_its_retries_is_no_replacement(start):
+    cluster, d1 = start(files.service(80, (R1, R2)).replace("\nretry 1", "\nretry 9"))
+    cluster.dead_servers = {R2}
+    cluster.run(3)
+    assert "would keep 0" in d1.request("drain", server=R1)["error"]
+    assert d1.request("drain", server=R2)["ok"]
+
+
+def test_a_drain_that_relied_on_an_unchecked_server_is_deferred_when_that_fails(start):
+    cluster, d1 = start(files.service(80, (R1, R2)))
+    d1.lost_servers = {R2}
+    d1.cut_power()
+    d1.start()
+    cluster.run(0.5)
+    assert d1.request("drain", server=R1)["ok"]
+    cluster.run(SETTLE)
+    assert read_weights(d1) == {R1: 1}
+    assert "drain-deferred" in d1.list_problems()
+
+
+@pytest.mark.parametrize("words", [("drain", R1), ("undrain", R1), ("weight", R1, "5")])
+def test_a_command_that_cannot_reach_the_master_does_not_exit_with_0(start, monkeypatch, words):
+    def run_on(director):
+        monkeypatch.setattr(unix, "ask", lambda request, *_rest: director.request(**request))
+        return cli.main([*words, "--socket", "simulated"])
+
+    cluster, d1, d2, d3 = start(*write_files((R1, R2), count=3))
+    d3.cut_power()
+    cluster.run(SETTLE)
+    assert run_on(d2) == 0
+    cluster.cut_link(d1, d2)
+    cluster.run(SETTLE)
+    assert run_on(d2) == 1
+    assert run_on(d1) == 0

@@ -108,7 +108,7 @@ class Commands:
             wanted = state.record_commands(changes, key)
         else:
             wanted = state.record_commands(changes)
-        if is_agreed:
+        if is_agreed and leaves_none:
             wanted = wanted._replace(unconfirmed=frozenset(k for k in wanted.unconfirmed if key not in (k, k.whole)))
         if not drain.is_dry_run and (failure := self._keeper.commit(wanted)):
             return _refuse(failure)

@@ -102,6 +102,12 @@ class FollowedPool:
         serving = {server for server, standing in standings.items() if standing.serves}
         return follow_selection(source, self.members, add_held(source, self.members, selection, held), now, serving)
 
+    def release_dead(self, seen: Observation) -> bool:
+        """End the lingering of dead servers, because the next response may never come. Return whether there was one."""
+        dead = {server for server in self.lingering if not seen.standings[server].in_table}
+        self.lingering -= dead
+        return bool(dead)
+
     @property
     def has_draining(self) -> bool:
         """Whether connections have to be counted."""

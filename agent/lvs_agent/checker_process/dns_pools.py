@@ -184,6 +184,8 @@ class DnsPools:
         self._follow_clock()
         changed = []
         for name, pool in self.pools.items():
+            if pool.lingering and pool.release_dead(self._observe(name, pool)):
+                self._sync([name])
             if all(member.proven and member.removed is None and member.draining is None for member in pool.members):
                 continue
             if self._set_members(name, advance(pool.source, pool.members, self._observe(name, pool), self._clock())):

@@ -128,7 +128,7 @@ class LedgerKeeper:
         state = self._checker.states[service.name]
         own, load = state.server_states[server.key], state.loads.get(server.key)
         is_usable = own.table_weight(server) > 0 and not state.sorry_in and not (load and load.drain)
-        checks = map(self._checker.runner.state, list_checks(server))
+        checks = list(map(self._checker.runner.state, list_checks(server)))
         has_passed = all(check is not None and check.has_run and not check.failures for check in checks)
         return Candidate(
             key,
@@ -136,6 +136,7 @@ class LedgerKeeper:
             is_proven=is_usable and own.up and has_passed,
             is_held=is_usable and server.key in state.held,
             is_idle=server.backup is not state.backup_in,
+            is_retrying=own.up and any(check is not None and check.failures for check in checks),
         )
 
     def _judge(self, wanted: Stored) -> tuple[Stored, frozenset[Key]]:

@@ -16,6 +16,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
 from ..control import agents, unix
+from ..monitoring.status_parts import read_instances
 from ..network import parse_server
 from ..paths import CONFIG_FILE
 from ..pool.idle import IdleWatch, Packets
@@ -84,6 +85,21 @@ def send_server_request(
     except ValueError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return {"ok": False}, []
+
+
+def report_lost_master(path: str) -> bool:
+    """Return whether this is a backup whose link reaches no master, so that a command has no effect yet. Say so."""
+    response = send_request({"command": "status"}, path) or {}
+    present = response.get("status", {})
+    directors = (present.get("peers") or {}).get("directors", {})
+    silent = [name for name, director in directors.items() if not director["answers"]]
+    if not silent or any(director["answers"] and director["master"] for director in directors.values()):
+        return False
+    if all(instance["state"] == "MASTER" for instance in read_instances(present).values()):
+        return False
+    text = f"it is stored here, but the link does not reach the master: repeat it on {', '.join(silent)}"
+    print(f"lvs-agent: {text}", file=sys.stderr)
+    return True
 
 
 def _try_request(
@@ -253,7 +269,7 @@ def _await_readiness(path: str) -> bool:
 
 
 def drain(kind: str, arguments: list[str]) -> int:
-    """Run drain or undrain; exit status 2 if it was refused, 1 if connections remained after --wait."""
+    """Run drain or undrain; exit status 2 if it was refused, 1 if the master lacks it or --wait left connections."""
     text = {
         "drain": "Send a real server no new connections; existing ones continue. Without SERVER, list drained ones.",
         "undrain": "Send a drained server new connections again.",
@@ -309,6 +325,8 @@ def drain(kind: str, arguments: list[str]) -> int:
             return UNREADABLE
     for row in answer["drains"]:
         print(_row(row))
+    if targets and report_lost_master(options.socket):
+        return LEFT
     return LEFT if getattr(options, "wait", 0.0) and _count_remaining(answer, targets) else DONE
 
 

@@ -6,11 +6,21 @@ from __future__ import annotations
 
 import sys
 
-from .operate import DONE, REFUSED, SERVER_HELP, UNREADABLE, request_parser, send_request, send_server_request
+from .operate import (
+    DONE,
+    LEFT,
+    REFUSED,
+    SERVER_HELP,
+    UNREADABLE,
+    report_lost_master,
+    request_parser,
+    send_request,
+    send_server_request,
+)
 
 
 def main(arguments: list[str]) -> int:
-    """Set, reset or list weights; exit status 2 if it was refused."""
+    """Set, reset or list weights; exit status 2 if it was refused, 1 if the master lacks it."""
     p = request_parser(
         "weight",
         "Give a real server another weight than the file does, until --reset. This persists across restarts."
@@ -36,4 +46,4 @@ def main(arguments: list[str]) -> int:
         print(f"lvs-agent: {options.server} has the weight of the file", file=sys.stderr)
     for row in answer["weights"]:
         print(f"{row['server']}  weight {row['weight']}")
-    return DONE
+    return LEFT if options.server and report_lost_master(options.socket) else DONE

@@ -47,12 +47,23 @@ def record_response(
     memory = PARTIAL_FACTOR * _find_default(source)
     seconds = dict.fromkeys(missing, 0.0)
     returns = [moment for moment in before.returns if now - moment < memory]
+    returns += [now] * _count_returns(before, present, missing)
     for server, absence in before.seconds.items():
-        if server in present:
-            returns.append(now)
-        elif server in missing or absence < memory:
+        if server not in present and (server in missing or absence < memory):
             seconds[server] = absence + source.interval
     return Absences(seconds, tuple(returns[-PARTIAL_RETURNS:]))
+
+
+def _count_returns(before: Absences, present: Collection[Identity], missing: Collection[Identity]) -> int:
+    """Count the records that came back in the place of others.
+
+    Those of a rolling deploy displace none, and a switch back to all former servers is one event. If these counted, the
+    servers of a bad release would get clients for the long hold time.
+    """
+    if all(server in before.seconds for server in missing):
+        return 0
+    count = sum(server in before.seconds for server in present)
+    return 1 if count == len(present) else count
 
 
 def select_held(
@@ -60,14 +71,14 @@ def select_held(
 ) -> set[Identity]:
     """Return the missing servers that stay, at most `room`.
 
-    failed: those that fail their checks too. They go at once, or `floor` would give clients to what was shut down.
+    failed: those that fail their checks too. They go early, or `floor` would give clients to what was shut down.
     """
     hold_time = source.hold_time
     if hold_time is None:
         hold_time = _find_default(source) * (PARTIAL_FACTOR if absences.is_partial else 1)
     held = [server for server in missing if absences.seconds[server] < hold_time]
-    if not absences.is_partial:
-        held = [server for server in held if server not in failed]
+    failed_time = _find_default(source) if absences.is_partial else 0.0
+    held = [server for server in held if server not in failed or absences.seconds[server] < failed_time]
     held.sort(key=lambda server: (absences.seconds[server], server))
     return set(held[: max(0, room)])
 

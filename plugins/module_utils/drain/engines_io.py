@@ -31,11 +31,24 @@ POLL_INTERVAL = 0.1
 def list_drains(engine: str | None, rows: Sequence[Row]) -> list[Key]:
     """Return the drains that hold under the engine that runs. rows: the kernel's table."""
     if engine == "agent":
-        return [key for key in ledger_io.read(AGENT_STATE).settings if key.kind == DRAIN]
+        return _omit_deferred([key for key in ledger_io.read(AGENT_STATE).settings if key.kind == DRAIN], rows)
     ended = {plan.place(row) for row in rows if row.weight}
     keys = {_identify(plan.split(name)[1]) for name in records_io.weights() if name not in ended}
     serving = {_identify(row.destination).whole for row in rows if row.weight}
     return sorted({key if key.whole in serving else key.whole for key in keys})
+
+
+def _omit_deferred(drains: Sequence[Key], rows: Sequence[Row]) -> list[Key]:
+    """keepalived starts with its dead servers in the table, so that would not show which is the last working one."""
+    serving = {_identify(row.destination) for row in rows if row.weight}
+    idle = {_identify(row.destination) for row in rows} - serving
+    keys = []
+    for drain in drains:
+        if any(is_covered(server, [drain]) for server in serving):
+            keys += sorted(server for server in idle if server.port and is_covered(server, [drain]))
+        else:
+            keys.append(drain)
+    return keys
 
 
 def give_to_agent(drains: Sequence[Key]) -> None:

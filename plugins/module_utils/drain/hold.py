@@ -104,6 +104,11 @@ def list_warnings(
             )
         elif not any(service in (None, row.service) for row in rows):
             yield f"{name} is not in the table now; when its checks succeed keepalived gives it connections"
+        else:
+            yield (
+                f"{name}: a reboot, a restart of keepalived, or a check that fails and succeeds, ends this "
+                "drain; the state maintenance lasts if the server has a FILE_CHECK"
+            )
 
 
 def _number(weight: int, watch: Watch) -> int:

@@ -28,6 +28,8 @@ class Candidate(NamedTuple):
     """It fails, and `floor` keeps it in the table."""
     is_idle: bool = False
     """It is a backup server while the primary ones serve, or the reverse."""
+    is_retrying: bool = False
+    """It is up only until its retries end."""
 
 
 class Pool(NamedTuple):
@@ -102,5 +104,7 @@ def judge_unconfirmed(
 
 
 def _select_working(servers: Sequence[Candidate]) -> list[Key]:
-    """Held servers count only if none is up: then the check may be what is broken."""
-    return [each.key for each in servers if each.is_up] or [each.key for each in servers if each.is_held]
+    """Failing servers count only if there is no better one: then the check may be what is broken."""
+    up = [each for each in servers if each.is_up]
+    passing = [each for each in up if not each.is_retrying]
+    return [each.key for each in passing or up] or [each.key for each in servers if each.is_held]

@@ -100,8 +100,8 @@ ROW = Row(WEB, "10.0.0.1:80", 0, 0, 0)
     [
         (["/run/A"], [ROW], True, [TLS]),
         ([], [ROW], True, [WEB, TLS]),
-        ([], [ROW], False, [TLS]),
-        ([], [ROW, ROW._replace(service=TLS)], False, []),
+        ([], [ROW], False, [WEB, TLS]),
+        ([], [ROW, ROW._replace(service=TLS)], False, [WEB, TLS]),
     ],
 )
 def test_where_keepalived_may_bring_it_back_is_said(files, rows, lasting, expected):

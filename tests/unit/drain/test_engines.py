@@ -62,3 +62,9 @@ def test_doctor_only_notes_what_the_operator_has_asked_for(tmp_path, monkeypatch
     monkeypatch.setattr(doctor, "examine_host", lambda *_arguments: [make_finding(code, "", "a cause")])
     assert doctor.main([str(tmp_path / "conf"), "--socket", str(tmp_path / "socket")]) == status
     assert f"[{code}]" in capsys.readouterr().out
+
+
+def test_a_deferred_drain_is_not_carried_to_keepalived(rows):
+    engines_io.give_to_agent([ONE, TWO])
+    rows.append(SimpleNamespace(service=rows[0].service, destination="10.0.0.2:443", weight=0))
+    assert engines_io.list_drains("agent", rows) == [ONE, TWO._replace(port=443)]
