@@ -24,7 +24,17 @@ STARTS = "V BACKUP, V MASTER"
 PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifier: GPL-3.0-or-later -->
 # keepalived and lvs-agent, side by side
 
-keepalived and `lvs-agent` ran the same file and met the same events, on hosts of their own. `make parity` compares what an
+What matters when you migrate:
+
+- **The agent refuses some files that keepalived runs**, such as one with a missing brace or a misspelt check, which
+  keepalived would serve without that check. Run `lvs-agent check` first.
+- **A failed reload changes nothing**, and a missing interface causes FAULT. keepalived exits in both cases.
+- **It restores what others delete**: VIPs, routes and the IPVS table. So `ip address del` causes no failover, and a change
+  by `ipvsadm` does not last. Use `lvs-agent standby` and `drain`.
+- **An instance's notify scripts run one after the other**, so a slow one delays the next.
+- **`vrrp_strict` needs `nft`**. Without it the instance stays in FAULT.
+
+For the tables, keepalived and `lvs-agent` ran the same file and met the same events. `make parity` compares what an
 operator can see: VRRP states, addresses, routes, rules, the IPVS table, notify scripts, mails, exit status, and who is served.
 `tests/parity/rows` has each row's file and events.
 
