@@ -95,7 +95,7 @@ class Directors:
             send,
             self._find_reports,
             self._find_role,
-            lambda: bool(self._standings) and not self._is_starting(),
+            self._knows_roles,
             host.streams.find_stream,
             lambda name, done: self.handover.fetch([name], done),
             self._on_compared,
@@ -239,6 +239,13 @@ class Directors:
     def _is_starting(self) -> bool:
         has_begun = self._is_serving() or any(state != "INIT" for state in self._states.values())
         return bool(self.cluster.plan.routers) and not has_begun
+
+    def _knows_roles(self) -> bool:
+        """A reload's new names come in three messages. In between, a renamed instance would count as failed."""
+        plan = self.cluster.plan
+        names = {name for name, _identity in plan.routers} | {shared.instance for shared in plan.shared}
+        is_consistent = self._standings.keys() <= names & self._states.keys()
+        return bool(self._standings) and is_consistent and not self._is_starting()
 
     def _find_answering(self) -> list[str]:
         return self.cluster.find_answering(self.loop.now())

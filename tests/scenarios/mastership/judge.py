@@ -54,6 +54,8 @@ def _check_failovers(linked, plain):
         for move in plain.list_moves(address):
             if not _is_failover(plain, address, move) or _may_go_unnoticed(plain, move):
                 continue
+            if _is_useless(linked, plain, address, move):
+                continue
             ours, theirs = (_list_receivers(run, address, move.time) for run in (linked, plain))
             if theirs == {move.destination} and ours <= {move.source, None} and not _is_needed(linked, plain, move):
                 yield f"late: only plain VRRP moves {address} from {move.source} at {move.time:.1f}"
@@ -64,6 +66,22 @@ def _is_needed(linked, plain, move):
     stands_by = any((each.kind, f"d{each.director}") == ("standby", move.source) for each in linked.schedule.faults)
     pairs = zip(linked.samples, plain.samples)
     return stands_by and any(ours.served > theirs.served for ours, theirs in pairs if theirs.time == move.time)
+
+
+def _is_useless(linked, plain, address, move):
+    """The exception for a lease: it stays if the successor's tracking fails too, and the move would repair nothing."""
+    sender = move.destination, int(address.rpartition(".")[2])
+    priorities = []
+    for advert in plain.cluster.adverts:
+        if (advert.director.name, advert.vrid) == sender and advert.time <= move.time:
+            priorities.append(advert.priority)
+    if not priorities or priorities[-1] >= plain.site.find_priority(int(move.destination[1:]), address):
+        return False
+    for ours, theirs in zip(linked.samples, plain.samples):
+        is_worse = ours.receivers[address] is None or not ours.served >= theirs.served
+        if is_worse and move.time <= ours.time <= move.time + FAILOVER_WAIT:
+            return False
+    return True
 
 
 def _may_go_unnoticed(run, move):

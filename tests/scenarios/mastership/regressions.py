@@ -70,5 +70,8 @@ REGRESSIONS = {
     "each fails another tracked object": _make(
         Site(features=("script", "quorum_of", "yield_on_failure")), Fault(0, "fail_script"), Fault(8, "lose_path", 2)
     ),
+    "debt lost when an instance is renamed": _make(
+        Site(features=("nopreempt",)), _LEASE, Fault(9, "rename", duration=4), Fault(16, "lose_path", 2)
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
