@@ -118,7 +118,7 @@ def test_the_files_of_both_directors_give_each_service_once(text: str) -> None:
 
 @pytest.mark.parametrize(
     ("text", "hint"),
-    [(WEB, "lvs-agent convert"), ("lvs_cluster:\n  global_defs: {}\n", "lvs.cluster.site"), ("x\n", "")],
+    [(WEB, "lvs-agent convert"), ("lvs_cluster:\n  global_defs: {}\n", "lvs.cluster.check"), ("x\n", "")],
 )
 def test_check_says_what_reads_a_file_of_another_format(tmp_path, capfd, text: str, hint: str) -> None:
     (tmp_path / "a.conf").write_text(text)

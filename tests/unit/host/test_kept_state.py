@@ -34,9 +34,7 @@ vrrp_instance OLD {
 }
 """
 
-pytestmark = pytest.mark.parametrize(
-    "kept", sorted(path for path in STATE.iterdir() if path.is_dir()), ids=lambda p: p.name
-)
+pytestmark = pytest.mark.parametrize("kept", sorted(STATE.glob("format-*")), ids=lambda p: p.name)
 
 
 def record(kept, host):
