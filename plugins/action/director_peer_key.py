@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.lvs.cluster.plugins.plugin_utils.ansible_private import set_ssh_host
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
@@ -24,6 +25,6 @@ class ActionModule(ScopedAction):
             if "{{" in str(delegated.get("ansible_python_interpreter")):
                 delegated["ansible_python_interpreter"] = own["ansible_python_interpreter"]
             name = "ansible_ssh_host" if "ansible_ssh_host" in own else "ansible_host"
-            if "{{" in str(delegated.get(name)) and self._connection.transport == "ssh":
-                self._connection.set_option("host", own[name])  # type: ignore[no-untyped-call]
+            if "{{" in str(delegated.get(name)):
+                set_ssh_host(self, own[name])
         return {**result, **self._execute_module(task_vars=task_vars)}

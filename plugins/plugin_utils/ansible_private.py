@@ -86,6 +86,12 @@ def send_file(action: Any, data: bytes, name: str) -> str:
     return path
 
 
+def set_ssh_host(action: Any, host: object) -> None:
+    """Let the task connect to this host. Any connection other than Ansible's own `ssh` stays as it is."""
+    if action._connection.transport == "ssh":
+        action._connection.set_option("host", host)
+
+
 def find_file(action: Any, name: str, variables: Mapping[str, Any]) -> pathlib.Path:
     """Find a file on the controller like `copy`, or else along `ansible_search_path`. Raises AnsibleError."""
     try:
