@@ -62,7 +62,10 @@ def _variables(root: Path) -> list[str]:
     """What plays take when somebody sets it."""
     plays = [*root.glob("playbooks/**/*.yml"), *root.glob("roles/*/*/*.yml")]
     defaults = {name for path in root.glob("roles/*/defaults/main.yml") for name in yaml.safe_load(path.read_text())}
-    return sorted(defaults | {name for path in plays for name in _VARIABLE.findall(path.read_text())})
+    names = defaults | {name for path in plays for name in _VARIABLE.findall(path.read_text())}
+    for path in root.glob("plugins/plugin_utils/**/*.py"):
+        names.update(re.findall(r'variables\.get\("(lvs_\w+)"', path.read_text()))
+    return sorted(names)
 
 
 def _python(root: Path, *arguments: str) -> str:
