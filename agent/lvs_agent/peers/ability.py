@@ -233,16 +233,23 @@ def has_worse_tracking(unit: Unit, director: Ability, other: Ability) -> bool:
     return False
 
 
+def may_lose_application(unit: Unit, director: Ability, other: Ability) -> bool:
+    """Return whether `director` fails tracking that `other` passes.
+
+    Another object may stand for another application, which clients would lose however little it weighs.
+    """
+    fails_another = has_any_role(unit, director, Role.DEGRADED) and not director.failing <= other.failing
+    return fails_another or has_worse_tracking(unit, director, other)
+
+
 def find_veto(unit: Unit, holder: Ability, grantor: Ability, thirds: Iterable[Ability]) -> str:
     """Return why a director must not have the lease whatever its checks say; '' if it may. Both sides ask this."""
     serves_nothing = unit.services <= grantor.failed
     if has_any_role(unit, grantor, Role.TAKEOVER):
         return "an operator asked for a takeover here"
-    # Another object may stand for another application, which the move would lose however little it weighs.
-    fails_another = has_any_role(unit, holder, Role.DEGRADED) and not holder.failing <= grantor.failing
     # Between two last resorts no priority would bring the VIPs back when the lease ends.
     is_last_resort = has_any_role(unit, holder, Role.FAILING) and not serves_nothing
-    if fails_another or is_last_resort or has_worse_tracking(unit, holder, grantor):
+    if is_last_resort or may_lose_application(unit, holder, grantor):
         return "it fails what it tracks"
     may_try_again = has_role(unit, holder, Role.READY) and (serves_nothing or has_role(unit, grantor, Role.IMPAIRED))
     if has_any_role(unit, holder, Role.IMPAIRED) and not may_try_again:

@@ -56,6 +56,8 @@ class Debt:
     """Whether the lender had the higher priority at its last report."""
     penalty: int = 0
     """What failed tracking cost the lender then."""
+    failing: frozenset[str] = frozenset()
+    """The tracked objects that failed there."""
 
 
 @dataclass(frozen=True)
@@ -175,11 +177,13 @@ def _follow_lender(debt: Debt, reports: Reports, now: float, *, has_lease: bool)
         if has_rebooted or _would_have_left(unit, lender) or not lender.takes_leases:
             return Debt()
         is_outranked = all(lender.ranks[router].priority > here.ranks[router].priority for router in unit.routers)
-        return Debt(debt.lender, is_outranked=is_outranked, penalty=_find_penalty(unit, lender))
+        return Debt(debt.lender, is_outranked=is_outranked, penalty=_find_penalty(unit, lender), failing=lender.failing)
     lost_at = min(debt.lost_at, now + GRACE)
     # An offer may go to a third director, so a lender that preempts gets none.
     may_offer = reports.peers == 1 or not (unit.preempts and debt.is_outranked)
-    has_fault = not here.failed.isdisjoint(unit.services) or _find_penalty(unit, here) > debt.penalty
+    penalty = _find_penalty(unit, here)
+    fails_tracking = penalty > debt.penalty or (penalty > 0 and not here.failing <= debt.failing)
+    has_fault = fails_tracking or not here.failed.isdisjoint(unit.services)
     if now >= lost_at and may_offer and has_fault:
         return Debt(hands_back_until=now + HAND_BACK_TIME)
     return replace(debt, lost_at=lost_at)

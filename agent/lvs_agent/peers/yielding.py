@@ -120,7 +120,7 @@ def _find_rivals(reports: Reports, lender: str, paused: frozenset[str]) -> dict[
         gains = ability.find_gains(unit, here, other)
         # A lender would serve without the comparison, so it need not serve steadily. Each lease has only one return.
         lacking = ability.find_lacking(unit, here, other) if name == lender else gains
-        is_owed = name == lender and ability.is_serving(unit, here) and ability.has_worse_tracking(unit, here, other)
+        is_owed = name == lender and ability.is_serving(unit, here) and ability.may_lose_application(unit, here, other)
         if not (lacking or is_owed) or _would_split(reports, name):
             continue
         if _is_preferred(reports, name, lender):

@@ -51,9 +51,9 @@ class Returning:
         self._holds: dict[str, Hold] = {}
         self._masters: Masters | None = None
         self._highest_heard: dict[str, int] = {}
-        """By delayed router, the master's highest priority since the delay began."""
+        """By backup, the master's highest priority. A fall before a delay counts unless the link has shown no fault."""
         self._fallen: set[str] = set()
-        """Those whose master has a lower priority now."""
+        """The delayed routers whose master has a lower priority now."""
         self._is_hurrying = False
 
     def hold(self, name: str, failback: Failback = Failback.DELAYED) -> None:
@@ -98,6 +98,9 @@ class Returning:
         states = {name: self._routers[name].router.state for name in before if name in self._routers}
         masters = [name for name, state in states.items() if state is State.MASTER and name in self._holds]
         back = [name for name, state in states.items() if state is State.BACKUP and before[name] is State.FAULT]
+        for name, state in states.items():
+            if state is not before[name] and name not in self._holds:
+                self._highest_heard.pop(name, None)
         if masters or back:
             self._loop.wake(("moved", *states), self._loop.now(), lambda _now: self._follow(masters, back))
 
@@ -115,8 +118,11 @@ class Returning:
             return
         if priority < self._routers[name].router.priority:
             self._announce_preemption(name)
-        if priority and name in self._holds:
-            self._highest_heard[name] = max(priority, self._highest_heard.get(name, 0))
+        if not priority:
+            return
+        is_explained = self._masters is Masters.SOUND and name not in self._holds
+        self._highest_heard[name] = priority if is_explained else max(priority, self._highest_heard.get(name, 0))
+        if name in self._holds:
             if priority < min(self._highest_heard[name], self._arbiter.find_base_priority(name)):
                 self._fallen.add(name)
             else:
@@ -168,7 +174,7 @@ class Returning:
         for name, hold in before.items():
             if name in names:
                 self._store(names[name], hold)
-                self._highest_heard[names[name]] = heard.get(name, 0)
+        self._highest_heard = {names[name]: priority for name, priority in heard.items() if name in names}
 
     def list_delays(self) -> dict[str, float]:
         """Return when the preempt_delay of each returning router ends."""

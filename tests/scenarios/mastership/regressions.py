@@ -5,6 +5,7 @@
 from .schedule import Fault, Schedule, draw
 from .sites import Site
 
+_TWO_OBJECTS = Site(features=("script", "quorum_of", "weight", "nopreempt"))
 _LEASE = Fault(0, "lose_path", 1, 1)
 """The master loses the server of the second service."""
 
@@ -80,5 +81,12 @@ REGRESSIONS = {
         Fault(17.12, "lose_back_end", 2),
     ),
     "no return to a lender that has recovered twice": draw(4566),
+    "an unlinked master fails just before the return": draw(4945),
+    "borrower fails another tracked object than its lender": _make(
+        _TWO_OBJECTS, Fault(0, "lose_path"), Fault(8, "fail_script", 2)
+    ),
+    "the same without the link": _make(
+        _TWO_OBJECTS, Fault(0, "lose_path"), Fault(8, "cut_link"), Fault(10, "fail_script", 2)
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
