@@ -14,6 +14,8 @@ from .verdict import Result, Verdict
 
 Tables = dict[str, dict[str, Result]]  # title -> row -> result
 MAC = re.compile(r"[0-9a-f]{2}(?::[0-9a-f]{2}){5}")
+INCIDENTAL = re.compile(r"seen: |(?<=silenced) for [\d.]+ s| \(\d+ frames\)|: [\d,]+ WARNING .*")
+"""Details of a note that belong to one run. The forms text and json keep them."""
 
 
 def render(tables: Tables, form: str) -> str:
@@ -39,7 +41,7 @@ def text(tables: Tables) -> str:
 
 
 def markdown(tables: Tables) -> str:
-    """For docs/conformance.md: one table a section, one column a speaker, and the rows that have a remark."""
+    """For docs/conformance.md: one table a section, one column a speaker, and the rows that need attention."""
     rows = list(next(iter(tables.values())))
     lines = [PREFACE, "", *(f"- {title}: {counts(table)}" for title, table in tables.items())]
     lines += ["", "Where lvs-agent deviates on purpose:", ""]
@@ -48,16 +50,18 @@ def markdown(tables: Tables) -> str:
     sections = {letter: name for letter, name in SECTIONS.items() if any(row[0] == letter for row in rows)}
     for letter, name in sections.items():
         some = [row for row in rows if row[0] == letter]
-        notable = [row for row in some if any(table[row].cell != Verdict.OK.value for table in tables.values())]
+        notable = [row for row in some if _is_notable([table[row].verdict for table in tables.values()])]
         lines += ["", f"## {name}", ""]
         lines += [f"| # | Statement | RFC | {' | '.join(tables)} |", f"|---|---|---|{'---|' * len(tables)}"]
         joined: dict[str, list[str]] = {}
         for row in notable:
             joined.setdefault(" | ".join(_format_cells([table[row] for table in tables.values()])), []).append(row)
         lines += [format_row(alike, cells) for cells, alike in joined.items()]
-        if len(notable) < len(some):
-            lines += ["", f"All programs meet the other {len(some) - len(notable)} requirements."]
     return "\n".join(lines)
+
+
+def _is_notable(verdicts: list[Verdict]) -> bool:
+    return Verdict.DEVIATES in verdicts or Verdict.NOT_TESTED in verdicts or Verdict.OK not in verdicts
 
 
 def format_row(rows: list[str], cells: str) -> str:
@@ -69,7 +73,7 @@ def format_row(rows: list[str], cells: str) -> str:
 
 def _format_cells(results: list[Result]) -> list[str]:
     """The cells of a row. A remark that repeats its left neighbour, but for a MAC address, is not written again."""
-    texts = [result.cell.replace("seen: ", "") for result in results]
+    texts = [INCIDENTAL.sub("", result.cell) for result in results]
     cells = []
     for text, left in zip(texts, ["", *texts]):
         is_repeated = MAC.sub("", text) == MAC.sub("", left) and text != Verdict.OK.value
@@ -106,7 +110,8 @@ PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifi
 # VRRP conformance
 
 How lvs-agent, keepalived and FRR follow the VRRP RFCs. `make conformance` tests each requirement of `tests/conformance/ledger.py`
-on the running program, positively and negatively, with the test program as the other router. The tables have those with a remark.
+on the running program, positively and negatively, with the test program as the other router. The tables leave out those that all
+programs with that feature meet.
 
 - **DEVIATES** was seen in two runs. **ok with SETTING**: the program deviates by default, and conforms with that setting.
 - A discarded packet must not affect a timer. *Silenced*: the program refuses such packets, but each restarts its Adver_Timer, so an

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/parity.md: first what is different, then how many rows are the same."""
+"""docs/parity.md: the rows in which the programs differ."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from itertools import zip_longest
 from typing import TYPE_CHECKING
 
 from .engine import AGENT, ENGINES
-from .rows import ROWS, SUBJECTS
+from .rows import ROWS
 
 if TYPE_CHECKING:
     from .look import Snapshot
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
 STATE = re.compile(r'(?:INSTANCE|GROUP) "([^"]*)" (\S+).*')
 SERVICE = re.compile(r"-[Aa] -[tuf] (\S+)(?: -r (\S+))?.*?(?: -w (\d+).*)?$")
 FAULT = "**not on purpose**"
-SAME = ("same", "same")
 STARTS = "V BACKUP, V MASTER"
 PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifier: GPL-3.0-or-later -->
 # keepalived and lvs-agent, side by side
@@ -42,8 +41,7 @@ The tables show only what differs between two programs:
 
 | in the tables | means |
 |---|---|
-| `→` | the next event, followed by what changed after it |
-| same | for one or more events, both did the same |
+| `→` | the next event at which they differ |
 | V MASTER | the instance or group V entered this state |
 | starts | V became BACKUP, then MASTER |
 | serves | it also set the VIP 10.0.0.100/24 on eth0 |
@@ -66,32 +64,22 @@ Differences in options of health checks are in [Health checks](checks.md#differe
 | What happens | Debian 12's | Debian 13's | lvs-agent |
 |---|---|---|---|
 {versions}
-
-## What is the same
-
-| subject | rows that are the same |
-|---|---|"""
+"""
 
 
 def render(seen: dict[str, Played]) -> str:
     """The page, of all rows that were played."""
     unlike = {name: played for name, played in seen.items() if played.differences()}
-    lines = [
-        PREFACE.format(
-            count=len(seen),
-            same=len(seen) - len(unlike),
-            missing=_missing(seen),
-            different=len(unlike),
-            old=ENGINES["debian12"].title.split()[-1],
-            new=ENGINES["debian13"].title.split()[-1],
-            differences=format_rows([_difference(played) for played in unlike.values()]),
-            versions=format_rows([_row(played) for played in seen.values() if _versions_differ(played)]),
-        )
-    ]
-    for subject, rows in SUBJECTS.items():
-        same = [row for row in rows if row.name in seen and row.name not in unlike]
-        lines.append(f"| {subject} | {len(same)} of {sum(row.name in seen for row in rows)} |")
-    return "\n".join(lines) + "\n"
+    return PREFACE.format(
+        count=len(seen),
+        same=len(seen) - len(unlike),
+        missing=_missing(seen),
+        different=len(unlike),
+        old=ENGINES["debian12"].title.split()[-1],
+        new=ENGINES["debian13"].title.split()[-1],
+        differences=format_rows([_difference(played) for played in unlike.values()]),
+        versions=format_rows([_row(played) for played in seen.values() if _versions_differ(played)]),
+    )
 
 
 def format_rows(rows: Iterable[Sequence[str]]) -> str:
@@ -115,12 +103,8 @@ def contrast(first: str, second: str) -> tuple[str, str]:
     for one, other in zip_longest(first.split(" → "), second.split(" → "), fillvalue="nothing"):
         if one != other:
             steps.append((_subtract(one, other), _subtract(other, one)))
-        elif steps[-1:] != [SAME]:
-            steps.append(SAME)
-    if steps == [SAME]:
+    if not steps:
         return first, second
-    if steps[-1] == SAME:
-        steps.pop()
     return " → ".join(one for one, _other in steps), " → ".join(other for _one, other in steps)
 
 
