@@ -112,7 +112,7 @@ def test_a_director_that_has_changed_since_its_preview_is_examined_again(site):
     play.process.send_signal(signal.SIGCONT)
     output.join()
     assert play.good, play.output
-    assert count_commands(play.output) == {"d1": 3, "d2": 1}
+    assert count_commands(play.output) == {"d1": 4, "d2": 1}, "the fourth reads the VIPs after the witnessed start"
     assert "systemctl start lvs-agent" in play.output
     site.wait_for_holder("d1")
     site.revision()
