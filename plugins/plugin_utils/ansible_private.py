@@ -10,7 +10,7 @@ AnsibleError, such as a lost connection, is always passed on.
 from __future__ import annotations
 
 import pathlib
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
@@ -93,11 +93,47 @@ def list_connection_plugins(action: Any) -> list[tuple[str, str, Any]]:
     return [(kind, plugin._load_name, plugin) for kind, plugin in plugins.items() if hasattr(plugin, "_load_name")]
 
 
+def load_connection_plugins(action: Any, connection: str | None, become: str | None) -> None:
+    """Give the action these plugins, with no options from variables. connection: None keeps its type."""
+    loaders, context = action._shared_loader_obj, action._play_context
+    if connection and not action._connection.matches_name([connection]):
+        action._connection = _load_plugin(loaders.connection_loader, connection, context, None)
+    action._connection.set_become_plugin(_load_plugin(loaders.become_loader, become) if become else None)
+    passwords = {"password": context.password, "become_pass": context.become_pass}  # of -k and -K
+    for _kind, _name, plugin in list_connection_plugins(action):
+        plugin.set_options(task_keys={**read_keywords(action), **passwords})
+
+
+def _load_plugin(loader: Any, name: str, *arguments: object) -> Any:
+    plugin = loader.get(name, *arguments)
+    if not plugin:
+        raise AnsibleError(f"the plugin {name!r} was not found: check ansible_connection and ansible_become_method")
+    return plugin
+
+
+def read_keywords(action: Any) -> dict[str, Any]:
+    """Return the task's keywords for the plugins of its connection, where `timeout` and `retries` mean other things."""
+    keywords = {**action._task.dump_attrs(), "timeout": action._play_context.timeout}
+    del keywords["retries"]
+    return keywords
+
+
+def evaluate_variables(action: Any, variables: Mapping[str, object], names: Iterable[str]) -> dict[str, Any]:
+    """Return the values of those names that are set and not `omit`. Raises AnsibleError if one is undefined."""
+    templar = action._templar.copy_with_new_env(available_variables=variables)
+    values = templar.template({name: variables[name] for name in names if name in variables})
+    omitted = None if HAS_ORIGIN else variables.get("omit")  # since 2.19 the templar drops it
+    return {name: value for name, value in values.items() if value not in (None, omitted)}
+
+
 def run_builtin(action: Any, name: str, args: Mapping[str, object], variables: object) -> dict[str, Any]:
     """Run one of Ansible's modules over the task's connection, with its action plugin, as `package` does."""
     name, loader = f"ansible.legacy.{name}", action._shared_loader_obj.action_loader
     if not loader.has_plugin(name):
-        return run_module(action, args, variables, name)
+        result = run_module(action, args, variables, name)
+        if "ansible_facts" in result:
+            result["_ansible_verbose_override"] = True  # or -v would print them, with the host's environment
+        return result
     task = action._task.copy()
     task.action, task.args = name, dict(args)
     builtin = loader.get(

@@ -4,21 +4,21 @@
 """Makes a task with `delegate_to` reach the host that it names.
 
 Ansible fills in a delegate's `ansible_host: "{{ inventory_hostname }}.example.org"` with the name of the task's own
-host, and so its user, port, key and passwords. A master would then be its own witness, and its own successor.
+host, and so every other connection variable. A master would then be its own witness, and its own successor.
 """
 
 from __future__ import annotations
 
-import contextlib
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible.constants import config
-from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 _INTERPRETER = "ansible_python_interpreter"
+_PLUGIN_CHOICES = ("ansible_connection", "ansible_become", "ansible_become_method")
 
 
 class DelegatedAction(ScopedAction):
@@ -30,21 +30,33 @@ class DelegatedAction(ScopedAction):
         host = self._task.delegate_to
         if task_vars and host and host in task_vars["groups"]["all"]:
             delegated = task_vars["ansible_delegated_vars"][host]
-            if _is_template(delegated.get(_INTERPRETER)):
-                delegated[_INTERPRETER] = self.scope.read(host)[_INTERPRETER]
-            self._correct_options(host, delegated)
+            own = {**delegated, "inventory_hostname": host}
+            if _has_template(own, [_INTERPRETER]):
+                delegated.update(ansible_private.evaluate_variables(self, own, [_INTERPRETER]))
+            has_new_plugins = self._correct_plugins(own)
+            self._correct_options(own, has_new_plugins=has_new_plugins)
         return result
 
-    def _correct_options(self, host: str, delegated: Mapping[str, object]) -> None:
+    def _correct_plugins(self, own: Mapping[str, object]) -> bool:
+        """Return whether a template chooses the plugins. They then have no option from a variable yet."""
+        if not _has_template(own, _PLUGIN_CHOICES):
+            return False
+        chosen = ansible_private.evaluate_variables(self, own, _PLUGIN_CHOICES)
+        method = chosen.get("ansible_become_method") or self._task.become_method
+        becomes = boolean(chosen.get("ansible_become", self._task.become), strict=False)  # type: ignore[no-untyped-call]
+        ansible_private.load_connection_plugins(self, chosen.get("ansible_connection"), method if becomes else None)
+        return True
+
+    def _correct_options(self, own: Mapping[str, object], *, has_new_plugins: bool) -> None:
         for kind, name, plugin in ansible_private.list_connection_plugins(self):
             definitions = config.get_configuration_definitions(kind, name)  # type: ignore[no-untyped-call]
             for option, definition in definitions.items():
-                defined = [entry["name"] for entry in definition.get("vars", ()) if entry["name"] in delegated]
-                if defined and _is_template(delegated[defined[-1]]):  # the last one has precedence
-                    with contextlib.suppress(AnsibleError):  # `omit` has no value
-                        own = {defined[-1]: self.scope.read(host)[defined[-1]]}
-                        value = config.get_config_value(option, plugin_type=kind, plugin_name=name, variables=own)
-                        plugin.set_option(option, value)
+                defined = [entry["name"] for entry in definition.get("vars", ()) if entry["name"] in own]
+                if (defined and has_new_plugins) or _has_template(own, defined):
+                    values = ansible_private.evaluate_variables(self, own, defined)
+                    keys = ansible_private.read_keywords(self)
+                    value = config.get_config_value(option, None, kind, name, keys=keys, variables=values)
+                    plugin.set_option(option, value)
 
 
 class DelegatedModule(DelegatedAction):
@@ -57,5 +69,5 @@ class DelegatedModule(DelegatedAction):
         return {**result, **self._execute_module(task_vars=task_vars, wrap_async=bool(self._task.async_val))}
 
 
-def _is_template(value: object) -> bool:
-    return "{{" in str(value) or "{%" in str(value)
+def _has_template(variables: Mapping[str, object], names: Iterable[str]) -> bool:
+    return any(mark in str(variables.get(name)) for name in names for mark in ("{{", "{%"))

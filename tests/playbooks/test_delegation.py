@@ -89,3 +89,90 @@ def test_the_connection_is_that_of_the_delegate(tmp_path, oldest):
         assert word in to_d2
     assert "d3.invalid" in to_d3
     assert (tmp_path / "fetched").read_text() == PLAY
+
+
+def choose(for_d1, for_others):
+    return f"{{{{ {for_d1} if inventory_hostname == 'd1' else {for_others} }}}}"
+
+
+DELEGATES = {
+    "remote": {"ansible_connection": choose("'local'", "'ssh'"), "ansible_port": 23, "ansible_become": True},
+    "near": {"ansible_connection": choose("'ssh'", "'local'")},
+    "user": {"ansible_become": choose("false", "true")},
+    "root": {"ansible_become": choose("true", "false")},
+    "sudoer": {"ansible_become": True, "ansible_become_method": choose("'su'", "'sudo'")},
+    "usual": {"ansible_port": choose("2201", "omit")},
+    "forgotten": {"ansible_host": "{{ {'d1': 'd1.invalid'}[inventory_hostname] }}"},
+}
+PLAYS = """
+- hosts: d1
+  gather_facts: false
+  ignore_errors: true
+  ignore_unreachable: true
+  tasks:
+    - lvs.cluster.delegated: {builtin: command, options: {argv: [touch, "ran-{{ item }}"]}}
+      loop: "{{ groups.delegates }}"
+      delegate_to: "{{ item }}"
+    - lvs.cluster.delegated: {builtin: setup, options: {gather_subset: ["!all", "!min", env]}}
+      loop: [localhost]
+      delegate_to: "{{ item }}"
+    - lvs.cluster.delegated: {builtin: command, options: {argv: ["true"]}}
+      delegate_to: d2
+      vars: {ansible_host: "{{ inventory_hostname }}.invalid"}
+"""
+
+
+@pytest.fixture(scope="module", params=VERSIONS)
+def played(request, tmp_path_factory):
+    """A folder with the output of PLAYS, and for each address a file `to-ADDRESS` with the arguments of ssh."""
+    folder = tmp_path_factory.mktemp("delegates")
+    record = f'for word; do host=$last; last=$word; done; echo "$@" >"{folder}/to-$host"; exit 255'
+    shared = {
+        "ansible_ssh_executable": write_script(folder / "ssh", record),
+        "ansible_pipelining": True,
+        "ansible_python_interpreter": sys.executable,
+        "ansible_remote_tmp": str(folder),
+    }
+    inventory = {"all": {"hosts": {"d1": {}, "d2": {}}, "vars": shared}, "delegates": {"hosts": DELEGATES}}
+    (folder / "inventory.json").write_text(json.dumps(inventory))
+    (folder / "play.yml").write_text(PLAYS)
+    settings = {"ANSIBLE_COLLECTIONS_PATH": f"{ROOT}/.ansible/collections", "PYTHONPATH": "", "TOKEN": "sesame"}
+    output = subprocess.check_output(
+        [*build_playbook_command(oldest=request.param), "-v", "-u", "ops", "-i", "inventory.json", "play.yml"],
+        cwd=folder,
+        env={**os.environ, **settings},
+        stdin=subprocess.DEVNULL,
+    )
+    (folder / "output").write_bytes(output)
+    return folder
+
+
+def test_only_a_local_delegate_runs_on_the_controller(played):
+    assert [path.name for path in played.glob("ran-*")] == ["ran-near"]
+
+
+def test_another_type_of_connection_gets_all_settings(played):
+    for word in ("Port=23", 'User="ops"', "sudo -H"):
+        assert word in (played / "to-remote").read_text()
+
+
+def test_the_delegate_decides_on_become(played):
+    assert "sudo -H" in (played / "to-user").read_text()
+    assert "sudo -H" in (played / "to-sudoer").read_text()
+    assert "sudo -H" not in (played / "to-root").read_text()
+
+
+def test_an_omitted_setting_has_its_default(played):
+    assert "Port=" not in (played / "to-usual").read_text()
+
+
+def test_a_delegate_without_an_address_is_not_replaced(played):
+    assert not list(played.glob("to-*d1*"))
+
+
+def test_an_address_in_the_play_counts_for_a_delegate_outside_it(played):
+    assert (played / "to-d2.invalid").exists()
+
+
+def test_verbose_output_has_no_facts(played):
+    assert (played / "output").read_text().count("sesame") == 0
