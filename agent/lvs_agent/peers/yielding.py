@@ -26,8 +26,9 @@ LOSS_DELAY = 3.0
 """Seconds for which it outlasts a failure on its holder, which may be one of the servers that is not seen here yet."""
 PROBATION = 120.0
 """Seconds after a handover from which it has helped, even if the holder fails later."""
-PAUSES = (30.0, 900.0, 3600.0)
-"""Seconds without a handover for a service for which a move did not help once, twice, and more often."""
+PAUSES = (15.0, 900.0, 3600.0)
+"""Seconds without a handover for a service for which a move did not help once, twice, and more often. The first
+is short, because the holder may have had a passing fault of its own."""
 
 
 @dataclass(frozen=True)

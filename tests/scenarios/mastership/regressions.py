@@ -88,5 +88,6 @@ REGRESSIONS = {
     "the same without the link": _make(
         _TWO_OBJECTS, Fault(0, "lose_path"), Fault(8, "cut_link"), Fault(10, "fail_script", 2)
     ),
+    "long pause after a passing fault of the holder": draw(6071),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
