@@ -145,6 +145,35 @@ def test_the_moves_stop_if_a_script_fails_only_while_its_director_is_master(weig
         assert site.list_masters() == ["d2", "d1", "d2", "d1"]
 
 
+def test_the_moves_slow_down_if_the_holder_fails_another_script_only_as_master():
+    scripts = files.script("app", "weight -20") + files.script("other", "weight -20")
+    with start("nopreempt", files.block("track_script", "app", "other"), rest=SERVICES + scripts) as site:
+        d1, d2 = site.directors
+        d1.failing_scripts.add("app")
+        d2.run_script = lambda job: (0.01, int("other" in str(job) and d2.holds(files.VIP)), "")
+        faults.cut_back_end(d1)
+        site.run(60)
+        assert site.list_masters().count("d2") == 3
+
+
+@pytest.mark.parametrize("is_linked", [True, False])
+def test_a_script_of_another_instance_does_not_return_the_vip(is_linked):
+    scripts = files.script("app", "weight -20") + files.script("other", "weight -20")
+    second = files.instance(100, files.block("track_script", "other"), name="W", address="192.0.2.81")
+    services = files.service(80, [R1]) + files.service(25, [R2])  # by DR, so that W cannot be their gateway
+    with start("nopreempt", faults.TRACK, rest=services + scripts + second) as site:
+        d1, d2 = site.directors
+        for director in site.directors:
+            director.failing_scripts.add("app")
+        lose(d1, R2)
+        site.run(BOUND)
+        if not is_linked:
+            site.cut_link(d1, d2)
+        d2.failing_scripts.add("other")
+        site.run(30)
+        assert site.list_served() == [MAIL, WEB]
+
+
 def test_a_director_whose_kernel_refuses_the_vip_gives_it_back():
     with start() as site:
         d1, d2 = site.directors

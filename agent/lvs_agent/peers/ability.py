@@ -129,6 +129,8 @@ class Unit:
     """Whether the routers have active_active."""
     unproven: frozenset[str] = frozenset()
     """The services for which no check of a backup shows that it reaches their servers."""
+    foreign: frozenset[str] = frozenset()
+    """The objects that only other virtual routers track."""
 
 
 @dataclass(frozen=True)
@@ -238,7 +240,8 @@ def may_lose_application(unit: Unit, director: Ability, other: Ability) -> bool:
 
     Another object may stand for another application, which clients would lose however little it weighs.
     """
-    fails_another = has_any_role(unit, director, Role.DEGRADED) and not director.failing <= other.failing
+    failing = director.failing - unit.foreign
+    fails_another = has_any_role(unit, director, Role.DEGRADED) and not failing <= other.failing
     return fails_another or has_worse_tracking(unit, director, other)
 
 

@@ -182,7 +182,7 @@ def _follow_lender(debt: Debt, reports: Reports, now: float, *, has_lease: bool)
     # An offer may go to a third director, so a lender that preempts gets none.
     may_offer = reports.peers == 1 or not (unit.preempts and debt.is_outranked)
     penalty = _find_penalty(unit, here)
-    fails_tracking = penalty > debt.penalty or (penalty > 0 and not here.failing <= debt.failing)
+    fails_tracking = penalty > debt.penalty or (penalty > 0 and not here.failing - unit.foreign <= debt.failing)
     has_fault = fails_tracking or not here.failed.isdisjoint(unit.services)
     if now >= lost_at and may_offer and has_fault:
         return Debt(hands_back_until=now + HAND_BACK_TIME)

@@ -272,7 +272,7 @@ def _list_unrepaired(moved_for: frozenset[str], reports: Reports) -> frozenset[s
 
 def _reports_fault(reports: Reports, other: Ability) -> bool:
     """The last report of a director that has stopped or lost power shows none."""
-    return not ability.is_fit(reports.unit, other) or ability.has_worse_tracking(reports.unit, other, reports.here)
+    return not ability.is_fit(reports.unit, other) or ability.may_lose_application(reports.unit, other, reports.here)
 
 
 def _is_planned_move(reports: Reports) -> bool:

@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..peers.ability import ID_LENGTH, MAX_FAILING, MAX_IDS, Unit
 from .dependencies import Dependencies, list_vips
+from .tracking import list_tracked_objects
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -85,6 +86,7 @@ def plan_units(document: model.Document, services: Mapping[str, Service]) -> Uni
     for group in document.vrrp_sync_groups:
         _join(groups, group.group or ())
     units, obstacles = [], []
+    tracked = _identify_objects(document, frozenset(instances))
     for names, served in _divide_services(instances, groups, services).items():
         parts = [[instances[name] for name in part] for part in sorted(map(sorted, {groups[name] for name in names}))]
         obstacle = _find_obstacle(document, parts)
@@ -92,11 +94,21 @@ def plan_units(document: model.Document, services: Mapping[str, Service]) -> Uni
             obstacles.append(obstacle)
             continue
         unproven = list(_list_unproven(served))
-        units.append(_make_unit(parts, served, unproven))
+        foreign = tracked - _identify_objects(document, names) if tracked else frozenset()
+        units.append(replace(_make_unit(parts, served, unproven), foreign=foreign))
         if 0 < len(unproven) < len(served):
             cause = f"no check shows that a backup reaches the servers of {_name_some(unproven)}"
             obstacles.append(Obstacle(min(names), cause, "give these servers a health check, without ha_suspend"))
     return Units(tuple(units), routers, {identify_service(name): name for name in services}, tuple(obstacles))
+
+
+def _identify_objects(document: model.Document, names: frozenset[str]) -> frozenset[str]:
+    """Return the ids of what these instances and their sync groups track."""
+    blocks: list[model.VrrpInstance | model.VrrpSyncGroup] = []
+    blocks += (each for each in document.vrrp_instances if each.name in names)
+    blocks += (each for each in document.vrrp_sync_groups if not names.isdisjoint(each.group or ()))
+    objects = (each for block in blocks for each in list_tracked_objects(document, block))
+    return frozenset(_digest((each.kind, each.name)) for each in objects)
 
 
 def _is_linked(document: model.Document) -> bool:

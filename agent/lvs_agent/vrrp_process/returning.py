@@ -31,6 +31,8 @@ PREEMPTION_NOTICE = 1.0
 """The most seconds before a preemption at which the peers process hears of it."""
 HURRIED_WAIT = 2.0
 """Seconds that a return still waits when the master is worse. They are for the packet filter and a small table."""
+REPORT_AGE = 6.0
+"""Seconds after a fall from which a report without a fault is newer than the fall: a dead link takes time to show."""
 _REASONS = {machine.State.HELD: Reason.RETURNING, machine.State.PERMITTED: Reason.PREEMPT_DELAY}
 
 
@@ -50,8 +52,8 @@ class Returning:
         """The longest delay in seconds; 0: the file names no other director."""
         self._holds: dict[str, Hold] = {}
         self._masters: Masters | None = None
-        self._highest_heard: dict[str, int] = {}
-        """By backup, the master's highest priority. A fall before a delay counts unless the link has shown no fault."""
+        self._highest_heard: dict[str, tuple[int, float]] = {}
+        """By backup, the master's highest priority and when it was last heard."""
         self._fallen: set[str] = set()
         """The delayed routers whose master has a lower priority now."""
         self._is_hurrying = False
@@ -99,7 +101,7 @@ class Returning:
         masters = [name for name, state in states.items() if state is State.MASTER and name in self._holds]
         back = [name for name, state in states.items() if state is State.BACKUP and before[name] is State.FAULT]
         for name, state in states.items():
-            if state is not before[name] and name not in self._holds:
+            if State.MASTER in (state, before[name]) and name not in self._holds:
                 self._highest_heard.pop(name, None)
         if masters or back:
             self._loop.wake(("moved", *states), self._loop.now(), lambda _now: self._follow(masters, back))
@@ -120,10 +122,14 @@ class Returning:
             self._announce_preemption(name)
         if not priority:
             return
-        is_explained = self._masters is Masters.SOUND and name not in self._holds
-        self._highest_heard[name] = priority if is_explained else max(priority, self._highest_heard.get(name, 0))
+        now = self._loop.now()
+        highest, heard_at = self._highest_heard.get(name, (priority, now))
+        # A fall before a delay counts too, unless the link has shown since then that it is no fault.
+        is_explained = now - heard_at > REPORT_AGE and self._masters is Masters.SOUND and name not in self._holds
+        if is_explained or priority >= highest:
+            self._highest_heard[name] = priority, now
         if name in self._holds:
-            if priority < min(self._highest_heard[name], self._arbiter.find_base_priority(name)):
+            if priority < min(highest, self._arbiter.find_base_priority(name)):
                 self._fallen.add(name)
             else:
                 self._fallen.discard(name)
@@ -174,7 +180,7 @@ class Returning:
         for name, hold in before.items():
             if name in names:
                 self._store(names[name], hold)
-        self._highest_heard = {names[name]: priority for name, priority in heard.items() if name in names}
+        self._highest_heard = {names[name]: each for name, each in heard.items() if name in names}
 
     def list_delays(self) -> dict[str, float]:
         """Return when the preempt_delay of each returning router ends."""

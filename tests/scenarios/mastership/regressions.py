@@ -6,6 +6,7 @@ from .schedule import Fault, Schedule, draw
 from .sites import Site
 
 _TWO_OBJECTS = Site(features=("script", "quorum_of", "weight", "nopreempt"))
+_UNSEEN_FAILURE = Fault(12, "cut_link"), Fault(12, "fail_script")
 _LEASE = Fault(0, "lose_path", 1, 1)
 """The master loses the server of the second service."""
 
@@ -89,5 +90,11 @@ REGRESSIONS = {
         _TWO_OBJECTS, Fault(0, "lose_path"), Fault(8, "cut_link"), Fault(10, "fail_script", 2)
     ),
     "long pause after a passing fault of the holder": draw(6071),
+    "the master fails during a FAULT": _make(
+        Site(features=("script", "weight")), Fault(0, "unplug", 2, duration=15), *_UNSEEN_FAILURE
+    ),
+    "the master fails during a standby": _make(
+        Site(features=("script", "weight")), Fault(0, "standby", 2, duration=15), *_UNSEEN_FAILURE
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
