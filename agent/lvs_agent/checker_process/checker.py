@@ -735,7 +735,7 @@ class Checker:
         if change_count:
             self.table.counters["repaired"] += change_count
             log.warning(events.TABLE_REPAIRED, change_count)
-        self.loop.wake("reconcile", now + RECONCILE_INTERVAL, self._reconcile)
+        self.loop.wake("reconcile", now + self.table.find_reconcile_delay(), self._reconcile)
         self._update_local_node()
 
     def _sync_services(self, names: list[str]) -> None:

@@ -25,6 +25,8 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
+RETRY_DELAY = 2.0
+"""Seconds from a first error to the attempt that decides whether the director is impaired."""
 RECONCILE_INTERVAL = 10.0
 """Seconds between two comparisons with the kernel's table when no verdict changes."""
 EXPIRE_SYSCTL = "/proc/sys/net/ipv4/vs/expire_nodest_conn"
@@ -152,6 +154,10 @@ class KernelTable:
             log.info("the kernel's table is back in reach")
             self.access_error = ""
         return table
+
+    def find_reconcile_delay(self) -> float:
+        """Return the seconds until the next comparison with the kernel."""
+        return RETRY_DELAY if self.access_error and not self._reported else RECONCILE_INTERVAL
 
     def _report(self, error: str) -> None:
         if error != self._reported:

@@ -96,5 +96,6 @@ REGRESSIONS = {
     "the master fails during a standby": _make(
         Site(features=("script", "weight")), Fault(0, "standby", 2, duration=15), *_UNSEEN_FAILURE
     ),
+    "a lost ip_vs is confirmed late": draw(786),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
