@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from user_project import Project
+from user_project import Project, read_blocks
 from variations import MISTAKES, add_other_services
 
 pytestmark = pytest.mark.uml(limit=3600, mem="1500M")
@@ -20,6 +20,24 @@ def test_an_example_passes(tmp_path, example, step):
     assert project.run() == 0
     assert step in project.output
     assert "NOT PROVED" not in project.output
+
+
+def test_the_examples_of_other_services_pass(tmp_path):
+    """One cluster has them all. The group and HTTPS both have port 443, so the group gets the other VIP."""
+    project = Project(tmp_path, "readme")
+    examples = [block["lvs_cluster"] for block in read_blocks("docs/howto/services.md") if "lvs_cluster" in block]
+    https, dns, group, ipv6 = examples
+    project.cluster.clear()
+    project.cluster["vrrp_instances"] = [example["vrrp_instances"][0] for example in (https, dns, ipv6)]
+    project.cluster["virtual_servers"] = [service for example in examples for service in example["virtual_servers"]]
+    (ports,) = project.cluster["virtual_server_groups"] = group["virtual_server_groups"]
+    ports["members"] = [member.replace("192.0.2.80", "192.0.2.53") for member in ports["members"]]
+    for kind in ("directors", "real_servers"):
+        for host in project.inventory[kind]["hosts"].values():
+            host["lvs_address"] = [host["ansible_host"], host["ansible_host"].replace("192.0.2.", "2001:db8::")]
+    assert project.run() == 0
+    for service in ("TCP 192.0.2.80:443", "UDP 192.0.2.53:53", "TCP 192.0.2.53:80", "TCP [2001:db8::80]:80"):
+        assert f"{service}: served by r1, r2" in project.output
 
 
 def test_tunnels_ipv6_udp_and_other_checks_pass(tmp_path):
