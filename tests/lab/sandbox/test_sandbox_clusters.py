@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from user_project import Project, read_blocks
+from user_project import Project, make_group, read_blocks
 from variations import MISTAKES, add_other_services
 
 pytestmark = pytest.mark.uml(limit=3600, mem="1500M")
@@ -32,6 +32,8 @@ def test_the_examples_of_other_services_pass(tmp_path):
     project.cluster["virtual_servers"] = [service for example in examples for service in example["virtual_servers"]]
     (ports,) = project.cluster["virtual_server_groups"] = group["virtual_server_groups"]
     ports["members"] = [member.replace("192.0.2.80", "192.0.2.53") for member in ports["members"]]
+    project.inventory["directors"] = make_group(d1="192.0.2.1", d2="192.0.2.2")
+    project.inventory["real_servers"] = make_group(r1="192.0.2.11", r2="192.0.2.12")
     for kind in ("directors", "real_servers"):
         for host in project.inventory[kind]["hosts"].values():
             host["lvs_address"] = [host["ansible_host"], host["ansible_host"].replace("192.0.2.", "2001:db8::")]
