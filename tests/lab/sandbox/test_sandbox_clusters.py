@@ -42,6 +42,22 @@ def test_the_examples_of_other_services_pass(tmp_path):
         assert f"{service}: served by r1, r2" in project.output
 
 
+def test_the_example_of_a_dns_pool_passes(tmp_path):
+    project = Project(tmp_path, "nat")
+    project.variables.update(read_blocks("docs/howto/dns.md")[0])
+    project.inventory["real_servers"] = make_group(r1="192.0.2.131", r2="192.0.2.132")
+    assert project.run() == 0
+    assert "TCP 192.0.2.80:80: served by r1, r2" in project.output
+
+
+def test_the_example_of_a_cloud_passes(tmp_path):
+    project = Project(tmp_path, "nat")
+    project.variables.update(read_blocks("docs/howto/clouds.md")[0], cloud_id="eni-1")
+    project.files["inventory.yml"] = {"directors": make_group(d1="10.7.0.1", d2="10.7.0.2")}
+    assert project.run() == 0
+    assert "10.7.0.100" in project.output
+
+
 def test_tunnels_ipv6_udp_and_other_checks_pass(tmp_path):
     project = Project(tmp_path, "readme")
     add_other_services(project)
