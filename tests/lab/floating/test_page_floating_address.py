@@ -70,7 +70,8 @@ def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
     user.cluster.ssh("d1", "systemctl daemon-reload")
     status = read_status(user.cluster, "d1")
     (tracked,) = status["vrrp"]["instances"]["web"]["tracked"]
-    assert (tracked["state"], tracked["last"].partition(";")[0]) == ("up", "haproxy.service: active")
+    journal = user.cluster.ssh("d1", "journalctl -u haproxy; dmesg | tail -n 20").stdout
+    assert (tracked["state"], tracked["last"].partition(";")[0]) == ("up", "haproxy.service: active"), journal
     assert status["problems"] == []
 
 
