@@ -22,7 +22,8 @@ from recipes import ACCESS_RULES, ADDRESSES, DATABASE_SETTINGS, PAGE, PROXY, des
 from service_servers import AS_POSTGRES, PGBIN, POSTGRESQL
 
 PROXY_UNIT_FILE = "/etc/systemd/system/haproxy.service"
-PROXY_UNIT = "[Service]\nType=notify\nExecStart=/usr/sbin/haproxy -Ws -f /etc/haproxy.cfg\n"
+PROXY_UNIT = "[Service]\nType=notify\nExecStart=/usr/sbin/haproxy -Ws -f /etc/haproxy.cfg\nLimitNOFILE=4096\n"
+"""With systemd's limit, a busy guest prepares the descriptors for so long that HAProxy's watchdog kills it."""
 DATA = "/var/lib/database"
 DATABASE_UNIT = f"""[Service]
 Type=notify
