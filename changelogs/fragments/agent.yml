@@ -15,6 +15,7 @@ minor_changes:
   - agent - the log of a stop names the process that asked for it, and the scripts that run at that moment.
   - agent - in a container, ``status`` warns of a macvlan that learns routes from IPv6 router advertisements.
 bugfixes:
+  - agent - a master that loses ip_vs yields within 12 s instead of 20.
   - agent - without ``verify``, a restart while ``acquire`` ran for a changed VIP or command lost its result. After a failure, the
     VIP was never acquired and ``status`` showed no problem.
   - agent - when hundreds of virtual routers became master at once, the first ones sent no further advert until the last one had

@@ -34,6 +34,8 @@ breaking_changes:
   - playbooks - variables that select hosts, such as ``lvs_directors_group``, are refused in ``vars`` of ``import_playbook``,
     where they were ignored. Move them to the inventory.
 known_issues:
+  - peer link - renaming a tracked object that fails on both directors returns a VIP to the director that serves less, until both
+    files have the new name.
   - agent - on a backup that is also a DR or TUN server, a stop with ``-I`` leaves ``net.ipv4.vs.backup_only`` on. A keepalived
     that starts afterwards forwards nothing until you set it to 0.
   - peer link - a master that is paused or cut off for more than 5 s loses the connections of its last two seconds, as a crashed
