@@ -50,10 +50,12 @@ def stop_master(lab: Lab, engine: str, rate: int) -> dict:
         time.sleep(1.5)
         begin = time.monotonic()
         d1.program.terminate()
-        time.sleep(2)
+        time.sleep(2)  # polling would take CPU time from the handover
+        assert wait(lambda: d2.has(VIP), 10, 0.5) is not None, d1.log()
+        time.sleep(1)
+        until = time.monotonic()
         figures = load.stop()
-        assert d2.has(VIP)
-    pauses = [pause for end, pause in figures["pauses"] if begin <= end <= begin + 2]
+    pauses = [pause for end, pause in figures["pauses"] if begin <= end <= until]
     return {**figures, "pause": max(pauses, default=SHORTEST_PAUSE) * 1000}
 
 
