@@ -34,6 +34,8 @@ bugfixes:
     could enter an unrelated process's namespaces, if the scenario's hosts had ended after an hour or at a reboot.
   - playbooks - a step on another host reached the wrong one, or could not log in, if ``ansible_host`` or another connection
     variable was made from ``inventory_hostname``. This affected handovers, drills and the key of the peer link.
+  - playbooks - a file in the working directory, such as ``turn.yml`` or ``judge.yml``, ran instead of the collection's task file
+    of that name.
   - playbooks - the check, the real servers and the verdict follow ``vars`` of ``import_playbook``, as they follow ``-e``.
   - playbooks - an imported ``site``, ``upgrade`` or ``rollback`` contacts no host if ``--tags`` selects only other plays.
   - playbooks - they fail if the inventory is missing or has no host, and ``verify`` also if it selects no director.

@@ -10,5 +10,5 @@
   run_once: true
 
 - name: Gather the facts that it uses
-  ansible.builtin.include_tasks: "{{ 'facts.yml' if site_check.facts_of is defined else 'stages/idle.yml' }}"
+  ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/{{ 'facts.yml' if site_check.facts_of is defined else 'stages/idle.yml' }}"
   run_once: true

@@ -15,5 +15,6 @@
   run_once: true
 
 - name: Read the descriptions with the facts
-  ansible.builtin.include_tasks: "{{ 'some_facts.yml' if lvs_gathered.results | selectattr('msg', 'defined') | list else 'read.yml' }}"
+  ansible.builtin.include_tasks: >-
+    {{ ansible_search_path[0] }}/{{ 'some_facts.yml' if lvs_gathered.results | selectattr('msg', 'defined') | list else 'read.yml' }}
   run_once: true

@@ -45,6 +45,14 @@ CONFIGURATION = {
 VERSIONS = [pytest.param(False, id="newest"), pytest.param(True, id="oldest", marks=needs_oldest_ansible)]
 
 
+def write_namesakes(folder):
+    """Give the user a failing file with the name of each of our task files. Ansible also searches the working directory."""
+    for path in [*ROOT.glob("playbooks/tasks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]:
+        for directory in (folder, folder / "tasks", folder / "stages", folder / "tasks/stages"):
+            directory.mkdir(exist_ok=True)
+            (directory / path.name).write_text("- {hosts: all, name: A playbook of the user}\n")
+
+
 class Site:
     """variables: by host or group; they stay from one play to the next."""
 
@@ -58,6 +66,7 @@ class Site:
         targets.update({Path(f"plugins/action/{name}.py"): Path(__file__).with_name("stand_in.py") for name in NAMES})
         for link, target in targets.items():
             (self.collection / link).symlink_to(target)
+        write_namesakes(folder)
         self.variables = {host: {"lvs_address": address} for host, address in ADDRESSES.items()}
         self.variables["a"] = {"lvs_cluster_name": "a", "vrid": 1, "vip": "192.0.2.80", "servers": ["r1", "r2"]}
         self.variables["b"] = {"lvs_cluster_name": "b", "vrid": 2, "vip": "192.0.2.90", "servers": ["r2", "r3"]}

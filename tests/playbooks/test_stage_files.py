@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -17,6 +18,13 @@ ROOT = Path(__file__).parents[2]
 
 def read_task(path):
     return yaml.safe_load((ROOT / path).read_text())[0]
+
+
+@pytest.mark.parametrize("path", sorted(ROOT.glob("playbooks/tasks/**/*.yml")), ids=lambda path: path.name)
+def test_an_included_file_includes_by_absolute_paths(path):
+    """Ansible would prefer a file of that name in the user's working directory."""
+    for included in re.findall(r'include_tasks: (?:>-\s+)?"?(.*)', path.read_text()):
+        assert included.startswith(("{{ ansible_search_path[0] }}/", "{{ playbook_dir }}/", "{{ maintain_file }}"))
 
 
 @pytest.mark.parametrize("stage", Stage)

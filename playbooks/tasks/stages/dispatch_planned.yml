@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # dispatch.yml after plan_once.yml.
 - name: Select the hosts of the stage
-  ansible.builtin.include_tasks: "{{ change_request.tasks }}.yml"
+  ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/{{ change_request.tasks }}.yml"
 
 - name: Plan the next stage
   ansible.builtin.set_fact:
@@ -10,4 +10,4 @@
   run_once: true
 
 - name: Go to that stage
-  ansible.builtin.include_tasks: "{{ change_next }}.yml"
+  ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/{{ change_next }}.yml"

@@ -8,4 +8,4 @@
   ignore_errors: true # the planner decides what follows
 
 - name: Inspect the director again
-  ansible.builtin.include_tasks: "../{{ change_inspection }}.yml"
+  ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/../{{ change_inspection }}.yml"

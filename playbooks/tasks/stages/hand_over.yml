@@ -55,11 +55,11 @@
         label: "{{ failure.item.host }}"
 
     - name: Check that the successor serves
-      ansible.builtin.include_tasks: handed_over.yml
+      ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/handed_over.yml"
       when: upgrade_handover.moves | length > 0
 
     - name: Change the director
-      ansible.builtin.include_tasks: turn.yml
+      ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/turn.yml"
       when: not director_committed.rejection | default('')
 
     - name: Return to the priorities of the file
@@ -75,7 +75,7 @@
       failed_when: false
 
     - name: Check that the director serves with its new engine
-      ansible.builtin.include_tasks: handed_back.yml
+      ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/handed_back.yml"
       when: upgrade_takeovers | length > 0 and upgrade_witnesses | length > 0 and director_committed.standing is defined
   rescue:
     - name: Stop the change of this cluster

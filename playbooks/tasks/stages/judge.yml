@@ -26,4 +26,5 @@
   run_once: true
 
 - name: Keep the change, or prepare its revert
-  ansible.builtin.include_tasks: "{{ ('plan_once' if change_is_planned_once else 'next') if health_compared.rejections else 'idle' }}.yml"
+  ansible.builtin.include_tasks: >-
+    {{ ansible_search_path[0] }}/{{ ('plan_once' if change_is_planned_once else 'next') if health_compared.rejections else 'idle' }}.yml

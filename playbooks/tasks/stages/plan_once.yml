@@ -7,4 +7,4 @@
   run_once: true
 
 - name: Go to that stage
-  ansible.builtin.include_tasks: "{{ change_next }}.yml"
+  ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/{{ change_next }}.yml"
