@@ -87,6 +87,18 @@ def serve(director, text: str) -> bool:
     return False
 
 
+def change_drain(director, *words: str) -> None:
+    """This director is alone. If its file has a peer, the command exits with 1 until the director is master."""
+    status = director.status()
+    instances = (status.get("vrrp") or {}).get("instances", {})
+    is_backup = any(instance["state"] != "MASTER" for instance in instances.values())
+    code, output = call(director, *words)
+    if status.get("peers") and is_backup and "the link does not reach the master" in output:
+        assert code == 1
+    else:
+        assert code == 0, output
+
+
 def ask_everything(director) -> None:
     code, text = call(director, "status", "--json")
     status = json.loads(text)
@@ -103,9 +115,9 @@ def ask_everything(director) -> None:
     assert call(director, "drain")[0] == (0 if checker else 2)
     for server in [server for service in checker.get("services", ()) for server in service["servers"]][:1]:
         address = server["name"][1:].partition("]")[0]
-        assert call(director, "drain", address, "--floor", "0")[0] == 0
+        change_drain(director, "drain", address, "--floor", "0")
         assert "Drained" in call(director, "status")[1]
-        assert call(director, "undrain", address)[0] == 0
+        change_drain(director, "undrain", address)
     assert call(director, "takeover", "--end")[0] == (0 if vrrp.get("instances") else 2)
     assert call(director, "announce")[0] == (0 if "announced" in checker else 2)
     for name in DUMPS:
