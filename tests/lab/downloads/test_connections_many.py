@@ -39,7 +39,7 @@ def test_with_keepalived_those_who_are_idle_are_lost(lab):
 def test_the_newest_connections_survive_a_preemption(lab):
     with lab.pair("DR", "agent") as (d1, d2):
         assert wait(lambda: "are here" in d2.log() and not d2.status()["vrrp"]["returning"], 60, 0.5) is not None
-        assert wait(lambda: "LVS" not in d2.run("iptables-legacy-save"), 60, 0.5) is not None
+        assert wait(lambda: "LVS-AGENT-RETURN" not in d2.run("iptables-legacy-save"), 60, 0.5) is not None
         with lab.client:
             young = [socket.create_connection((VIP, 80), 20) for _turn in range(10)]
         (d2.folder / "bonus").write_text("100\n")
