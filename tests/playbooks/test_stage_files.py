@@ -24,7 +24,9 @@ def read_task(path):
 def test_an_included_file_includes_by_absolute_paths(path):
     """Ansible would prefer a file of that name in the user's working directory."""
     for included in re.findall(r'include_tasks: (?:>-\s+)?"?(.*)', path.read_text()):
-        assert included.startswith(("{{ ansible_search_path[0] }}/", "{{ playbook_dir }}/", "{{ maintain_file }}"))
+        assert included.startswith(
+            ("{{ ansible_search_path[0] }}/", "{{ maintain_steps_dir }}/", "{{ maintain_file }}")
+        )
 
 
 @pytest.mark.parametrize("stage", Stage)

@@ -36,7 +36,7 @@
         maintain_waits: false
 
     - name: Take the clients back if they fail
-      ansible.builtin.include_tasks: "{{ playbook_dir }}/tasks/maintain/hand_back.yml"
+      ansible.builtin.include_tasks: "{{ maintain_steps_dir }}/hand_back.yml"
       when: not maintain_judged.serves
 
 - name: Maintain the director, and return it to service
