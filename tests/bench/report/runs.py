@@ -60,13 +60,19 @@ def _ask(*command: str) -> str:
     return (done.stdout or done.stderr).strip()
 
 
+def describe_pythons() -> str:
+    """Some sections run the agent from the checkout, and so with this program's Python."""
+    system, own = _ask("/usr/bin/python3", "-V"), _ask(sys.executable, "-V")
+    return system if own == system else f"{own} ({system} where the agent runs as installed)"
+
+
 def read_setting() -> Setting:
     lines = Path("/proc/cpuinfo").read_text().splitlines()
     model = next((line.partition(":")[2].strip() for line in lines if line.startswith("model name")), "")
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     software = (
         f"Linux {os.uname().release}",
-        _ask("/usr/bin/python3", "-V"),
+        describe_pythons(),
         "keepalived " + _ask("keepalived", "-v").split()[1].lstrip("v"),
         "HAProxy " + _ask("haproxy", "-v").split()[2].partition("-")[0],
     )
