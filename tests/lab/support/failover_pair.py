@@ -83,6 +83,8 @@ class Director(Host):
         self.priority, self.last = priority, last
         plug(self, "eth0", "br0", f"10.0.0.{last}/24")
         plug(self, "eth1", "br1", f"10.1.0.{last}/24")
+        # A boot keeps the MAC addresses. With new ones, a server's ARP cache could fail the checks for half a minute.
+        self.batch(*(f"link set eth{number} address 02:00:00:00:0{number}:{last:02x}" for number in (0, 1)))
         self.sysctl(**{"net/ipv4/ip_forward": 1})
         self.folder, self.file = Path("/run") / name, f"/run/{name}.log"
         shutil.rmtree(self.folder, ignore_errors=True)
