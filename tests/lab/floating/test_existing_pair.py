@@ -18,8 +18,6 @@ from netns import wait
 pytestmark = pytest.mark.hosts
 
 NO_SHARED_CONNECTION = "ansible_ssh_args=-o BatchMode=yes\n"  # by default the preview would use that of `adopt`
-IN_FLIGHT = 2
-"""The VIP moves twice in a switch. The connections of a floating IP end with a move, and one may be open at each."""
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +60,7 @@ def test_adopt_carries_everything_and_its_preview_runs(cluster):
 
 
 @pytest.mark.parametrize("name", ["agent", "keepalived"])
-def test_a_switch_refuses_no_request_and_the_check_moves_the_address(cluster, name):
+def test_a_switch_loses_no_request_and_the_check_moves_the_address(cluster, name):
     folder = cluster.folder.parent
     load = subprocess.Popen(cluster.inside(["python3", str(LOAD), "20", VIP, "80", str(folder / "load")]))
     try:
@@ -76,9 +74,7 @@ def test_a_switch_refuses_no_request_and_the_check_moves_the_address(cluster, na
     assert "Could not match" not in done.stdout
     requests = json.loads((folder / "load").read_text())
     print(name, requests)
-    assert requests["asked"] > 0
-    assert set(requests["failed"]) <= {"timeout", "ECONNRESET"}
-    assert sum(requests["failed"].values()) <= IN_FLIGHT
+    assert (requests["asked"] > 0, requests["failed"]) == (True, {})
     assert [engine(cluster, host) for host in cluster.hosts] == [name, name]
     assert wait(lambda: holders(cluster) == ["d1"], 30, 0.5) is not None
     assert wait(lambda: cluster.ssh("d1", "cat /run/vip.state").stdout == "MASTER east\n", 10, 0.5) is not None
