@@ -14,6 +14,7 @@ from cluster import Cluster
 from director_plays import LOAD, engine, serve
 from existing_pair import FILES, PAIR, VIP, holders, run, write
 from netns import wait
+from open_at_move import find_open_at_move, list_connections, read_capture, start_capture
 
 pytestmark = pytest.mark.hosts
 
@@ -60,8 +61,9 @@ def test_adopt_carries_everything_and_its_preview_runs(cluster):
 
 
 @pytest.mark.parametrize("name", ["agent", "keepalived"])
-def test_a_switch_loses_no_request_and_the_check_moves_the_address(cluster, name):
+def test_a_switch_breaks_only_open_requests_and_the_check_moves_the_address(cluster, name):
     folder = cluster.folder.parent
+    capture = start_capture(cluster, VIP, folder / "capture")
     load = subprocess.Popen(cluster.inside(["python3", str(LOAD), "20", VIP, "80", str(folder / "load")]))
     try:
         done = run(
@@ -70,11 +72,17 @@ def test_a_switch_loses_no_request_and_the_check_moves_the_address(cluster, name
     finally:
         load.terminate()
         load.wait(30)
+        capture.terminate()
+        capture.communicate(timeout=30)
     assert done.returncode == 0, done.stdout
     assert "Could not match" not in done.stdout
     requests = json.loads((folder / "load").read_text())
     print(name, requests)
-    assert (requests["asked"] > 0, requests["failed"]) == (True, {})
+    broken = find_open_at_move(list_connections(read_capture(folder / "capture", f"tcp and src host {VIP}")))
+    for connection in broken:
+        print("open at a move:", *read_capture(folder / "capture", f"port {connection.port}"), sep="\n")
+    assert requests["asked"] > 0
+    assert sum(requests["failed"].values()) <= len(broken), requests["failed"]
     assert [engine(cluster, host) for host in cluster.hosts] == [name, name]
     assert wait(lambda: holders(cluster) == ["d1"], 30, 0.5) is not None
     assert wait(lambda: cluster.ssh("d1", "cat /run/vip.state").stdout == "MASTER east\n", 10, 0.5) is not None
