@@ -23,7 +23,7 @@ breaking_changes:
   - peer link - a VIP no longer moves for a failed service while another of its services has servers that no backup checks,
     because the move could lose that service. Add a check to get the move back.
   - peer link - real servers get requests from the directors to the VIP. Where you have set ``lvs_probe`` to false, also set
-    ``peer_probe off``.
+    ``peer_probe off``. On NAT directors that probe, the role sets ``net.ipv4.conf.all.arp_announce=2``.
   - peer link - install ``nft`` on the directors, which now keep the table ``lvs_agent_partition``. With iptables alone, only
     about 100 client addresses are protected in a pause of the master.
   - peer link - after a crash of the master, the connections of its last two seconds get their reset after about 7 s instead of 1,

@@ -45,6 +45,10 @@ QUIESCENT_SYSCTL = "net.ipv4.vs.expire_quiescent_template"
 # the client's FIN. With the kernel's default of 1, a client that reuses the port within two minutes gets the same real
 # server, even if that server is drained (kernel documentation: networking/ipvs-sysctl.rst).
 REUSE = "3"
+# A NAT server that is also on the clients' network answers a backup's probe directly, and goes on repeating the answer. A
+# backup that boots meanwhile resets it, and by default its first ARP request then has the address of the other network.
+# If it has new MAC addresses, the server keeps the old one, and the checks fail for about 40 s.
+ARP_SYSCTL = "net.ipv4.conf.all.arp_announce"
 # Behind routers, a connection may come to a director that did not see its beginning. It is accepted there
 # (sloppy_tcp), and connections of a server that left the table go on as on the other directors.
 ANNOUNCED = {
@@ -119,7 +123,7 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
 def needs(document: model.Document) -> Needs:
     """The kernel modules and sysctls for the virtual servers: IPVS, schedulers, IP forwarding for NAT,
     conn_reuse_mode for DR and TUN, expire_nodest_conn for UDP, expire_quiescent_template for backup and DNS pools,
-    and the last two for redispatch."""
+    the last two for redispatch, and arp_announce for probes of NAT services."""
     if not document.virtual_servers:
         return Needs([], {})
     modules = {"ip_vs"}
@@ -139,7 +143,10 @@ def needs(document: model.Document) -> Needs:
             sysctls[EXPIRE_SYSCTL] = "1"
     if any(map(effective.redispatch, document.virtual_servers)) and redispatch.find_obstacle(document) is None:
         sysctls[EXPIRE_SYSCTL] = "1"
-    if effective.global_defs(document).announce_table is not None:
+    settings = effective.global_defs(document)
+    if "net.ipv4.ip_forward" in sysctls and settings.peer_key and settings.peer_probe is not False:
+        sysctls[ARP_SYSCTL] = "2"
+    if settings.announce_table is not None:
         sysctls.update(ANNOUNCED)
     for virtual_server in document.virtual_servers:
         moves_clients = virtual_server.backup_real_servers or virtual_server.dns_pool or virtual_server.redispatch

@@ -59,6 +59,21 @@ def test_needs(servers, modules, sysctls):
     assert needs(model.Document(virtual_servers=tuple(servers))) == (modules, sysctls)
 
 
+@pytest.mark.parametrize(
+    ("served", "settings", "value"),
+    [
+        (service(lvs_method=NAT), {"peer_key": "file:/key"}, "2"),
+        (service(lvs_method=NAT), {"peer_key": "file:/key", "peer_probe": False}, None),
+        (service(lvs_method=NAT), {}, None),
+        (service(V6, lvs_method=NAT), {"peer_key": "file:/key"}, None),
+        (service(lvs_method=DR), {"peer_key": "file:/key"}, None),
+    ],
+)
+def test_a_nat_director_that_probes_sends_arp_requests_from_the_right_address(served, settings, value):
+    document = model.Document(global_defs=model.GlobalDefs(**settings), virtual_servers=(served,))
+    assert needs(document).sysctls.get("net.ipv4.conf.all.arp_announce") == value
+
+
 def test_a_firewall_mark_has_the_family_it_says():
     mark = model.VirtualServer(fwmark=7, ip_family="inet6", lvs_method=NAT, real_servers=(server(),))
     assert needs(model.Document(virtual_servers=(mark,))).sysctls == {"net.ipv6.conf.all.forwarding": "1"}
