@@ -69,6 +69,9 @@ def _of_vrrp(status: Status) -> Iterator[Finding]:
         if instance.get("faults") and not instance.get("standby"):
             text = f"{name} is in FAULT: {status_tracking.describe_faults(instance)}"
             yield make_finding("vrrp-fault", name, text)
+        elif instance["state"] == "BACKUP" and instance.get("wants_master") and not instance["master"]:
+            remedy = "if this lasts, give the same director the highest priority in all members of the group"
+            yield make_finding("no-master-heard", name, f"{name} would be MASTER, but waits for its sync group", remedy)
         elif instance["state"] == "INIT" or (instance["state"] == "BACKUP" and not instance["master"]):
             yield make_finding("no-master-heard", name, f"{name} is {instance['state']} and has heard no master yet")
         yield from status_tracking.list_problems(name, instance)

@@ -29,6 +29,12 @@ def test_a_refused_reload_is_one_line():
     assert "\n" not in text
 
 
+def test_a_backup_that_waits_for_its_sync_group_says_so():
+    backup = {"state": "BACKUP", "master": ""}
+    assert list_texts(V=backup) == ["V is BACKUP and has heard no master yet"]
+    assert list_texts(V={**backup, "wants_master": True}) == ["V would be MASTER, but waits for its sync group"]
+
+
 def test_a_script_that_cannot_be_started_is_a_problem():
     jobs = []
     tracking = Tracking(LoneLoop(), jobs.append, tuple, len)
