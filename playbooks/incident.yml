@@ -25,8 +25,8 @@
     - name: Write the report
       lvs.cluster.incident_report:
         logs: "{{ dict(ansible_play_hosts_all | zip(incident_answers)) }}"
-        dest: "{{ incident_dest | default((lookup('ansible.builtin.env', 'PWD') or playbook_dir) ~ '/reports/incident') }}"
-        captures: "{{ segment_dest | default((lookup('ansible.builtin.env', 'PWD') or playbook_dir) ~ '/reports/captures') }}"
+        dest: "{{ incident_dest | default('reports/incident' | realpath) }}"
+        captures: "{{ segment_dest | default('reports/captures' | realpath) }}"
       vars:
         incident_answers: >-
           {{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='incident_seen', default={}) | list }}

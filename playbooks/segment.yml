@@ -25,7 +25,7 @@
         interface: "{{ segment_interface | default(omit) }}"
         address: "{{ segment_addresses }}"
         seconds: "{{ segment_capture }}"
-        dest: "{{ segment_dest | default((lookup('ansible.builtin.env', 'PWD') or playbook_dir) ~ '/reports/captures') }}"
+        dest: "{{ segment_dest | default('reports/captures' | realpath) }}"
       register: segment_captured
       when: segment_capture | default(0) | float > 0
 

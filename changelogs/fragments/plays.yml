@@ -36,6 +36,9 @@ bugfixes:
     variable was made from ``inventory_hostname``. This affected handovers, drills and the key of the peer link.
   - playbooks - a file in the working directory, such as ``turn.yml`` or ``judge.yml``, ran instead of the collection's task file
     of that name.
+  - playbooks - ``maintain`` took ``maintain_tasks`` from ``$PWD``, which under ansible-runner is not the working directory. The
+    reports of ``drill``, ``incident`` and ``segment`` went there too.
+  - drill - a game day failed if the collection's path had an apostrophe.
   - playbooks - the check, the real servers and the verdict follow ``vars`` of ``import_playbook``, as they follow ``-e``.
   - playbooks - an imported ``site``, ``upgrade`` or ``rollback`` contacts no host if ``--tags`` selects only other plays.
   - playbooks - they fail if the inventory is missing or has no host, and ``verify`` also if it selects no director.

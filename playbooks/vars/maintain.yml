@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The variables of the playbook `maintain`. It is not in the user's directory, so Ansible would not look there for the tasks.
-maintain_file: "{{ [lookup('ansible.builtin.env', 'PWD'), maintain_tasks | default('')] | path_join }}"
+maintain_file: "{{ ['.' | realpath, maintain_tasks | default('')] | path_join }}"
 maintain_steps_dir: "{{ playbook_dir }}/tasks/maintain"
 maintain_cluster: "{{ site_check.clusters.values() | select('contains', inventory_hostname) | flatten }}"
 maintain_examined: "{{ maintain_cluster + maintain_planned.probe_hosts[inventory_hostname] | default([]) }}"

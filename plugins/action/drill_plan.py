@@ -127,9 +127,8 @@ def _tasks(plan: drill_plan.Plan) -> str:
             drill_number=str(number), drill_row=f"{{{{ {row} }}}}", drill_confirm=variables["drill_scenario"]
         )
         name = f"Drill {number + 1} of {len(plan.drills)}: {drill.options['drill_scenario']}"
-        tasks.append(
-            {"name": name, "ansible.builtin.include_tasks": str(ROLE / "tasks" / "planned.yml"), "vars": variables}
-        )
+        include = {"file": str(ROLE / "tasks" / "planned.yml")}  # a bare path would be split into arguments
+        tasks.append({"name": name, "ansible.builtin.include_tasks": include, "vars": variables})
     descriptor, path = tempfile.mkstemp(".json", "drill-plan-", constants.DEFAULT_LOCAL_TMP)  # type: ignore[attr-defined]
     with os.fdopen(descriptor, "w", encoding="utf-8") as file:
         json.dump(tasks, file)

@@ -9,6 +9,7 @@ import os
 import re
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from ansible.errors import AnsibleError
@@ -32,7 +33,7 @@ def play(folder, plan, *arguments, oldest=False):
     command = [*build_playbook_command(oldest=oldest), "-i", "inventory.json", str(PLAYBOOK)]
     done = subprocess.run(
         [*command, "-e", "drill_plan=plan.yml", *arguments], cwd=folder, stdin=subprocess.DEVNULL,
-        env=dict(os.environ, ANSIBLE_NOCOLOR="1", PWD=str(folder), PYTHONPATH=str(folder)),
+        env=dict(os.environ, ANSIBLE_NOCOLOR="1", PYTHONPATH=str(folder)),
         capture_output=True, text=True, check=False,
     )  # fmt: skip
     return done.returncode, " ".join((done.stdout + done.stderr).split())
@@ -73,3 +74,10 @@ def test_a_syntax_error_has_file_line_and_column(text, place, tmp_path):
     path.write_text(text)
     with pytest.raises(AnsibleError, match=re.escape(f"{path}:{place}: error[yaml-syntax]: ")):
         action.load(DataLoader(), str(path))
+
+
+def test_a_quote_in_the_path_of_the_collection(monkeypatch):
+    monkeypatch.setattr(action, "ROLE", Path("/home/o'brien/roles/drill"))
+    plan = SimpleNamespace(drills=[SimpleNamespace(options={"drill_scenario": "stop"})])
+    (task,) = json.loads(Path(action._tasks(plan)).read_text())
+    assert task["ansible.builtin.include_tasks"] == {"file": "/home/o'brien/roles/drill/tasks/planned.yml"}

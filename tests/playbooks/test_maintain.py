@@ -47,7 +47,7 @@ def test_failing_tasks_stop_only_their_cluster(tmp_path, oldest):
 def test_the_last_director_is_left_alone(tmp_path, monkeypatch):
     site = Site(tmp_path)
     (tmp_path / "patch.yml").write_text(TASKS)
-    monkeypatch.setenv("PWD", str(tmp_path))
+    monkeypatch.setenv("PWD", "/")  # as ansible-runner leaves it: not the working directory
     site.set("a2", stand_in_fault="dead")
     assert site.play("maintain", "-e", "maintain_tasks=patch.yml", "--limit", "a,b1") != 0
     assert (list_steps(site, "a"), list_steps(site, "b")) == ([], take_turns("b1"))

@@ -10,16 +10,18 @@ import subprocess
 import sys
 from pathlib import Path
 
+from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.plays_io import run_playbook
+
 ROOT = Path(__file__).parents[2]
 HERE = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
 
 
 def play(folder, inventory, *plays):
-    """Ansible's output, started by a shell in another folder than the playbook's."""
+    """Ansible's output, started in another folder than the playbook's. $PWD is stale, as under ansible-runner."""
     (folder / "here").mkdir()
     (folder / "inventory.json").write_text(json.dumps(inventory))
     (folder / "play.yml").write_text(json.dumps([{"gather_facts": False, **one} for one in plays]))
-    command = f"cd {folder}/here && {sys.executable} -m ansible playbook -i ../inventory.json ../play.yml"
+    command = f"cd {folder}/here && PWD=/ {sys.executable} -m ansible playbook -i ../inventory.json ../play.yml"
     done = subprocess.run(
         ["sh", "-c", command], env=dict(os.environ, ANSIBLE_NOCOLOR="1"), capture_output=True, text=True, check=False
     )
@@ -46,3 +48,11 @@ def test_a_drill_s_report_goes_to_the_folder_that_it_was_started_from(tmp_path):
     output = play(tmp_path, {"all": {"hosts": {"d1": HERE}}},
                   {"hosts": "all", "vars_files": [defaults], "tasks": [say]})  # fmt: skip
     assert f"<{tmp_path}/here/drill-reports>" in output
+
+
+def test_the_sandbox_imports_no_python_file_of_the_project(tmp_path):
+    (tmp_path / "random.py").write_text("raise SystemExit('a script of the user')")
+    play = {"name": "Nothing to do", "hosts": "localhost", "gather_facts": False}
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    request = {"project": str(tmp_path), "inventories": ["localhost,"], "arguments": [], "is_verbose": False}
+    assert "Nothing to do" in run_playbook(request, tmp_path / "sandbox", [str(tmp_path / "play.yml")], [])

@@ -14,19 +14,19 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import REGISTERED
 
 ROOT = Path(__file__).parents[2]
+NESTED_FILES = sorted([*ROOT.glob("playbooks/tasks/**/*.yml"), *ROOT.glob("roles/drill/tasks/*.yml")])
+ABSOLUTE = ("ansible_search_path[0]", "role_path", "maintain_steps_dir", "maintain_file", "drill_planned.tasks")
 
 
 def read_task(path):
     return yaml.safe_load((ROOT / path).read_text())[0]
 
 
-@pytest.mark.parametrize("path", sorted(ROOT.glob("playbooks/tasks/**/*.yml")), ids=lambda path: path.name)
+@pytest.mark.parametrize("path", NESTED_FILES, ids=lambda path: path.name)
 def test_an_included_file_includes_by_absolute_paths(path):
     """Ansible would prefer a file of that name in the user's working directory."""
     for included in re.findall(r'include_tasks: (?:>-\s+)?"?(.*)', path.read_text()):
-        assert included.startswith(
-            ("{{ ansible_search_path[0] }}/", "{{ maintain_steps_dir }}/", "{{ maintain_file }}")
-        )
+        assert included.removeprefix("{{ ").partition(" }}")[0] in ABSOLUTE
 
 
 @pytest.mark.parametrize("stage", Stage)

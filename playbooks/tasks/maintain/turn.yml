@@ -112,7 +112,7 @@
     - name: Stop the maintenance of this cluster
       ansible.builtin.fail:
         msg: >-
-          The maintenance of {{ inventory_hostname }} has failed at "{{ ansible_failed_task.name | default('') }}":
+          The maintenance of {{ inventory_hostname }} has failed at "{{ ansible_failed_task.name | default('a task without a name', true) }}":
           {{ 'no_log hides the reason' if ansible_failed_task.no_log | default(false)
           else ansible_failed_result.msg | default('see above') }}.
           {{ 'It stays in standby' if maintain_kept.linked is defined else 'Now ' ~ maintain_kept.msg | default('it is lost') }}.

@@ -27,6 +27,8 @@ if TYPE_CHECKING:
 DIRECTORY = Path("/lvs-sandbox")
 _PLAYS = Path(__file__).parents[3] / "playbooks" / "plays"
 CHECKS = ("lvs.cluster.check", str(_PLAYS / "sandbox_blueprint.yml"))
+_START = "import sys; sys.path[:] = filter(None, sys.path); from ansible.__main__ import main; main()"
+"""`python -m ansible` would import from the working directory, where a user may have a random.py."""
 _FIRST_PLAY = "PLAY [Set up the directors]"
 _TIMEOUT = 3600
 _SETTINGS = {
@@ -68,7 +70,7 @@ def run_playbook(request: Request, directory: Path, playbooks: Sequence[str], ar
     settings = {**_SETTINGS, "ANSIBLE_LOCAL_TEMP": str(directory / "local"), "TMPDIR": str(directory)}
     settings["ANSIBLE_DISPLAY_OK_HOSTS"] = str(request["is_verbose"])
     done = subprocess.run(
-        [sys.executable, "-m", "ansible", "playbook", str(playbook), *inventories, *request["arguments"], *arguments],
+        [sys.executable, "-c", _START, "playbook", str(playbook), *inventories, *request["arguments"], *arguments],
         cwd=request["project"],
         env={**os.environ, **settings},
         stdin=subprocess.DEVNULL,

@@ -30,5 +30,5 @@ drill_allowed_findings: []
 drill_allowed_macs: []
 drill_gateways: {}
 drill_route_to: "{{ drill_probe_address }}"
-drill_dest: "{{ lookup('ansible.builtin.env', 'PWD') or playbook_dir }}/drill-reports"
+drill_dest: "{{ '.' | realpath }}/drill-reports"
 drill_extra_scenarios: {}

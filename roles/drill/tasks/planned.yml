@@ -38,7 +38,7 @@
       run_once: true
 
     - name: Wait until the cluster has recovered from the drill before
-      ansible.builtin.include_tasks: recover.yml
+      ansible.builtin.include_tasks: "{{ role_path }}/tasks/recover.yml"
       when: drill_number | int > 0
 
     - name: Play the drill

@@ -9,7 +9,7 @@
     drill_observations: "{{ drill_observations | int + 1 }}"
 
 - name: Observe the segment again
-  ansible.builtin.include_tasks: recover.yml
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/recover.yml"
   when:
     - drill_wrong | length > 0 or not drill_held_well | bool
     - drill_observations | int < 20
