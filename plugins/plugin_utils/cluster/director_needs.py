@@ -45,8 +45,8 @@ QUIESCENT_SYSCTL = "net.ipv4.vs.expire_quiescent_template"
 # the client's FIN. With the kernel's default of 1, a client that reuses the port within two minutes gets the same real
 # server, even if that server is drained (kernel documentation: networking/ipvs-sysctl.rst).
 REUSE = "3"
-# A NAT server that is also on the clients' network answers a backup's probe directly, and goes on repeating the answer. A
-# backup that boots meanwhile resets it, and by default its first ARP request then has the address of the other network.
+# A NAT server that is also on the clients' network answers a backup's probe directly, and repeats its answer.
+# A backup that boots meanwhile resets it, so that by default its first ARP request has the other network's address.
 # If it has new MAC addresses, the server keeps the old one, and the checks fail for about 40 s.
 ARP_SYSCTL = "net.ipv4.conf.all.arp_announce"
 # Behind routers, a connection may come to a director that did not see its beginning. It is accepted there
