@@ -46,13 +46,14 @@
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"
-          - -m
-          - ansible
+          - -c # -m would import a user's random.py from the working directory
+          - import sys; sys.path[:] = filter(None, sys.path); from ansible.__main__ import main; main()
           - playbook
           - --inventory={{ adopt_made.dest }}/inventory.yml
           - --check
           - --diff
           - "{{ playbook_dir }}/site.yml"
+        chdir: "{{ '.' | realpath }}" # where the user's ansible.cfg is
       environment:
         ANSIBLE_NOCOLOR: "1"
         ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED: "1"

@@ -38,6 +38,7 @@ bugfixes:
     of that name.
   - playbooks - ``maintain`` took ``maintain_tasks`` from ``$PWD``, which under ansible-runner is not the working directory. The
     reports of ``drill``, ``incident`` and ``segment`` went there too.
+  - playbooks - the preview of ``adopt`` ignored the ``ansible.cfg`` of the working directory, and so its user, keys and collections.
   - drill - a game day failed if the collection's path had an apostrophe.
   - playbooks - the check, the real servers and the verdict follow ``vars`` of ``import_playbook``, as they follow ``-e``.
   - playbooks - an imported ``site``, ``upgrade`` or ``rollback`` contacts no host if ``--tags`` selects only other plays.

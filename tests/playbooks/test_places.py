@@ -10,18 +10,20 @@ import subprocess
 import sys
 from pathlib import Path
 
+import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.plays_io import run_playbook
 
 ROOT = Path(__file__).parents[2]
+ANSIBLE_PLAYBOOK = Path(sys.executable).with_name("ansible-playbook")
 HERE = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
 
 
 def play(folder, inventory, *plays):
     """Ansible's output, started in another folder than the playbook's. $PWD is stale, as under ansible-runner."""
-    (folder / "here").mkdir()
+    (folder / "here").mkdir(exist_ok=True)
     (folder / "inventory.json").write_text(json.dumps(inventory))
     (folder / "play.yml").write_text(json.dumps([{"gather_facts": False, **one} for one in plays]))
-    command = f"cd {folder}/here && PWD=/ {sys.executable} -m ansible playbook -i ../inventory.json ../play.yml"
+    command = f"cd {folder}/here && PWD=/ {ANSIBLE_PLAYBOOK} -i ../inventory.json ../play.yml"
     done = subprocess.run(
         ["sh", "-c", command], env=dict(os.environ, ANSIBLE_NOCOLOR="1"), capture_output=True, text=True, check=False
     )
@@ -56,3 +58,18 @@ def test_the_sandbox_imports_no_python_file_of_the_project(tmp_path):
     (tmp_path / "play.yml").write_text(json.dumps([play]))
     request = {"project": str(tmp_path), "inventories": ["localhost,"], "arguments": [], "is_verbose": False}
     assert "Nothing to do" in run_playbook(request, tmp_path / "sandbox", [str(tmp_path / "play.yml")], [])
+
+
+def test_the_preview_of_adopt_has_the_settings_of_the_project_but_not_its_python_files(tmp_path, monkeypatch):
+    monkeypatch.delenv("ANSIBLE_CONFIG", raising=False)
+    (tmp_path / "here").mkdir()
+    (tmp_path / "here/ansible.cfg").write_text("[defaults]\nremote_user = ops\n")
+    (tmp_path / "here/random.py").write_text("raise SystemExit('a script of the user')")
+    inventory = {"all": {"hosts": {"d1": HERE}}}
+    (tmp_path / "inventory.yml").write_text(json.dumps(inventory))
+    say = {"ansible.builtin.debug": {"msg": "logs in as {{ lookup('config', 'DEFAULT_REMOTE_USER') }}"}}
+    (tmp_path / "site.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [say]}]))
+    tasks = yaml.safe_load((ROOT / "playbooks/adopt.yml").read_text())[0]["tasks"]
+    preview = [task for task in tasks if "the site playbook" in task["name"]]
+    variables = {"adopt_made": {"dest": str(tmp_path)}}
+    assert "logs in as ops" in play(tmp_path, inventory, {"hosts": "all", "vars": variables, "tasks": preview})
