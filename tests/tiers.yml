@@ -174,6 +174,7 @@ tiers:
   tests/scenarios/test_cluster.py:
     "*": all
     test_a_schedule_that_revealed_a_fault: ci
+    test_a_defect_is_found: ci
     test_no_guarantee_is_broken[?]: ci
     test_no_guarantee_is_broken[0]: quick
     test_no_guarantee_is_broken[2]: quick

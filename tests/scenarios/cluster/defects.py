@@ -82,6 +82,13 @@ def _stay_silent_after_pause():
         yield
 
 
+@contextlib.contextmanager
+def _fetch_nothing_after_partition():
+    """The return of the link and the end of the other master each cause a fetch, and either one is enough."""
+    with _skip(Handover, "catch_up"), _skip(Handover, "follow_rival"):
+        yield
+
+
 def _change_rule(reason, **changes):
     return mock.patch.dict(RULES, {reason: replace(RULES[reason], **changes)})
 
@@ -103,9 +110,9 @@ def _skip(owner, name):
 DEFECTS = {
     "idle-third-is-waited-for": _wait_for_idle_directors,
     "no-fallback": lambda: mock.patch.object(fallback, "step", lambda before, *_rest, master: (before, ())),
-    "no-fetch-after-partition": lambda: _skip(Handover, "catch_up"),
+    "no-fetch-after-partition": _fetch_nothing_after_partition,
     "no-fetch-from-backups": lambda: _skip(Directors, "_check_failed_masters"),
-    "no-partition-guard": lambda: _skip(Handover, "_set_guard"),
+    "no-partition-guard": lambda: _skip(Handover, "_update_guard"),
     "unlinked-claims-are-ignored": lambda: _change_inputs(unlinked_claim=False),
     "backup-without-link-takes-all": lambda: mock.patch.dict(
         machine.TABLE, {(machine.Phase.HOLDING, machine.Situation.ELECTION): (machine.Phase.HOLDING, _take_all)}
