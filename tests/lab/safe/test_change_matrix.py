@@ -52,9 +52,9 @@ def site(request, tmp_path_factory):
         cluster.down()
 
 
-def change(site, variables):
+def change(site, variables, *, has_election=False):
     before = site.revision()
-    with site.undisturbed():
+    with site.undisturbed(has_election=has_election):
         output = site.change(**{"instance": {}, "globals": {}, "grouped": False, **variables})
     assert "the cluster serves" in output, output
     assert site.revision() != before
@@ -63,7 +63,9 @@ def change(site, variables):
 
 @pytest.mark.parametrize("keyword", CHANGES)
 def test_a_keyword_of_the_adverts_changes_without_a_lost_request(site, keyword):
-    change(site, CHANGES[keyword])
+    # keepalived returns a sync group with a new instance to BACKUP, as docs/howto/change.md says.
+    has_election = (site.variables["director_engine"], keyword) == ("keepalived", "sync group")
+    change(site, CHANGES[keyword], has_election=has_election)
 
 
 @pytest.mark.parametrize("keyword", AGENT_CHANGES)

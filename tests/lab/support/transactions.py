@@ -84,8 +84,11 @@ class Site:
         self.cluster.ssh(name, loop)
 
     @contextlib.contextmanager
-    def undisturbed(self, *, lost=0):
-        """Asserts that at most `lost` requests fail meanwhile, and that only d1 ever has the address."""
+    def undisturbed(self, *, lost=0, has_election=False):
+        """Asserts that at most `lost` requests fail meanwhile, and that only d1 ever has the address.
+
+        has_election: the engine gives the address up, so a backup can have it until it hears d1.
+        """
         self.wait_for_holder("d1")
         ssh = ["ssh", "-F", f"{self.cluster.folder}/ssh_config"]
         monitors = [
@@ -101,5 +104,5 @@ class Site:
                 print(json.dumps({name: figures[name] for name in ("asked", "failed", "slow", "longest", "pause")}))
         assert figures["asked"] > RATE
         assert sum(figures["failed"].values()) <= lost, f"{figures['failed']}{self.journals()}"
-        assert f" {self.address}/" not in changes, changes + self.journals()
+        assert has_election or f" {self.address}/" not in changes, changes + self.journals()
         assert self.holders() == ["d1"]
