@@ -199,8 +199,7 @@ class ActionModule(ScopedAction):
             checked.memberships.update(memberships)
             out.errors.extend(_select_own_errors(known, out, errors))
             checked.directors.update(_directors(out, known))
-            digests = {host: director["digest"] for host, director in checked.directors.items()}
-            revision = naming.name_revision(self, variables, digests)
+            revision = naming.name_revision(self, variables, {host: out.texts[host] for host in checked.directors})
         except (archive.ArchiveError, AnsibleError, OSError) as error:
             out.errors.append(str(error))
             return checked

@@ -283,6 +283,19 @@ def test_a_rollback_of_several_changed_clusters_needs_a_name(site):
     assert site.list_commits() == ["b2 previous", "b1 previous"]
 
 
+def test_a_rollback_is_not_meant_for_a_cluster_of_1_1_that_has_only_got_its_new_id(site):
+    for host in ("b1", "b2"):
+        state = site.read(host)
+        state["history"][0]["id"] = "512c8b2c16b7"  # what 1.0 and 1.1 call this cluster with keepalived
+        (site.folder / f"{host}.json").write_text(json.dumps(state))
+    site.set("b", director_engine="keepalived")
+    site.set("a", port=81)
+    assert site.play("site") == 0
+    assert len(site.read("b1")["history"]) == 2
+    assert site.play("rollback") == 0
+    assert site.list_commits() == ["a2 previous", "a1 previous"]
+
+
 @pytest.mark.parametrize("oldest", VERSIONS)
 def test_upgrade_moves_the_vips_before_the_turn_of_the_master(site, oldest):
     """The command that moves them fails here, like any real module."""

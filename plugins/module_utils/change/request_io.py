@@ -21,7 +21,7 @@ from ..host.learned_routes_io import keep_learned_routes
 from . import adverts, install_io, present_io
 from .director_io import Change
 from .revision import HISTORY_LENGTH, MARKER, Revision, format_marker, make_unique
-from .standing import UNLOADED, Hold
+from .standing import UNLOADED, Hold, is_same_revision
 from .state_io import ChangeError
 
 if TYPE_CHECKING:
@@ -82,15 +82,14 @@ def find_previous(options: Options, director: DirectorState) -> Revision:
     history, name = present_io.read_history(options["path"]), options["change"].get("revision")
     standing = present_io.read_standing(director, options["path"])
     present = standing.on_disk
-    for revision in history:
-        if (
-            revision.id == name
-            if name
-            else revision.id != present and revision.entry.runs and UNLOADED not in revision.id
-        ):
-            return revision
     if name:
+        for revision in history:
+            if revision.id == name:
+                return revision
         raise ChangeError(f"revision {name} is not stored on this director")
+    for revision in history:
+        if revision.entry.runs and UNLOADED not in revision.id and not is_same_revision(revision.id, present):
+            return revision
     raise ChangeError("nothing else than the present configuration was ever confirmed on this director")
 
 

@@ -68,6 +68,16 @@ def _stretch(digest: str, salt: str) -> str:
     return _SALTED + hashlib.pbkdf2_hmac("sha256", digest.encode(), salt.encode(), _ROUNDS).hex()[:12]
 
 
+def stretch_id(plain_id: str) -> str:
+    """Return the id of a revision. Versions before 1.2 used the plain one, which lets a reader try passwords fast."""
+    return _stretch(plain_id, "revision")[len(_SALTED) :]
+
+
+def is_same_revision(one: str, other: str) -> bool:
+    """Whether two ids name the same revision. A director stores it twice if it was installed before and since 1.2."""
+    return one in (other, stretch_id(other)) or other == stretch_id(one)
+
+
 def load_routers(rows: Sequence[RouterRow] | None) -> tuple[Router, ...]:
     """The routers of a JSON document."""
     return tuple(Router(str(row["name"]), tuple(row["addresses"]), salt_secrets(row["values"])) for row in rows or ())

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import stretch_id
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
@@ -30,16 +31,20 @@ SETTINGS: Mapping[str, object] = {
 """The variables that decide what a director does besides its file, with their defaults."""
 
 
-def name_revision(action: ActionBase, task_vars: Mapping[str, Any], digests: Mapping[str, str]) -> str:
-    """The id. digests: those of the files of the cluster's directors. Raises AnsibleError and OSError for a script."""
+def name_revision(action: ActionBase, task_vars: Mapping[str, Any], texts: Mapping[str, str]) -> str:
+    """The id. texts: the files of the cluster's directors. Raises AnsibleError and OSError for a script.
+
+    The plain id must stay that of version 1.1, or an unchanged cluster gets a revision that a rollback stops at.
+    """
     known = inventory.of_task(task_vars)
     parts = {}
-    for host, digest in digests.items():
+    for host, text in texts.items():
         values = {name: inventory.plain(known.variables(host).get(name, value)) for name, value in SETTINGS.items()}
         values["director_scripts"] = with_content(action, values["director_scripts"], known.variables(host))
-        parts[host] = [digest, values, values["director_engine"]]
+        parts[host] = [file_io.checksum(octets(text)), values, values["director_engine"]]
     version = archive.build().digest if any(part[-1] == "agent" for part in parts.values()) else ""
-    return file_io.digest(json.dumps([parts, version], sort_keys=True).encode())[:12]
+    plain_id = file_io.checksum(json.dumps([parts, version], sort_keys=True).encode())[:12]
+    return stretch_id(plain_id)
 
 
 def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> str:
@@ -50,8 +55,9 @@ def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> s
     known, own = inventory.of_task(task_vars), str(task_vars["inventory_hostname"])
     try:
         hosts = known.clusters().get(known.cluster_name(own), ())
-        texts = {host: render.of_host(known.description(host) or "", host, known, "lvs_cluster").text for host in hosts}
-        digests = {host: file_io.digest(octets(texts[host] or "")) for host in hosts}
-        return name_revision(action, task_vars, digests) if texts.get(own) == text else ""
+        texts = {}
+        for host in hosts:
+            texts[host] = render.of_host(known.description(host) or "", host, known, "lvs_cluster").text or ""
+        return name_revision(action, task_vars, texts) if texts.get(own) == text else ""
     except (AnsibleError, OSError):  # the variables of another director cannot be read in this play
         return ""

@@ -25,6 +25,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
     Standing,
     compare_routers,
     digest_routers,
+    is_same_revision,
+    stretch_id,
 )
 
 Standings = Mapping[str, Optional[Standing]]
@@ -203,13 +205,18 @@ def choose_rollback(standings: Standings, *, with_edits: bool = False) -> str:
         common = [name for name in common if UNLOADED not in name]
     running = {one.on_disk for one in known.values()}
     if len(running) == 1:
-        common = [name for name in common if name not in running]
+        common = [name for name in common if not any(is_same_revision(name, one) for one in running)]
     elif running & set(common):
         return min(running & set(common), key=lambda name: (max(one[name].created for one in histories), name))
     if not common:
-        kept = "; ".join(f"{host} has {', '.join(names)}" for host, names in zip(known, histories))
+        kept = "; ".join(f"{host} has {_describe_ids(names)}" for host, names in zip(known, histories))
         raise RefusalError(
             f"the directors have no other confirmed revision in common ({kept or 'none has any'}). Restore the earlier"
             " configuration and run lvs.cluster.site"
         )
     return common[0]
+
+
+def _describe_ids(ids: Collection[str]) -> str:
+    """Name each revision once, also if it is stored under its id from before 1.2."""
+    return ", ".join(name for name in ids if stretch_id(name) not in ids)

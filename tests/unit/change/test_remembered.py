@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, install_io, present_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, install_io, present_io, request_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, push
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Standing, stretch_id
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import RefusalError, choose_rollback
 
@@ -59,19 +61,38 @@ def test_a_damaged_or_outdated_list_gives_way_to_the_last_two_files(store, name,
         (["c cba", "c ca"], "a"),  # one was away during b
         (["x ba", "b ba"], "b"),
         (["c cb", "c ca"], None),
+        (["B Bb", "B Bb"], None),
+        (["B Bba", "B Bba"], "a"),
+        (["b bBa", "b bBa"], "a"),
+        (["a aBb", "a aBb"], "B"),
+        (["B Bba", "b ba"], "b"),  # the new id reached one director
     ],
 )
 def test_where_a_rollback_goes(directors, revision):
-    """A director is the revision that it runs, and its history."""
+    """A director is the revision that it runs, and its history. B is b under the id that it has since 1.2."""
+    ids = {name: name for name in "abcx"} | {"B": stretch_id("b")}
     standings = {
-        f"d{number}": Standing(text[0], "agent", history=tuple(Entry(name, ord(name)) for name in text[2:]))
+        f"d{number}": Standing(ids[text[0]], "agent", history=tuple(Entry(ids[name], ord(name)) for name in text[2:]))
         for number, text in enumerate(directors)
     }
     if revision is None:
         with pytest.raises(RefusalError, match="no other confirmed revision in common"):
             choose_rollback(standings)
     else:
-        assert choose_rollback(standings) == revision
+        assert choose_rollback(standings) == ids[revision]
+
+
+def test_a_refusal_names_a_revision_with_two_ids_once():
+    name = stretch_id("b")
+    with pytest.raises(RefusalError, match=rf"\(d1 has {name}\)"):
+        choose_rollback({"d1": Standing(name, "keepalived", history=(Entry(name), Entry("b")))})
+
+
+def test_the_previous_revision_of_one_director_is_not_the_present_one_under_its_old_id(store, monkeypatch):
+    history_io.write_history((replace(make("b"), id=stretch_id("b")), make("b"), make("a")))
+    monkeypatch.setattr(present_io, "read_standing", lambda _director, _path: Standing(stretch_id("b")))
+    assert request_io.find_previous({"path": PATH, "change": {}}, None).id == "a"
+    assert request_io.find_previous({"path": PATH, "change": {"revision": "b"}}, None).id == "b"
 
 
 @pytest.mark.parametrize(("stopped", "revision"), [("bad", "good"), ("", "bad")])
