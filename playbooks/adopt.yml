@@ -56,6 +56,7 @@
         chdir: "{{ '.' | realpath }}" # where the user's ansible.cfg is
       environment:
         ANSIBLE_NOCOLOR: "1"
+        ANSIBLE_FORCE_COLOR: "0"
         ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED: "1"
         ANSIBLE_STDOUT_CALLBACK: ansible.builtin.default # its summary is read below
       delegate_to: localhost
@@ -94,7 +95,7 @@
         that: adopt_made.tables.values() | flatten | length == 0
         success_msg: >-
           {{ 'the site play was not previewed; the configuration' if adopt_site is skipped else 'the site play' }} would change no
-          service and no server in any table: ansible-playbook -i {{ adopt_made.dest }}/inventory.yml lvs.cluster.site
+          service and no server in any table: ansible-playbook -i {{ adopt_made.dest | quote }}/inventory.yml lvs.cluster.site
         fail_msg: the configuration differs from what serves now; see above
         quiet: false
       run_once: true

@@ -63,7 +63,7 @@ def test_the_sandbox_imports_no_python_file_of_the_project(tmp_path):
 def test_the_preview_of_adopt_has_the_settings_of_the_project_but_not_its_python_files(tmp_path, monkeypatch):
     monkeypatch.delenv("ANSIBLE_CONFIG", raising=False)
     (tmp_path / "here").mkdir()
-    (tmp_path / "here/ansible.cfg").write_text("[defaults]\nremote_user = ops\n")
+    (tmp_path / "here/ansible.cfg").write_text("[defaults]\nremote_user = ops\nforce_color = true\n")
     (tmp_path / "here/random.py").write_text("raise SystemExit('a script of the user')")
     inventory = {"all": {"hosts": {"d1": HERE}}}
     (tmp_path / "inventory.yml").write_text(json.dumps(inventory))
@@ -72,4 +72,7 @@ def test_the_preview_of_adopt_has_the_settings_of_the_project_but_not_its_python
     tasks = yaml.safe_load((ROOT / "playbooks/adopt.yml").read_text())[0]["tasks"]
     preview = [task for task in tasks if "the site playbook" in task["name"]]
     variables = {"adopt_made": {"dest": str(tmp_path)}}
-    assert "logs in as ops" in play(tmp_path, inventory, {"hosts": "all", "vars": variables, "tasks": preview})
+    summary = {"ansible.builtin.assert": {"that": "adopt_site.stdout is search('(?m)^d1 +: ok=1')"}}
+    assert "logs in as ops" in play(
+        tmp_path, inventory, {"hosts": "all", "vars": variables, "tasks": [*preview, summary]}
+    )
