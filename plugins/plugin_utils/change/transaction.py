@@ -204,7 +204,7 @@ def choose_rollback(standings: Standings, *, with_edits: bool = False) -> str:
     if not with_edits:
         common = [name for name in common if UNLOADED not in name]
     running = {one.on_disk for one in known.values()}
-    if len(running) == 1:
+    if all(is_same_revision(one, other) for one in running for other in running):
         common = [name for name in common if not any(is_same_revision(name, one) for one in running)]
     elif running & set(common):
         return min(running & set(common), key=lambda name: (max(one[name].created for one in histories), name))

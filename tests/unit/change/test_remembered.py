@@ -65,7 +65,8 @@ def test_a_damaged_or_outdated_list_gives_way_to_the_last_two_files(store, name,
         (["B Bba", "B Bba"], "a"),
         (["b bBa", "b bBa"], "a"),
         (["a aBb", "a aBb"], "B"),
-        (["B Bba", "b ba"], "b"),  # the new id reached one director
+        (["B Bba", "b ba"], "a"),  # the new id reached one director
+        (["B Bb", "b b"], None),
     ],
 )
 def test_where_a_rollback_goes(directors, revision):
