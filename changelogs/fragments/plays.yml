@@ -49,6 +49,7 @@ bugfixes:
     it.
   - playbooks - a revert returns to the file that the engine had loaded, not to an edit without a reload. The edit is kept as a
     revision.
+  - playbooks - a change of only ``lvs_open_ports`` or ``lvs_fwmarks`` made no revision, so ``rollback`` undid the change before it.
   - playbooks - the replacement of a TCP service by a UDP service on its port is rejected.
   - playbooks - one play can upgrade the agent and use a keyword of the new version.
   - playbooks - the guard took a proxy for ARP for a second holder of a VIP.

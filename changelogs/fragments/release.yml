@@ -31,7 +31,7 @@ breaking_changes:
   - playbooks - a file is refused if the host's keepalived would skip a protection such as ``auth_hmac``, an advert setting or an
     inner block. Upgrade keepalived, or remove the keyword.
   - playbooks - every cluster gets a new revision id once. For an unchanged cluster with keepalived, ``rollback`` does not count
-    that as a change.
+    that as a change. Leave ``lvs_open_ports`` and ``lvs_fwmarks`` as they are in that play, because the old id does not cover them.
   - playbooks - variables that select hosts, such as ``lvs_directors_group``, are refused in ``vars`` of ``import_playbook``,
     where they were ignored. Move them to the inventory.
 known_issues:

@@ -200,7 +200,7 @@ class ActionModule(ScopedAction):
             out.errors.extend(_select_own_errors(known, out, errors))
             checked.directors.update(_directors(out, known))
             revision = naming.name_revision(self, variables, {host: out.texts[host] for host in checked.directors})
-        except (archive.ArchiveError, AnsibleError, OSError) as error:
+        except (archive.ArchiveError, AnsibleError, OSError, ValueError) as error:
             out.errors.append(str(error))
             return checked
         for director in checked.directors.values():

@@ -283,6 +283,16 @@ def test_a_rollback_of_several_changed_clusters_needs_a_name(site):
     assert site.list_commits() == ["b2 previous", "b1 previous"]
 
 
+@pytest.mark.parametrize(
+    "variables", [{"lvs_open_ports": True}, {"lvs_fwmarks": [{"fwmark": 5, "addresses": ["192.0.2.80"]}]}]
+)
+def test_a_change_of_the_firewall_alone_is_a_revision(site, variables):
+    before = site.read("a1")["history"][0]["id"]
+    site.set("a", **variables)
+    assert site.play("site") == 0
+    assert [entry["id"] for entry in site.read("a1")["history"][1:]] == [before]
+
+
 def test_a_rollback_is_not_meant_for_a_cluster_of_1_1_that_has_only_got_its_new_id(site):
     for host in ("b1", "b2"):
         state = site.read(host)

@@ -69,13 +69,18 @@ def _stretch(digest: str, salt: str) -> str:
 
 
 def stretch_id(plain_id: str) -> str:
-    """Return the id of a revision. Versions before 1.2 used the plain one, which lets a reader try passwords fast."""
-    return _stretch(plain_id, "revision")[len(_SALTED) :]
+    """Return the start of a revision's id. Before 1.2 the id was the plain one, which lets a reader try passwords."""
+    return _stretch(plain_id, "revision")[len(_SALTED) :][:8]
+
+
+def replaces_id(new_id: str, plain_id: str) -> bool:
+    """Whether `new_id` is the present id of the revision that a version before 1.2 has called `plain_id`."""
+    return new_id.startswith(stretch_id(plain_id))
 
 
 def is_same_revision(one: str, other: str) -> bool:
     """Whether two ids name the same revision. A director stores it twice if it was installed before and since 1.2."""
-    return one in (other, stretch_id(other)) or other == stretch_id(one)
+    return one == other or replaces_id(one, other) or replaces_id(other, one)
 
 
 def load_routers(rows: Sequence[RouterRow] | None) -> tuple[Router, ...]:

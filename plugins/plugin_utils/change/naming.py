@@ -32,9 +32,10 @@ SETTINGS: Mapping[str, object] = {
 
 
 def name_revision(action: ActionBase, task_vars: Mapping[str, Any], texts: Mapping[str, str]) -> str:
-    """The id. texts: the files of the cluster's directors. Raises AnsibleError and OSError for a script.
+    """The id. texts: the files of the cluster's directors. Raises AnsibleError, OSError and ValueError.
 
-    The plain id must stay that of version 1.1, or an unchanged cluster gets a revision that a rollback stops at.
+    The plain id must stay that of version 1.1, or an unchanged cluster gets a revision that a rollback stops at. So
+    what 1.1 has left out goes into the last four digits.
     """
     known = inventory.of_task(task_vars)
     parts = {}
@@ -44,7 +45,8 @@ def name_revision(action: ActionBase, task_vars: Mapping[str, Any], texts: Mappi
         parts[host] = [file_io.checksum(octets(text)), values, values["director_engine"]]
     version = archive.build().digest if any(part[-1] == "agent" for part in parts.values()) else ""
     plain_id = file_io.checksum(json.dumps([parts, version], sort_keys=True).encode())[:12]
-    return stretch_id(plain_id)
+    firewalls = {host: [known.opens_ports(host), known.marks(host)] for host in texts}
+    return stretch_id(plain_id) + file_io.checksum(json.dumps(firewalls, sort_keys=True).encode())[:4]
 
 
 def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> str:
@@ -59,5 +61,5 @@ def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> s
         for host in hosts:
             texts[host] = render.of_host(known.description(host) or "", host, known, "lvs_cluster").text or ""
         return name_revision(action, task_vars, texts) if texts.get(own) == text else ""
-    except (AnsibleError, OSError):  # the variables of another director cannot be read in this play
+    except (AnsibleError, OSError, ValueError):  # the variables of another director cannot be read in this play
         return ""

@@ -26,7 +26,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
     compare_routers,
     digest_routers,
     is_same_revision,
-    stretch_id,
+    replaces_id,
 )
 
 Standings = Mapping[str, Optional[Standing]]
@@ -219,4 +219,4 @@ def choose_rollback(standings: Standings, *, with_edits: bool = False) -> str:
 
 def _describe_ids(ids: Collection[str]) -> str:
     """Name each revision once, also if it is stored under its id from before 1.2."""
-    return ", ".join(name for name in ids if stretch_id(name) not in ids)
+    return ", ".join(name for name in ids if not any(replaces_id(other, name) for other in ids))

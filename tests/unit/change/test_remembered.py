@@ -67,11 +67,15 @@ def test_a_damaged_or_outdated_list_gives_way_to_the_last_two_files(store, name,
         (["a aBb", "a aBb"], "B"),
         (["B Bba", "b ba"], "a"),  # the new id reached one director
         (["B Bb", "b b"], None),
+        (["F FBba", "F FBba"], "B"),
     ],
 )
 def test_where_a_rollback_goes(directors, revision):
-    """A director is the revision that it runs, and its history. B is b under the id that it has since 1.2."""
-    ids = {name: name for name in "abcx"} | {"B": stretch_id("b")}
+    """A director is the revision that it runs, and its history. B is b under the id that it has since 1.2.
+
+    F is B with other firewall rules.
+    """
+    ids = {name: name for name in "abcx"} | {"B": stretch_id("b") + "0000", "F": stretch_id("b") + "ffff"}
     standings = {
         f"d{number}": Standing(ids[text[0]], "agent", history=tuple(Entry(ids[name], ord(name)) for name in text[2:]))
         for number, text in enumerate(directors)
