@@ -26,3 +26,4 @@ sections:
   - [known_issues, Known Issues]
 trivial_section_name: trivial
 use_fqcn: true
+vcs: auto # otherwise a release copies .cache, and fails at the links of the lab's images
