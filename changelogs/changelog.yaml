@@ -191,12 +191,6 @@ releases:
   1.1.0:
     changes:
       breaking_changes:
-      - HTTP checks frame responses by RFC 9112. ``regex`` searches the decoded body
-        and nothing beyond ``Content-Length``, and a truncated body fails ``regex_no_match``.
-        Digests are unchanged. ``lvs-agent check`` and a reload refuse certificates
-        and keys that a check cannot load.
-      - '``lvs-agent standby`` survives a reboot. It fails if only a director that
-        is in standby or cannot serve could take over.'
       - A failed request to a VIP is an error of the verdict. If a filter outside
         the hosts stops requests from the backup director, name a client in ``lvs_probe_hosts``,
         or set ``lvs_probe=false``.
@@ -207,6 +201,10 @@ releases:
         with the same VIP or VRID on one network are refused too, and ``rollback``
         needs ``lvs_clusters`` or ``--limit`` if several clusters have an earlier
         revision.
+      - HTTP checks frame responses by RFC 9112. ``regex`` searches the decoded body
+        and nothing beyond ``Content-Length``, and a truncated body fails ``regex_no_match``.
+        Digests are unchanged. ``lvs-agent check`` and a reload refuse certificates
+        and keys that a check cannot load.
       - Install the alert rules of ``extensions/monitoring/lvs-agent.rules.yml`` again,
         because those of 1.0 would fire during maintenance. A server that is down,
         failing, drained or not checked yet is now a warning, and a withdrawn VIP
@@ -227,6 +225,8 @@ releases:
       - With a peer link, ``lvs-agent drain``, ``undrain`` and ``weight`` on one director
         apply to all. Without one, the playbooks ``site``, ``drain`` and ``weight``
         copy them to the others. Drains that were made with 1.0 stay on their director.
+      - '``lvs-agent standby`` survives a reboot. It fails if only a director that
+        is in standby or cannot serve could take over.'
       bugfixes:
       - agent - a starting agent no longer removes the IPVS services of another, and
         is not refused for a pid file with the same base name.
@@ -511,3 +511,292 @@ releases:
         name: running_clusters
         namespace: null
     release_date: '2026-12-31'
+  1.2.0:
+    changes:
+      breaking_changes:
+      - Molecule - if you have copied the scenario ``default``, copy ``hosts.sh``
+        again and run ``molecule destroy``. The old script can kill unrelated containers.
+      - agent - ``doctor`` exits with 0 during a drain or a standby, and prints a
+        note.
+      - agent - a backup that is also a DR or TUN server sets ``net.ipv4.vs.backup_only``.
+        Before you return to keepalived or an earlier agent there, stop the agent
+        without ``-I``.
+      - agent - called as ``keepalived``, ``--config-test`` exits with 5 if the host
+        lacks an interface of the file.
+      - agent - with ``vrrp_strict``, ``status --check`` and ``doctor`` report ``vip-dropped``,
+        because it drops all packets to a VIP. If the VIP is only a gateway, write
+        ``no_accept``.
+      - clouds - the recipe for AWS could find the same address in another VPC. Update
+        your copy.
+      - clouds - the recipe for Google Cloud could delete a working route. Update
+        your copy.
+      - dns_pool - a server is removed only after responses have lacked it for ``hold_time``,
+        by default a minute, so that partial responses drain no healthy server. ``hold_time
+        0`` removes it at once, as before.
+      - drain - ``drain``, ``undrain`` and ``weight`` exit with 1 on a backup whose
+        peer link does not reach the master, because they have no effect on clients
+        there. Check the scripts that call them.
+      - drain - before a rollback to 1.1, end any drain that ``status`` reports as
+        ``drain-deferred``. That version would take the last server.
+      - peer link - a VIP no longer moves for a failed service while another of its
+        services has servers that no backup checks, because the move could lose that
+        service. Add a check to get the move back.
+      - peer link - after a crash of the master, the connections of its last two seconds
+        get their reset after about 7 s instead of 1, because the backup cannot tell
+        a crash from a pause.
+      - peer link - install ``nft`` on the directors, which now keep the table ``lvs_agent_partition``.
+        With iptables alone, only about 100 client addresses are protected in a pause
+        of the master.
+      - peer link - real servers get requests from the directors to the VIP. Where
+        you have set ``lvs_probe`` to false, also set ``peer_probe off``. On NAT directors
+        that probe, the role sets ``net.ipv4.conf.all.arp_announce=2``.
+      - playbooks - a file is refused if the host's keepalived would skip a protection
+        such as ``auth_hmac``, an advert setting or an inner block. Upgrade keepalived,
+        or remove the keyword.
+      - playbooks - every cluster gets a new revision id once. For an unchanged cluster
+        with keepalived, ``rollback`` does not count that as a change. Leave ``lvs_open_ports``
+        and ``lvs_fwmarks`` as they are in that play, because the old id does not
+        cover them.
+      - playbooks - variables that select hosts, such as ``lvs_directors_group``,
+        are refused in ``vars`` of ``import_playbook``, where they were ignored. Move
+        them to the inventory.
+      bugfixes:
+      - Molecule - in the scenario ``default``, ``destroy`` and ``test`` could kill
+        unrelated containers as root, and ``converge`` could enter an unrelated process's
+        namespaces, if the scenario's hosts had ended after an hour or at a reboot.
+      - agent - ``-V`` and ``-I`` also hold when the agent is killed.
+      - agent - ``check`` only warns of a certificate or key that the machine does
+        not have. A reload still refuses it.
+      - agent - ``reload`` and ``restart`` are refused while the agent stops. They
+        could leave it master without an IPVS table.
+      - agent - ``restart`` lost a standby or its end, if the command came at the
+        same time or the disk was read-only.
+      - agent - ``status`` forgot a refused service for up to 10 seconds whenever
+        another service changed.
+      - agent - a master that loses ip_vs yields within 12 s instead of 20.
+      - agent - a prefix length after a single address, such as a ``unicast_peer``,
+        is accepted.
+      - agent - announcements and host routes that a network manager deletes return
+        at once, not after up to 10 seconds.
+      - agent - the log of ``standby --for forever`` said "for inf s".
+      - agent - unicast adverts of a peer to the wrong address, as with IPv6 without
+        ``unicast_src_ip``, are reported as a problem.
+      - agent - when hundreds of virtual routers became master at once, the first
+        ones sent no further advert until the last one had its addresses.
+      - agent - without ``verify``, a restart while ``acquire`` ran for a changed
+        VIP or command lost its result. After a failure, the VIP was never acquired
+        and ``status`` showed no problem.
+      - dns_pool - a dead first name server, one without EDNS, or a truncated additional
+        section kept servers out.
+      - dns_pool - a draining server is checked, and a dead one loses its clients.
+      - dns_pool - every lookup failed in the agent of ``make build/lvs-agent``, which
+        lacked dnspython.
+      - drain - ``undrain`` fails while a file in ``maintenance_dir`` drains the server.
+      - drain - ``undrain`` returns the server however that is spelled.
+      - drain - a drain that was given on a backup, or arrived after a partition,
+        could take the master's last server. It is now refused, or deferred (``drain-deferred``).
+      - drain - a failing server that ``floor`` or ``retry`` holds no longer counts
+        as one that remains.
+      - drain - a returning or reinstalled director could undo a later drain. The
+        drain now holds, with the problem ``commands-conflict``.
+      - drain - a step of the clock cut the connections of a draining server.
+      - drain - drains outlast a change of engine.
+      - drain - drains that version 1.0 stored are shared with the other directors.
+      - drill - a game day failed if the collection's path had an apostrophe.
+      - packages - ``dpkg -i`` of ``lvs-agent-keepalived`` keeps its unit on Debian
+        13.
+      - packages - a purge of ``lvs-agent-keepalived`` leaves no link behind.
+      - peer link - ``standby`` is refused if the other director has lost its ping
+        nodes.
+      - peer link - ``takeover``, its end, and a handover for a failed service reset
+        the youngest connections.
+      - peer link - a director in standby replaces a master that has lost all its
+        servers.
+      - peer link - a master yielded to a director whose kernel had refused a service,
+        or lost the rules of ``snat`` or ``ports``.
+      - peer link - a returning director delayed a failover by up to a minute.
+      - peer link - a returning director preempted an equal priority.
+      - peer link - the VIP moved when the backup was the first to look up the new
+        server of a failed ``dns_pool``.
+      - peer link - the comparison moved a NAT service without its gateway, or with
+        those of other sync groups.
+      - peer link - the comparison of directors in 1.1 could turn one failed service
+        into a total, lasting outage. The VIP could go to a broken third director,
+        stay on a master that served nothing, or move without end. It now goes only
+        to a director that has proved itself, and the file decides again when that
+        director is no longer better or the link is lost.
+      - peer link - the comparison overruled tracked weights and ``quorum_of``.
+      - peer link - the end of a ``takeover`` gave the VIP to a director that could
+        not serve.
+      - peer link - the priorities decide when all directors start at the same time.
+      - playbooks - ``maintain`` took ``maintain_tasks`` from ``$PWD``, which under
+        ansible-runner is not the working directory. The reports of ``drill``, ``incident``
+        and ``segment`` went there too.
+      - playbooks - a change of engine that adds or removes ``peer_link`` hands the
+        VIPs over.
+      - playbooks - a change of engine together with a joint change warns of the interruption,
+        and ``lvs_protect_services`` refuses it.
+      - playbooks - a change of only ``lvs_open_ports`` or ``lvs_fwmarks`` made no
+        revision, so ``rollback`` undid the change before it.
+      - playbooks - a failed play reported a director without a service manager as
+        lost.
+      - playbooks - a file in the working directory, such as ``turn.yml`` or ``judge.yml``,
+        ran instead of the collection's task file of that name.
+      - playbooks - a revert returns to the file that the engine had loaded, not to
+        an edit without a reload. The edit is kept as a revision.
+      - playbooks - a step on another host reached the wrong one, or could not log
+        in, if ``ansible_host`` or another connection variable was made from ``inventory_hostname``.
+        This affected handovers, drills and the key of the peer link.
+      - playbooks - an imported ``site``, ``upgrade`` or ``rollback`` contacts no
+        host if ``--tags`` selects only other plays.
+      - playbooks - an interrupted play's change is not confirmed if clients fail
+        under it.
+      - playbooks - an unreachable server of a ``dns_pool`` stops only plays that
+        change a pool.
+      - playbooks - one play can upgrade the agent and use a keyword of the new version.
+      - playbooks - the check, the real servers and the verdict follow ``vars`` of
+        ``import_playbook``, as they follow ``-e``.
+      - playbooks - the guard took a proxy for ARP for a second holder of a VIP.
+      - playbooks - the preview of ``adopt`` ignored the ``ansible.cfg`` of the working
+        directory, and so its user, keys and collections.
+      - playbooks - the replacement of a TCP service by a UDP service on its port
+        is rejected.
+      - playbooks - they fail if the inventory is missing or has no host, and ``verify``
+        also if it selects no director.
+      - real_server_state - with keepalived, ``drained`` warns of what ends the drain.
+      - 'roles - ``name: false`` is accepted in a real server that is given by its
+        address.'
+      - roles - a key without a value has the effect of a missing one. An empty ``global_defs``
+        dropped ``peer_link`` and ``announce``, and an empty ``checks`` the checks
+        of a server.
+      - roles - replaced files keep their SELinux labels.
+      - roles - the dumps that keepalived 2.1.5 and 2.2.4 write during a start are
+        read correctly.
+      - roles - the exit statuses of keepalived 2.1.5 are read correctly.
+      - roles - the file that holds a backup in a joint change has an SELinux label
+        for keepalived.
+      - roles - variables in a play's ``vars``, in ``vars_files`` and in role parameters
+        count everywhere. A vault there was undefined, ``lvs_open_ports`` was ignored,
+        and ``lvs_directors_group`` gave each director another key of the peer link.
+      - verdict - a TCP check hid a missing UDP listener.
+      - verdict - it said "serves" of a cluster without a service, a verified port
+        or a tracked object.
+      known_issues:
+      - agent - on a backup that is also a DR or TUN server, a stop with ``-I`` leaves
+        ``net.ipv4.vs.backup_only`` on. A keepalived that starts afterwards forwards
+        nothing until you set it to 0.
+      - peer link - a master that is paused or cut off for more than 5 s loses the
+        connections of its last two seconds, as a crashed one does.
+      - peer link - a pause of the master for 4 s should lose no connection, but has
+        done so in a test. The cause is not known.
+      - peer link - if a director is master because it serves more, and stalls for
+        longer than the failover time, the worse director has the VIP for about 5
+        s.
+      - peer link - if the firewalls of the real servers admit only clients, a service
+        without traffic raises the critical problem ``not-served`` although it works.
+        Admit the directors, or set ``peer_probe off``.
+      - peer link - renaming a tracked object that fails on both directors returns
+        a VIP to the director that serves less, until both files have the new name.
+      - peer link - with NAT, a connection that is routed to a real server's own address
+        and port can stall for up to 7 s when the backup stops.
+      minor_changes:
+      - agent - ``check`` and ``doctor`` report what plays know about one director,
+        such as a local server without the VIP.
+      - agent - ``check`` warns of a ``floor`` above the number of servers.
+      - agent - ``doctor`` measures whether clients are served, by requests and the
+        kernel's counters, and says what it has only inferred.
+      - agent - ``doctor`` prints the file's warnings.
+      - agent - ``status`` and the status page say why each instance is or is not
+        master (keys ``why`` and ``priority_reasons``).
+      - agent - ``yield_on_failure`` in a ``vrrp_script`` or ``vrrp_track_check``
+        moves the VIP also with ``nopreempt``, and keeps it served if all directors
+        fail.
+      - agent - a damaged file of stored state is kept as ``NAME.damaged``, and reported
+        as ``state-damaged``.
+      - agent - directors that are also DR servers work without the roles. A backup
+        no longer schedules the master's packets again.
+      - agent - in a container, ``status`` warns of a macvlan that learns routes from
+        IPv6 router advertisements.
+      - agent - scripts get the ``HOME``, ``USER`` and ``LOGNAME`` of their user,
+        unless the unit sets others.
+      - agent - the log of a stop names the process that asked for it, and the scripts
+        that run at that moment.
+      - agent - the problem ``vrrp-adverts-dropped`` names the interface, ``rp_filter``
+        or firewall that causes two masters.
+      - docs - the quick start, the demo and the main examples have short timers,
+        an HTTP check and ``redispatch``. The defaults of these keywords are unchanged.
+      - peer link - ``lvs-agent check`` and the roles name the VIPs that linked directors
+        cannot move safely (``not-compared``).
+      - peer link - backups send requests through the master twice a minute. A lasting
+        failure is the critical problem ``not-served`` and the alert ``LvsNotServed``,
+        and moves no VIP.
+      - peer link - connections survive a failover from a master that was only briefly
+        paused, stalled or unheard.
+      - peer link - it also works if only one director can connect to the other. Both
+        report ``link-one-way``.
+      - playbooks - ``lvs.cluster.check`` validates an inventory without contacting
+        a host, and can write each director's files for a review.
+      - playbooks - ``lvs.cluster.sandbox`` builds a copy of your cluster in namespaces,
+        causes faults and reports what a client saw, alone or under Molecule.
+      - playbooks - ``lvs_protect_services`` refuses a play that takes away a working
+        VIP or service, unless ``lvs_accept_regressions`` names it. Without it the
+        play warns.
+      - playbooks - ``maintain`` and a change of engine send requests after each handover,
+        also from probe hosts, and hand back if they fail.
+      - playbooks - a damaged file of revisions is kept as ``NAME.damaged``, with
+        a warning.
+      - playbooks - a master reverts a change at once if the requests of a backup
+        or a probe host fail meanwhile.
+      - playbooks - a rejected change fails on the director that rejected it, with
+        the cause printed once.
+      - playbooks - they print fewer tasks.
+      - playbooks - they warn of a key such as ``peer_link`` that stands beside ``lvs_cluster``
+        instead of in it.
+      - roles - on Enterprise Linux they add ``/usr/sbin/lvs-agent``, which sudo finds.
+      - roles - they exempt the agent from needrestart, which would cause a failover.
+      - roles - with ``lvs_container=true`` they converge in a container without systemd,
+        ip_vs or privileges.
+      - roles - with ``redispatch`` in a virtual server, a client's repeated SYN leaves
+        a dead server. ``director`` sets ``net.ipv4.vs.expire_nodest_conn`` for it
+        where that harms no service.
+      - verdict - ``probe`` in a virtual server names a real request. Plays read its
+        whole response, which finds a frozen server, an error behind a healthy check,
+        and a wrong MTU.
+      - verdict - it counts handshakes apart from served requests.
+      - verdict - it lists what a change has removed or replaced.
+      - verdict - like ``lvs-agent doctor``, it warns of an engine that will not start
+        at boot (``not-enabled``).
+      release_summary: 'Upgrade if you use the peer link: in 1.1, its comparison of
+        directors could cause outages. Linked directors now keep connections through
+        a brief pause of the master, and keep testing whether clients are served.
+        Plays can refuse to remove a working service, and test a copy of your cluster.
+        Read the upgrade notes first.'
+      security_fixes:
+      - playbooks - ``-v`` printed fast hashes of the VRRP secrets and of each file,
+        with which a reader could test guesses quickly. They are now made with PBKDF2.
+        The revision ids of earlier versions stay fast hashes, so change a secret if
+        others can read the output of your plays.
+      - playbooks - errors about YAML such as ``{auth_pass=X}`` showed the secret.
+    fragments:
+    - agent.yml
+    - peer-link.yml
+    - plays.yml
+    - release.yml
+    modules:
+    - description: (Playbook step) Run a module of Ansible on a delegate
+      name: delegated
+      namespace: ''
+    - description: Test a copy of the inventory's clusters on the controller
+      name: sandbox
+      namespace: ''
+    plugins:
+      connection:
+      - description: Run tasks on a host of the sandbox (internal)
+        name: sandbox
+        namespace: null
+      filter:
+      - description: List the files that a host includes next in a change (playbook
+          step)
+        name: change_steps
+        namespace: null
+    release_date: '2027-01-02'
