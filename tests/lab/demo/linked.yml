@@ -23,7 +23,8 @@ all:
           persistence_timeout: {by_director: {others: "{{ persistence_timeout | int or none }}"}}
           real_servers: real_servers
           delay_loop: 1
-          HTTP_GET: {url: [{path: /}], connect_timeout: 1, delay_before_retry: 1}
+          TCP_CHECK: {connect_timeout: 1}
+          HTTP_GET: {url: [{path: /}]}
           inhibit_on_failure: true
           redispatch: true
   children:
