@@ -53,9 +53,11 @@ def inside() -> None:
     )
 
 
-def in_guest(limit: float, memory: str = "512M", kernel: str = "", *, is_quiet: bool = False) -> None:
+def in_guest(
+    limit: float, memory: str = "512M", kernel: str = "", *, is_quiet: bool = False, out: Path | None = None
+) -> None:
     """Run this program again in a guest with ip_vs, unless it is there already. kernel: a folder of .cache/kernels.
-    is_quiet: without the line about the machine.
+    is_quiet: without the line about the machine. out: the folder that the guest can write as $OUT.
     """
     if "LAB" in os.environ:
         return
@@ -65,6 +67,7 @@ def in_guest(limit: float, memory: str = "512M", kernel: str = "", *, is_quiet: 
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})  # a guest is much slower when it is spread over processors
     command = [str(ROOT / "tests" / "lab" / "uml" / "uml-run"), "-t", str(int(limit)), "-m", memory]
     command += ["-k", str(ROOT / ".cache" / "kernels" / kernel)] if kernel else []
+    command += ["-o", str(out)] if out else []
     os.execv(command[0], [*command, "--", sys.executable, *sys.argv])
 
 

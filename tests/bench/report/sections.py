@@ -21,7 +21,7 @@ class Section(NamedTuple):
 
 
 SECTIONS = (
-    Section("client-view", 280, "client_view.py --rounds 3", "--rounds 1 --rate 2"),
+    Section("client-view", 280, "fault_matrix.py --kernel new", "--faults crash --young"),
     Section("planned-stop", 140, "planned_stop.py --rounds 3", "--rounds 1 --rate 20"),
     Section("large-table", 280, "large_table.py --sizes 10000,100000", "--sizes 500 --rate 5"),
     Section(

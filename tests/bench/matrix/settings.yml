@@ -1,0 +1,56 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+#
+# `cluster` has keywords of lvs_cluster, `instance` those of its VRRP instance, and `sysctls` is director_sysctls. Each kind
+# of service has those of its virtual server, without address, port, protocol, method and real servers.
+---
+recommended:
+  cluster: {peer_link: true}
+  instance: {version: 3, advert_int: 0.2}
+  web: &web
+    lvs_sched: wlc
+    delay_loop: 1
+    TCP_CHECK: {connect_timeout: 1}
+    HTTP_GET: {url: [{path: /}], connect_timeout: 5}
+    inhibit_on_failure: true
+    redispatch: true
+  sticky:
+    <<: *web
+    persistence_timeout: 600
+  pool:
+    lvs_sched: wlc
+    delay_loop: 1
+    TCP_CHECK: {connect_timeout: 1}
+    inhibit_on_failure: true
+    redispatch: true
+  dns:
+    lvs_sched: rr
+    ops: true
+    delay_loop: 5
+    DNS_CHECK: {type: SOA, name: example.com}
+  udp:
+    lvs_sched: rr
+    delay_loop: 5
+    UDP_CHECK: {payload: "00", require_reply: "00"}
+  database:
+    lvs_sched: wlc
+    delay_loop: 1
+    HTTP_GET: {connect_port: 8008, url: [{path: /primary}], connect_timeout: 1, delay_before_retry: 1}
+    inhibit_on_failure: true
+    redispatch: true
+
+# Without `warmup`, the first check comes at a random time within a minute, and until then a standby gets writes.
+defaults:
+  web: {warmup: 1, HTTP_GET: {url: [{path: /}]}}
+  sticky: {warmup: 1, HTTP_GET: {url: [{path: /}]}, persistence_timeout: 600}
+  pool: {warmup: 1, TCP_CHECK: {}}
+  dns: {warmup: 1, DNS_CHECK: {type: SOA, name: example.com}}
+  udp: {warmup: 1, UDP_CHECK: {payload: "00", require_reply: "00"}}
+  database: {warmup: 1, HTTP_GET: {connect_port: 8008, url: [{path: /primary}]}}
+
+# The lines of each `listen` section. HAProxy does not balance UDP.
+haproxy:
+  web: [option httpchk GET /]
+  sticky: [option httpchk GET /, stick-table type ip size 1k expire 600s, stick on src]
+  pool: []
+  database: [option httpchk GET /primary, default-server port 8008 on-marked-down shutdown-sessions]

@@ -1,0 +1,100 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Prints results as Markdown tables, with the figures for the top of the page."""
+
+from __future__ import annotations
+
+from report.figures import Headline, Target, show
+from stage import table
+
+from .clients import WORKLOADS
+from .contenders import DEFAULTS, OURS, PROXY, SAME, TITLES
+from .faults import FAULTS
+from .results import MAX_STALL, NOTICEABLE, Cell, Key, Results, add_rounds
+
+KERNELS = {"debian": "Debian's kernel", "new": "newest kernel"}
+CONNECTIONS = ("requests", "downloads", "sticky", "heartbeats", "quiet")
+"""The workloads that count TCP connections which a healthy cluster keeps."""
+
+
+def format_cell(cell: Cell | None) -> str:
+    if cell is None:
+        return ""
+    parts = [f"**{cell.lost}**/{cell.total}" if cell.lost else f"0/{cell.total}"]
+    if cell.wait >= NOTICEABLE:
+        parts.append(f"{cell.wait:.1f} s")
+    if cell.hung >= NOTICEABLE:
+        parts.append(f"hung {cell.hung:.1f} s")
+    if cell.moves:
+        parts.append(f"{cell.moves} moved")
+    if cell.misdirected:
+        parts.append(f"{cell.misdirected} misdirected")
+    return ", ".join(parts)
+
+
+def rank(key: Key) -> tuple:
+    place = [*TITLES, key.contender].index(key.contender)
+    return key.kernel, key.method, list(FAULTS).index(key.fault), place, key.contender
+
+
+def format_matrix(corner: str, results: Results) -> str:
+    cells = {key: add_rounds(rounds) for key, rounds in results.items()}
+    workloads = [name for name in WORKLOADS if any(name in row for row in cells.values())]
+    rows, previous = [], ""
+    for key, rounds in results.items():
+        title = FAULTS[key.fault].title + (f", {len(rounds)} times" if len(rounds) > 1 else "")
+        if stalls := [one.stall for one in rounds if one.stall > MAX_STALL]:
+            title += f" (**the guest stalled** for {max(stalls):.1f} s)"
+        status = ""
+        if rounds[0].problems is not None:
+            status = ", ".join(sorted({f"`{code}`" for one in rounds for code in one.problems})) or "no problem"
+        figures = [format_cell(cells[key].get(name)) for name in workloads]
+        rows.append(("" if title == previous else title, TITLES.get(key.contender, key.contender), *figures, status))
+        previous = title
+    return table((corner, "balancer", *workloads, "`status`"), rows)
+
+
+def list_worse_cells(results: Results) -> list[tuple[str, ...]]:
+    rows = []
+    for key, rounds in results.items():
+        if key.contender in (SAME, DEFAULTS, PROXY):
+            continue
+        theirs = add_rounds(results.get(key._replace(contender=DEFAULTS), []))
+        for name, cell in add_rounds(rounds).items():
+            if name in theirs and cell.is_worse(theirs[name]):
+                place = (f"{FAULTS[key.fault].title} ({key.method})", name, TITLES.get(key.contender, key.contender))
+                rows.append((*place, format_cell(cell), format_cell(theirs[name])))
+    return rows
+
+
+def show_headlines(results: Results) -> None:
+    cells = {(key.fault, key.contender): add_rounds(rounds) for key, rounds in results.items() if key.method == "DR"}
+    for what, fault, workloads, figure, unit, other in (
+        ("lost when a server dies", "power", ("requests",), "lost", "requests", DEFAULTS),
+        ("longest wait when the master crashes", "crash", ("requests",), "wait", "s", DEFAULTS),
+        ("lost when the master crashes", "crash", CONNECTIONS, "lost", "connections", DEFAULTS),
+        ("lost when the master pauses for 1 s", "pause1", CONNECTIONS, "lost", "connections", SAME),
+    ):
+        rows = [cells.get((fault, name), {}) for name in (OURS, other)]
+        if all(name in row for row in rows for name in workloads):
+            ours, theirs = (getattr(sum((row[name] for name in workloads), Cell()), figure) for row in rows)
+            show(Headline(what, ours, theirs, unit, TITLES[other]))
+            if figure == "lost":
+                show(Target(f"{unit} {what}", ours, 0))
+
+
+def print_tables(results: Results) -> None:
+    results = {key: results[key] for key in sorted(results, key=rank)}
+    groups: dict[tuple, Results] = {}
+    for key, rounds in results.items():
+        groups.setdefault((key.kernel, key.method, FAULTS[key.fault].of_director), {})[key] = rounds
+    for (kernel, method, _of_director), group in groups.items():
+        print(format_matrix(f"{method}, {KERNELS[kernel]}", group), end="\n\n")
+    if all(key._replace(contender=DEFAULTS) in results for key in results):
+        worse = list_worse_cells(results)
+        head = ("worse than keepalived's defaults", "workload", "balancer", "its cell", TITLES[DEFAULTS])
+        print(table(head, worse or [("no cell", "", "", "", "")]), end="\n\n")
+        show(Target("cells worse than keepalived's defaults", len(worse), 0))
+    else:
+        print(f"No list of worse cells: some faults have no result of the contender `{DEFAULTS}`.")
+    show_headlines(results)

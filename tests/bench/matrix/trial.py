@@ -1,0 +1,136 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One fault on new hosts, so that no connection, verdict or drain of an earlier fault remains. It needs a guest."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import os
+import resource
+import shutil
+import sys
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import TYPE_CHECKING, NamedTuple
+
+from failover_pair import AGENT
+from netns import becomes, wait
+from quick_start import Site
+
+from . import clients, server
+from .balancers import SPARE, SURVIVOR, VICTIM, Pair, Proxy
+from .results import Round
+
+if TYPE_CHECKING:
+    from .contenders import Contender
+    from .faults import Fault
+
+STATUS_PERIOD = 3
+NICENESS = -10
+"""Of clients and servers, which would have processors of their own."""
+
+
+class Conditions(NamedTuple):
+    """is_young: a director's fault does not wait until connections are old. agent: its command."""
+
+    method: str = "DR"
+    kinds: tuple[str, ...] = tuple(server.PORTS)
+    load: int = 1
+    patience: float = clients.PATIENCE
+    is_young: bool = False
+    agent: tuple[str, ...] = AGENT
+
+
+def read_idle_time() -> float:
+    return float(Path("/proc/uptime").read_text().split()[1])
+
+
+class Trial:
+    def __init__(self, site: Site, conditions: Conditions) -> None:
+        self.site, self.conditions = site, conditions
+        self.programs, self.balancers, self.powerless = {}, {}, set()
+
+    @property
+    def pairs(self) -> list[Pair]:
+        return [balancer for balancer in self.balancers.values() if isinstance(balancer, Pair)]
+
+    def start_servers(self) -> None:
+        for name, host in self.site.servers.items():
+            role = "primary" if name == VICTIM else "standby"
+            self.programs[name] = host.start(sys.executable, "-IS", server.__file__, name, role, log="/dev/stderr")
+            os.setpriority(os.PRIO_PROCESS, self.programs[name].pid, NICENESS)
+        for host in self.site.servers.values():
+            becomes(lambda host=host: f":{server.ROLE_PORT:04X} " in host.read("/proc/thread-self/net/tcp"), True)
+
+    def start_balancers(self, contenders: dict[str, Contender], fault: Fault) -> None:
+        kinds = list(self.conditions.kinds)
+        for name, contender in contenders.items():
+            if contender.engine != "haproxy":
+                self.balancers[name] = Pair(self.site, contender, kinds, self.conditions.agent)
+            elif not fault.of_director and set(kinds) & set(contender.settings):
+                self.balancers[name] = Proxy(self.site, contender, kinds)
+        for name, balancer in self.balancers.items():
+            if wait(balancer.is_ready, 30, 0.3) is None:
+                raise RuntimeError(f"{name} does not get its VIP and its servers:\n{balancer.read_logs()}")
+
+    def observe(self, seconds: float) -> None:
+        """Let the time pass, and ask the agents for their problems."""
+        end = time.monotonic() + seconds
+        while (left := end - time.monotonic()) > 0:
+            time.sleep(min(left, STATUS_PERIOD))
+            for pair in self.pairs:
+                pair.note_problems(self.powerless)
+
+    async def _run_clients(self, timeline: clients.Timeline, workloads: list[str]) -> list:
+        os.nice(NICENESS)  # of this thread only
+        runs = []
+        for one in self.balancers.values():
+            names = [name for name in workloads if clients.WORKLOADS[name].kind in one.kinds]
+            runs.append(clients.run_workloads(timeline, one.vip, one.client_network, names, self.conditions.load))
+        with self.site.client:
+            *cells, _stalls = await asyncio.gather(*runs, timeline.measure_stalls())
+        return cells
+
+    def measure(self, fault: Fault) -> dict[str, Round]:
+        is_old = fault.of_director and not self.conditions.is_young
+        workloads = [name for name in clients.WORKLOADS if is_old or name != "expired"]
+        timeline = clients.Timeline(clients.OLD if is_old else 0, self.conditions.patience)
+        with ThreadPoolExecutor(1) as thread:
+            running = thread.submit(asyncio.run, self._run_clients(timeline, workloads))
+            try:
+                time.sleep(max(0, timeline.fault - time.monotonic()))
+                idle = read_idle_time()
+                fault.cause(self)
+                self.observe(fault.seconds)
+            finally:
+                timeline.end = time.monotonic()
+            busy = 1 - (read_idle_time() - idle) / (timeline.end - timeline.fault)
+        rounds = {}
+        for (name, balancer), cells in zip(self.balancers.items(), running.result()):
+            problems = None if balancer.problems is None else sorted(balancer.problems)
+            rounds[name] = Round(cells, problems, timeline.stall, busy)
+        return rounds
+
+
+def run_trial(
+    fault: Fault, contenders: dict[str, Contender], conditions: Conditions, keep_logs: Callable[[str, str], object]
+) -> dict[str, Round]:
+    """keep_logs: gets each contender's name, and a text with its file, sysctls and logs."""
+    if os.environ.get("LAB") != "uml":
+        raise RuntimeError("a trial deletes the agents' stored state: run it in a guest")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (8192, 8192))
+    for folder in ("/run/lvs-agent", "/var/lib/lvs-agent"):
+        shutil.rmtree(folder, ignore_errors=True)
+    with contextlib.closing(Site(conditions.method, {SURVIVOR: 11, VICTIM: 12, SPARE: 13}, web=False)) as site:
+        trial = Trial(site, conditions)
+        try:
+            trial.start_servers()
+            trial.start_balancers(contenders, fault)
+            return trial.measure(fault)
+        finally:
+            for name, balancer in trial.balancers.items():
+                keep_logs(name, balancer.read_logs())
+                balancer.close()
