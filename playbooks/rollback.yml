@@ -27,7 +27,7 @@
   vars_files: [vars/health.yml]
   tasks:
     - name: Find what the directors run
-      ansible.builtin.import_tasks: tasks/stages/describe.yml
+      ansible.builtin.import_tasks: tasks/describe.yml
 
     - name: Examine the host
       lvs.cluster.cluster_health_info:

@@ -49,5 +49,10 @@
     - name: Examine the hosts
       ansible.builtin.import_tasks: tasks/probe.yml
 
-    - name: Judge the cluster configuration, or the revision that runs instead
-      ansible.builtin.include_tasks: "tasks/{{ 'running' if verify_other_revisions | length > 0 else 'stages/verdict' }}.yml"
+    - name: Judge the cluster configuration
+      ansible.builtin.import_tasks: tasks/verdict.yml
+      when: verify_other_revisions | length == 0
+
+    - name: Judge the revision that runs instead
+      ansible.builtin.include_tasks: tasks/running.yml
+      when: verify_other_revisions | length > 0

@@ -1,19 +1,75 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The transaction of `site`, `upgrade` and `rollback`. plugins/plugin_utils/change/stages.py decides which hosts each play has,
-# and which files of tasks/stages they run; it also follows the tags. A stage records a host's failure and goes on.
+# The transaction of `site`, `upgrade` and `rollback`, in the order in which it runs.
+#
+# plugins/plugin_utils/change/stages.py makes the decisions, and follows the tags. A play without work gets no hosts. In the
+# others, lvs_plan names the next stage that has work, and what it asks of each host. A stage records its outcome, also a
+# failure, and then renews lvs_plan. So a failed host does not end the playbook before its cluster is reverted.
 - name: Prepare the change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'prepare') }}"
   gather_facts: false
   strategy: ansible.builtin.linear
   ignore_unreachable: true
   tags: always
-  vars_files: [../vars/health.yml]
-  vars:
-    change_play: prepare
+  vars_files: [../vars/health.yml, ../vars/change.yml]
   tasks:
-    - name: Run the stages
-      ansible.builtin.import_tasks: ../tasks/stages/next.yml
+    - name: Plan the preparation
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'prepare', hosts=ansible_play_batch) }}"
+      run_once: true
+
+    - name: End the change of an interrupted play
+      ansible.builtin.include_tasks: ../tasks/stages/end_pending.yml
+      when: change_stage == 'end_pending'
+
+    - name: End it on the held directors, which follow their master
+      ansible.builtin.include_tasks: ../tasks/stages/end_pending.yml
+      when: change_stage == 'end_pending'
+
+    - name: Find out again which services work
+      ansible.builtin.include_tasks: ../tasks/stages/renew.yml
+      when: change_stage == 'renew'
+
+    - name: Ask the directors that the play leaves out what they run
+      ansible.builtin.include_tasks: ../tasks/stages/ask_directors.yml
+      when: change_stage == 'ask_directors'
+
+    - name: Ask the real servers that the play leaves out whether they are prepared
+      ansible.builtin.include_tasks: ../tasks/stages/ask_servers.yml
+      when: change_stage == 'ask_servers'
+
+    - name: Add the new settings of the real servers
+      ansible.builtin.include_tasks: ../tasks/stages/prepare.yml
+      when: change_stage == 'prepare'
+
+    - name: Send the new agent to the directors
+      ansible.builtin.include_tasks: ../tasks/stages/unpack.yml
+      when: change_stage == 'unpack'
+
+    - name: Share the drains and weights among the directors
+      ansible.builtin.include_tasks: ../tasks/stages/share.yml
+      when: change_stage == 'share'
+
+- name: Show what comes next
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'order') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  tags: always
+  vars_files: [../vars/health.yml, ../vars/change.yml]
+  tasks:
+    - name: Plan the order of the directors
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'order', hosts=ansible_play_batch) }}"
+      run_once: true
+
+    - name: Show the order of the directors
+      lvs.cluster.cluster_verdict:
+        step: text
+        expected: {}
+        results: {}
+        show:
+          notes: "{{ lvs_plan.text.splitlines() }}"
+          warnings: "{{ lvs_plan.warnings }}"
 
 - name: Change the directors, the masters last
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'turns') }}"
@@ -22,25 +78,102 @@
   ignore_unreachable: true
   serial: "{{ (hostvars | lvs.cluster.change_plan(groups, 'turns')).serial if hostvars is defined else 1 }}"
   tags: always
-  vars_files: [../vars/health.yml]
-  vars:
-    change_play: turns
+  vars_files: [../vars/health.yml, ../vars/change.yml]
   tasks:
-    - name: Run the stages
-      ansible.builtin.import_tasks: ../tasks/stages/next.yml
+    - name: Plan the turn
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'turns', hosts=ansible_play_batch) }}"
+      run_once: true
 
-- name: Release held directors, and check that clients are still served
+    - name: Change the director, unless another one of its cluster has rejected the change
+      when: change_stage == 'turn'
+      vars:
+        director_change: "{{ change_commit | combine({'preview': director_inspection.preview | default(none)}) }}"
+      block:
+        # It comes first because a skipped task registers too, and would replace the result of one of the others.
+        - name: Load the new file, if nothing else changes
+          ansible.builtin.import_role:
+            name: lvs.cluster.director
+            tasks_from: commit
+          when: change_request.method == 'reload'
+
+        - name: Set up the director, or remove it
+          ansible.builtin.include_tasks: ../tasks/stages/set_up.yml
+          when: change_request.method == 'set_up'
+
+        - name: Roll the director back
+          ansible.builtin.include_tasks: ../tasks/stages/restore.yml
+          when: change_request.method == 'restore'
+
+        - name: Confirm the change of a master if clients are served
+          ansible.builtin.include_role:
+            name: lvs.cluster.director
+            tasks_from: witness
+          when:
+            - change_request.method != 'set_up' # the role has done it
+            - change_request.change.witnesses | length > 0
+      rescue:
+        - name: Stop the change of this cluster
+          ansible.builtin.set_fact:
+            lvs_outcomes: "{{ lvs_outcomes + change_failure | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
+
+- name: Settle the directors after a joint or a rejected change
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'settle') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  ignore_unreachable: true
+  tags: always
+  vars_files: [../vars/health.yml, ../vars/change.yml]
+  tasks:
+    - name: Plan which directors go first
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'settle', hosts=ansible_play_batch) }}"
+      run_once: true
+
+    - name: Finish or revert what is pending on the first directors
+      ansible.builtin.include_tasks: ../tasks/stages/settle.yml
+      when: change_stage == 'settle'
+
+    - name: Finish or revert what is pending on the others
+      ansible.builtin.include_tasks: ../tasks/stages/settle.yml
+      when: change_stage == 'settle'
+
+- name: Check that clients are still served
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'judge') }}"
   gather_facts: false
   strategy: ansible.builtin.linear
   ignore_unreachable: true
   tags: always
-  vars_files: [../vars/health.yml]
-  vars:
-    change_play: judge
+  vars_files: [../vars/health.yml, ../vars/change.yml]
   tasks:
-    - name: Run the stages
-      ansible.builtin.import_tasks: ../tasks/stages/next.yml
+    - name: Plan the comparison
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'judge', hosts=ansible_play_batch) }}"
+      run_once: true
+
+    - name: Find what the directors run after the rollback
+      ansible.builtin.include_tasks: ../tasks/stages/describe.yml
+      when: change_stage == 'describe'
+
+    - name: Examine the hosts
+      ansible.builtin.import_tasks: ../tasks/examine.yml
+
+    - name: Compare the services before and after the change
+      lvs.cluster.cluster_verdict:
+        step: change
+        expected: "{{ health_expected }}"
+        results: "{{ health_results }}"
+        baseline: "{{ health_baseline }}"
+        directors: "{{ lvs_plan.changed }}"
+        ignore: "{{ health_ignored }}"
+        warned: "{{ health_warnings }}"
+        partial: true
+      register: health_compared
+      run_once: true
+
+    - name: Prepare the revert if clients fail
+      ansible.builtin.include_tasks: ../tasks/stages/reread.yml
+      when: health_compared.rejections | length > 0
 
 - name: Revert the directors of a cluster that has rejected the change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'reverts') }}"
@@ -49,12 +182,16 @@
   ignore_unreachable: true
   serial: 1
   tags: always
-  vars_files: [../vars/health.yml]
-  vars:
-    change_play: reverts
+  vars_files: [../vars/health.yml, ../vars/change.yml]
   tasks:
-    - name: Run the stages
-      ansible.builtin.import_tasks: ../tasks/stages/next.yml
+    - name: Plan the revert
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'reverts', hosts=ansible_play_batch) }}"
+      run_once: true
+
+    - name: Revert the director, unless the revert of another one has failed
+      ansible.builtin.include_tasks: ../tasks/stages/revert.yml
+      when: change_stage == 'revert'
 
 - name: Finish the change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'finish') }}"
@@ -63,9 +200,49 @@
   ignore_unreachable: true
   max_fail_percentage: 0
   tags: always
-  vars_files: [../vars/health.yml]
-  vars:
-    change_play: finish
+  vars_files: [../vars/health.yml, ../vars/change.yml]
   tasks:
-    - name: Run the stages
-      ansible.builtin.import_tasks: ../tasks/stages/next.yml
+    - name: Plan the last stages
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'finish', hosts=ansible_play_batch) }}"
+      run_once: true
+
+    - name: Finish the revert
+      ansible.builtin.include_tasks: ../tasks/stages/settle.yml
+      when: change_stage == 'settle_reverts'
+
+    - name: Finish it on the held directors
+      ansible.builtin.include_tasks: ../tasks/stages/settle.yml
+      when: change_stage == 'settle_reverts'
+
+    - name: Ask the directors that the play leaves out which real servers they use
+      ansible.builtin.include_tasks: ../tasks/stages/ask_directors.yml
+      when: change_stage == 'ask_users'
+
+    - name: Remove the old settings of the real servers
+      ansible.builtin.include_tasks: ../tasks/stages/remove.yml
+      when: change_stage == 'remove'
+
+    - name: Find what the directors run in the end
+      ansible.builtin.include_tasks: ../tasks/stages/describe.yml
+      when: change_stage == 'describe'
+
+    - name: Renew the reports that the change has outdated
+      ansible.builtin.include_tasks: ../tasks/examine.yml
+      when: change_stage == 'examine'
+
+- name: Report the result
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'report') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  max_fail_percentage: 0
+  tags: always
+  vars_files: [../vars/health.yml, ../vars/change.yml]
+  tasks:
+    - name: Collect the results
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'report', hosts=ansible_play_batch) }}"
+      run_once: true
+
+    - name: Show whether clients are served, or else only what the play has done
+      ansible.builtin.import_tasks: ../tasks/verdict.yml

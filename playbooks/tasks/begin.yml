@@ -13,18 +13,8 @@
     lvs_changes_directors: false
     lvs_changes_servers: false
     lvs_outcomes: []
-    lvs_asked: {}
-    lvs_unpacked: {}
-    lvs_shared: {}
-    lvs_ended: {}
-    lvs_directors_asked: {}
+    lvs_plan: {}
     lvs_left: {}
-    lvs_settled: {}
-    lvs_reread: {}
-    lvs_reverted: {}
-    lvs_reverts_settled: {}
-    lvs_users_asked: {}
-    lvs_planned: {}
     health_first: {}
     health_probed: {}
     health_preflight: {}
@@ -34,6 +24,4 @@
     director_inspection: {}
     director_committed: {}
     director_written: {}
-    real_server_settled: {}
-    real_server_pruned: {}
   run_once: true

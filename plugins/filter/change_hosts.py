@@ -24,7 +24,7 @@ options:
   play:
     description: The play that asks.
     type: str
-    choices: [examine, inspect, prepare, turns, judge, reverts, finish]
+    choices: [examine, inspect, prepare, order, turns, settle, judge, reverts, finish, report]
     required: true
 """
 

@@ -24,12 +24,16 @@ options:
   play:
     description: The play that asks.
     type: str
-    choices: [prepare, turns, judge, reverts, finish]
+    choices: [prepare, order, turns, settle, judge, reverts, finish, report]
     required: true
   position:
     description: The key C(position) of the play's previous plan.
     type: int
     default: 0
+  hosts:
+    description: The hosts that are still in the play. A stage without any of them is passed over.
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""
@@ -41,7 +45,7 @@ EXAMPLES = r"""
 RETURN = r"""
 _value:
   description:
-    - The C(stage), whether it C(is_last) in its play, and the C(requests) by host, each with its file C(tasks).
+    - The C(stage), and its C(requests) by host. There are no requests if the play has no more work.
     - Stages that print or judge have their texts and hosts in further keys.
   type: dict
 """
@@ -53,10 +57,14 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import playbook
 
 
 def change_plan(
-    hostvars: playbook_values.HostVariables, groups: playbook_values.Groups, play: str, position: int = 0
+    hostvars: playbook_values.HostVariables,
+    groups: playbook_values.Groups,
+    play: str,
+    position: int = 0,
+    hosts: list[str] | None = None,
 ) -> object:
     """Return the plan. Its messages quote hosts and users, so they must never be templated."""
-    return wrap_var(playbook_values.dump_plan(hostvars, groups, play, position))  # type: ignore[no-untyped-call]
+    return wrap_var(playbook_values.dump_plan(hostvars, groups, play, position, hosts))  # type: ignore[no-untyped-call]
 
 
 class FilterModule:

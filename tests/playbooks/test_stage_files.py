@@ -9,9 +9,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.playbook_values import list_steps
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Stage
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import REGISTERED
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import TURN_RESULTS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stages import PLAYS, Play
 
 ROOT = Path(__file__).parents[2]
 NESTED_FILES = sorted([*ROOT.glob("playbooks/tasks/**/*.yml"), *ROOT.glob("roles/drill/tasks/*.yml")])
@@ -29,31 +28,29 @@ def test_an_included_file_includes_by_absolute_paths(path):
         assert included.removeprefix("{{ ").partition(" }}")[0] in ABSOLUTE
 
 
-@pytest.mark.parametrize("stage", Stage)
-def test_a_stage_registers_no_variable_of_another(stage):
-    task = read_task(f"playbooks/tasks/stages/{stage.value}.yml")
-    assert REGISTERED.get(task.get("register"), stage) is stage
+def read_plays():
+    plays = yaml.safe_load((ROOT / "playbooks/plays/change.yml").read_text())
+    return {Play(re.search(r"'(\w+)'", play["hosts"])[1]): play for play in plays}
+
+
+def test_the_plays_stand_in_the_order_of_the_planner():
+    assert list(read_plays()) == list(Play)
+
+
+@pytest.mark.parametrize("play", [Play.PREPARE, Play.TURNS, Play.SETTLE, Play.REVERTS, Play.FINISH])
+def test_the_stages_stand_in_the_order_of_the_planner(play):
+    conditions = [task["when"] for task in read_plays()[play]["tasks"][1:]]
+    assert conditions == [f"change_stage == '{row.stage.value}'" for row in PLAYS[play]]
+
+
+@pytest.mark.parametrize("play", [Play.PREPARE, Play.SETTLE, Play.JUDGE, Play.FINISH])
+def test_a_stage_ends_with_the_plan_for_the_next(play):
+    """Otherwise the rest of its play would be skipped."""
+    for task in read_plays()[play]["tasks"][:-1]:
+        if included := task.get("ansible.builtin.include_tasks"):
+            assert (ROOT / "playbooks/plays" / included).read_text().endswith("import_tasks: plan.yml\n")
 
 
 def test_a_playbook_forgets_the_outcomes_of_the_one_before():
-    assert REGISTERED.keys() <= read_task("playbooks/tasks/begin.yml")["ansible.builtin.set_fact"].keys()
-
-
-def test_settings_are_removed_with_the_options_that_added_them():
-    added, removed = (read_task(f"roles/real_server/tasks/{name}.yml") for name in ("settle", "prune"))
-    assert added["lvs.cluster.real_server"] == removed["lvs.cluster.real_server"]
-
-
-@pytest.mark.parametrize(
-    ("hosts", "is_last", "files"),
-    [
-        (["d1", "d2"], False, ["settle", "next"]),
-        (["d1"], False, ["dispatch"]),
-        (["d2"], False, ["dispatch"]),
-        (["d1"], True, ["settle"]),
-        (["d2"], True, ["idle"]),
-    ],
-)
-def test_no_host_plans_while_another_runs_a_stage(hosts, is_last, files):
-    plan = {"requests": {host: {"tasks": "settle"} for host in hosts}, "is_last": is_last, "position": 1}
-    assert [step["file"] for step in list_steps(plan, "d1", ["d1", "d2"])] == files
+    forgotten = read_task("playbooks/tasks/begin.yml")["ansible.builtin.set_fact"]
+    assert {*TURN_RESULTS, "lvs_outcomes", "lvs_plan"} <= forgotten.keys()

@@ -1,9 +1,16 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Ask the directors that the play leaves out what they run
+- name: Read the revisions of those directors
   lvs.cluster.director_info:
   loop: "{{ change_request.hosts | list }}"
   delegate_to: "{{ item }}"
-  register: lvs_directors_asked
+  register: lvs_result
   no_log: true # one unreachable host would make Ansible print the results of all
   ignore_errors: true # the planner decides what follows
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
+
+- name: Plan the next stage
+  ansible.builtin.import_tasks: plan.yml

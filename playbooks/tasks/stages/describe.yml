@@ -1,17 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Sets lvs_running_clusters: the clusters as their directors run them.
-- name: Read the files of the directors
-  lvs.cluster.director_info:
-  loop: "{{ groups[hostvars[groups['all'][0]].lvs_directors_group | default('directors')] | select('in', ansible_play_hosts) | list }}"
-  delegate_to: "{{ item }}"
-  register: lvs_running
-  no_log: true # one unreachable host would make Ansible print the results of all
-  ignore_errors: true # it is described like another director, and examined next
-  ignore_unreachable: true
-  run_once: true
+- name: Find what the directors run
+  ansible.builtin.import_tasks: ../describe.yml
 
-- name: Describe what they run
-  ansible.builtin.set_fact:
-    lvs_running_clusters: "{{ hostvars | lvs.cluster.running_clusters(groups, lvs_running.results | default([]), site_check.expected | default({})) }}"
-  run_once: true
+- name: Plan the next stage
+  ansible.builtin.import_tasks: plan.yml

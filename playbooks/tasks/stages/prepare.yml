@@ -10,3 +10,10 @@
     real_server_clusters: "{{ change_request.clusters }}"
     real_server_only: "{{ change_request.only or [] }}"
   ignore_errors: true # noqa: ignore-errors
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: "{{ lvs_outcomes + real_server_settled | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
+
+- name: Plan the next stage
+  ansible.builtin.import_tasks: plan.yml

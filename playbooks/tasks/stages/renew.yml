@@ -29,3 +29,6 @@
     change_sent: "{{ health_again.results | selectattr('measurements', 'defined') | list }}"
   register: health_renewed
   run_once: true
+
+- name: Plan the next stage
+  ansible.builtin.import_tasks: plan.yml

@@ -1,8 +1,17 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Plan the next stage
+  ansible.builtin.import_tasks: plan.yml
+
 - name: Find where the directors stand before the revert
   lvs.cluster.director_commit:
     state: settled
     change: "{{ change_settle }}"
-  register: lvs_reread
+  register: lvs_result
   ignore_errors: true # the planner decides what follows
+  when: change_stage == 'reread'
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
+  when: change_stage == 'reread'

@@ -8,4 +8,3 @@
     watch: "{{ director_watch | default(omit) }}"
     confirm_within: "{{ director_confirm_within | default(omit) }}"
   register: director_committed
-  ignore_errors: true # the planner decides what follows

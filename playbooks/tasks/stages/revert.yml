@@ -6,5 +6,9 @@
     change: "{{ change_commit }}"
     watch: "{{ director_watch | default(omit) }}"
     confirm_within: "{{ director_confirm_within | default(omit) }}"
-  register: lvs_reverted
+  register: lvs_result
   ignore_errors: true # the planner decides what follows
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"

@@ -4,5 +4,12 @@
   lvs.cluster.director_commit:
     state: settled
     change: "{{ change_settle }}"
-  register: lvs_settled
+  register: lvs_result
   ignore_errors: true # the planner decides what follows
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
+
+- name: Plan the next stage
+  ansible.builtin.import_tasks: plan.yml

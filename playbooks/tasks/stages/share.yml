@@ -11,5 +11,12 @@
 - name: Merge them
   lvs.cluster.director_ledger:
     others: "{{ lvs_ledgers.results | selectattr('ledger', 'defined') | map(attribute='ledger') | list }}"
-  register: lvs_shared
+  register: lvs_result
   ignore_errors: true # the report names it
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
+
+- name: Plan the next stage
+  ansible.builtin.import_tasks: plan.yml

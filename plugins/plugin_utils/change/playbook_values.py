@@ -23,8 +23,6 @@ NOBODY = ["ungrouped", "!ungrouped"]
 """A pattern without hosts. Ansible refuses an empty list."""
 EXAMINE, INSPECT = "examine", "inspect"
 """The plays before those that have stages."""
-MAX_PLANNERS = 8
-"""Up to so many hosts plan each for itself, which saves a task. Each plan reads the variables of all hosts."""
 
 
 def read_inventory(hostvars: HostVariables, groups: Groups) -> inventory.Inventory:
@@ -47,17 +45,18 @@ def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> lis
     return stages.list_hosts(run.read_change(), stages.Play(play)) or NOBODY
 
 
-def dump_plan(hostvars: HostVariables, groups: Groups, play: str, position: int = 0) -> dict[str, Any]:
+def dump_plan(
+    hostvars: HostVariables, groups: Groups, play: str, position: int = 0, hosts: Sequence[str] | None = None
+) -> dict[str, Any]:
     """Return the next stage of a play, as the filter change_plan documents it."""
     run = Run(read_inventory(hostvars, groups))
     change = run.read_change()
-    plan = stages.plan_next(change, stages.Play(play), int(position))
-    values: dict[str, Any] = {"play": play, "position": plan.position, "requests": {}, "serial": "1", "is_last": True}
+    plan = stages.plan_next(change, stages.Play(play), int(position), hosts)
+    values: dict[str, Any] = {"play": play, "position": plan.position, "requests": {}, "serial": "1"}
     if plan.row is not None:
         values.update(
             stage=plan.row.stage.value,
-            is_last=plan.row.is_last or plan.row.stage is Stage.JUDGE,  # that goes on by itself after a regression
-            requests={host: _dump_request(change, plan.row, request) for host, request in plan.requests.items()},
+            requests={host: _dump_request(change, request) for host, request in plan.requests.items()},
             **_dump_details(change, plan.row.stage),
         )
         if plan.row.stage is Stage.RENEW:
@@ -67,31 +66,21 @@ def dump_plan(hostvars: HostVariables, groups: Groups, play: str, position: int 
     return dict(inventory.plain(values))
 
 
-def list_steps(plan: Mapping[str, Any], host: str, batch: Sequence[str]) -> list[dict[str, Any]]:
-    """Return the files that a host includes for a plan, as the filter change_steps documents them."""
-    files = {name: plan["requests"].get(name, {}).get("tasks", "idle") for name in batch}
-    step = {**plan, "file": files[host], "label": plan.get("stage", "done")}
-    if plan["is_last"]:
-        return [step]
-    if len(set(files.values())) == 1:
-        return [step, {"file": "next", "label": "next", "position": plan["position"]}]
-    return [{**step, "file": "dispatch"}]
-
-
-def _dump_request(change: Change, row: stages.Row, request: Request) -> dict[str, object]:
-    if not isinstance(request, CommitRequest):
-        return {"tasks": row.stage.value, **(asdict(request) if request else {})}
+def _dump_request(change: Change, request: Request) -> dict[str, object]:
+    """Return a request as the variable change_request. Its key `change` is that option of director_commit."""
+    if request is None:
+        return {}
     options = asdict(request)
-    tasks = row.stage.value
-    if change.kind is Kind.ROLLBACK and row.stage is Stage.TURN:
-        tasks = "witnessed_restore" if request.witnesses else "restore"
-    if options.pop("only_reloads"):
-        tasks = "witnessed_reload" if request.witnesses else "reload"
-    if options.pop("leaves"):
-        tasks = "leave"
-    if options.pop("hands_over"):
-        tasks = "hand_over"
-    return {"tasks": tasks, "change": options}
+    if not isinstance(request, CommitRequest):
+        return options
+    if change.kind is Kind.ROLLBACK:
+        method = "restore"
+    elif request.only_reloads and not request.leaves and not request.hands_over:
+        method = "reload"
+    else:
+        method = "set_up"
+    del options["only_reloads"], options["leaves"], options["hands_over"]
+    return {"method": method, "leaves": request.leaves, "hands_over": request.hands_over, "change": options}
 
 
 def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
@@ -102,7 +91,7 @@ def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
     if stage is Stage.JUDGE:
         return {"changed": stages.list_changed(change), "kept": stages.list_kept_reports(change)}
     if stage is Stage.REPORT:
-        return {"failure": report.format_failure(change), "notes": report.list_notes(change)}
+        return {"failure": report.format_failure(change), "notes": report.list_notes(change), "hosts": []}
     if stage is Stage.VERDICT:
         servers = [host for host, server in change.servers.items() if server.is_examined]
         others = [host for host in (*servers, *change.probe_hosts) if host not in change.directors]

@@ -11,8 +11,8 @@
 | health_again, health_renewed | the stage `renew` | the same, for some clusters |
 | health_probed | the stages `judge` and `examine` | a later report |
 | director_inspection | the inspection | where a director stands |
-| those in REGISTERED | their stages | the outcome, unless lvs_outcomes has one |
-| lvs_outcomes | a turn that has failed | its outcome |
+| those in TURN_RESULTS | a turn | its outcome, unless lvs_outcomes has one |
+| lvs_outcomes | the other stages, and a turn that has failed | their outcomes |
 | health_compared | the stage `judge` | the regressions |
 """
 
@@ -46,24 +46,8 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 Variables = Mapping[str, Any]
-REGISTERED = {
-    "lvs_ended": Stage.END_PENDING,
-    "lvs_directors_asked": Stage.ASK_DIRECTORS,
-    "lvs_asked": Stage.ASK_SERVERS,
-    "real_server_settled": Stage.PREPARE,
-    "lvs_unpacked": Stage.UNPACK,
-    "lvs_shared": Stage.SHARE,
-    "director_committed": Stage.TURN,
-    "director_written": Stage.TURN,  # without a service manager
-    "lvs_left": Stage.TURN,
-    "lvs_settled": Stage.SETTLE,
-    "lvs_reread": Stage.REREAD,
-    "lvs_reverted": Stage.REVERT,
-    "lvs_reverts_settled": Stage.SETTLE_REVERTS,
-    "lvs_users_asked": Stage.ASK_USERS,
-    "real_server_pruned": Stage.REMOVE,
-}
-"""No two stages register the same variable, so none needs a task that records its outcome."""
+TURN_RESULTS = ("director_committed", "director_written", "lvs_left")
+"""What a turn registers: with systemd, without it, and after the removal of the director."""
 _OUTCOME_KEYS = ("rejection", "standing", "outdated", "joined", "unprepared")
 
 
@@ -192,10 +176,12 @@ class Run:
         outcomes: dict[str, dict[Stage, Outcome]] = {}
         for host in self._selected:
             entries = []
-            for variable, stage in REGISTERED.items():
-                if result := self._read(host, variable):
-                    is_still_there = variable == "lvs_left" and self._begun.get("is_check_mode")
-                    entries += dump_outcomes({} if is_still_there else result, stage.value, host)
+            for variable in TURN_RESULTS:
+                result = self._read(host, variable)
+                if not result or result.get("skipped"):
+                    continue
+                is_still_there = variable == "lvs_left" and self._begun.get("is_check_mode")
+                entries += dump_outcomes({} if is_still_there else result, Stage.TURN.value, host)
             for entry in (*entries, *self._read(host, "lvs_outcomes")):
                 outcomes.setdefault(str(entry["host"]), {})[Stage(entry["stage"])] = _load_outcome(entry["outcome"])
         return outcomes

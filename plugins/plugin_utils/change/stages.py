@@ -4,12 +4,14 @@
 
 site, upgrade and rollback run the same plays, and these hold no decisions. A play asks `plan_next` for its first stage
 that has work, runs it, and asks again.
+
+Long because it has the planner of every stage.
 """
 
 from __future__ import annotations
 
 import enum
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
@@ -43,10 +45,13 @@ class Play(enum.Enum):
     """The plays that have stages."""
 
     PREPARE = "prepare"
+    ORDER = "order"
     TURNS = "turns"
+    SETTLE = "settle"
     JUDGE = "judge"
     REVERTS = "reverts"
     FINISH = "finish"
+    REPORT = "report"
 
 
 def _list_played(change: Change) -> list[str]:
@@ -307,7 +312,7 @@ def _plan_verdict(change: Change) -> Requests:
 
 
 class Row(NamedTuple):
-    """A stage, named like its file in playbooks/tasks/stages, and its planner. is_last: it ends its play."""
+    """A stage of playbooks/plays/change.yml, and its planner. is_last: it ends its play."""
 
     stage: Stage
     plan: Callable[[Change], Requests]
@@ -336,11 +341,11 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         Row(Stage.PREPARE, _plan_preparation),
         Row(Stage.UNPACK, _plan_unpacking),
         Row(Stage.SHARE, _plan_sharing),
-        Row(Stage.SHOW_ORDER, _plan_for_first, is_last=True),
     ),
+    Play.ORDER: (Row(Stage.SHOW_ORDER, _plan_for_first, is_last=True),),
     Play.TURNS: (Row(Stage.TURN, _plan_turns, is_last=True),),
+    Play.SETTLE: [Row(Stage.SETTLE, _settle(progress.list_unsettled))] * 2,
     Play.JUDGE: (
-        *[Row(Stage.SETTLE, _settle(progress.list_unsettled))] * 2,
         *_examine(Stage.JUDGE, _is_judged),
         Row(Stage.REREAD, _settle(progress.list_regressed), is_last=True),
     ),
@@ -350,6 +355,8 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         Row(Stage.ASK_USERS, _plan_user_questions),
         Row(Stage.REMOVE, _plan_removal),
         *_examine(Stage.EXAMINE, _has_outdated_reports),
+    ),
+    Play.REPORT: (
         Row(Stage.VERDICT, _plan_verdict, is_last=True),
         Row(Stage.REPORT, _plan_report, is_last=True),
     ),
@@ -368,11 +375,14 @@ class Plan:
     position: int = 0
 
 
-def plan_next(change: Change, play: Play, position: int = 0) -> Plan:
-    """Return the first stage from this position that has work. Each stage runs once, so every play ends."""
+def plan_next(change: Change, play: Play, position: int = 0, hosts: Collection[str] | None = None) -> Plan:
+    """Return the first stage from this position that has work. Each stage runs once, so every play ends.
+
+    hosts: those that are still in the play. A stage without any of them is passed over: nobody would plan the next.
+    """
     for number, row in enumerate(PLAYS[play][position:], position + 1):
         requests = row.plan(change)
-        if requests:
+        if any(hosts is None or host in hosts for host in requests):
             return Plan(row, requests, number)
     return Plan()
 
@@ -386,8 +396,10 @@ def list_hosts(change: Change, play: Play) -> list[str]:
     directors = change.directors
     if play is Play.PREPARE:
         return [host for host in played if host in directors or _may_need_settings(change, host) or host == played[0]]
+    if play is Play.SETTLE:
+        return [host for host in played if host in directors]
     if play is Play.JUDGE:
-        return list(_examine_all(change)) if _is_judged(change) else [host for host in played if host in directors]
+        return list(_examine_all(change))
     return played
 
 

@@ -1,21 +1,49 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The steps of the role. A step that the director does not need is left out, so that no skipped task is printed.
-- name: Run the steps that the director needs
-  ansible.builtin.include_tasks: "{{ director_step }}.yml"
-  loop: "{{ ['absent'] if director_state == 'absent' else director_steps | dict2items | selectattr('value') | map(attribute='key') }}"
-  loop_control:
-    loop_var: director_step
+- name: Remove the director
+  ansible.builtin.include_tasks: absent.yml
+  when: director_state == 'absent'
+
+# The playbooks of the collection set director_change, and have inspected the director. In another play, anything may differ.
+- name: Set up the director
+  when: director_state != 'absent'
   vars:
     director_differs: "{{ director_inspection.differs if director_change is defined else ['agent', 'announce'] }}"
     director_manages_key: >-
       {{ (director_description.peer_link | default(false) | bool and director_description.global_defs.peer_key is not defined)
       or 'file:/var/lib/lvs-cluster/peer.key' in director_description | string }}
-    director_steps:
-      peer_key: "{{ director_change.lacks_key | default(false) if director_change is defined else director_manages_key }}"
-      keepalived: "{{ director_engine == 'keepalived' and 'agent' in director_differs }}"
-      install: "{{ director_service_manager != 'systemd' }}"
-      commit: "{{ director_service_manager == 'systemd' }}"
-      witness: "{{ director_service_manager == 'systemd' and director_change.witnesses | default({}) | length > 0 }}"
-      bird: "{{ director_description.announce is defined }}"
-      announce: "{{ director_description.announce is defined or 'announce' in director_differs }}"
+    director_needs_key: "{{ director_change.lacks_key | default(false) if director_change is defined else director_manages_key }}"
+  block:
+    - name: Provide the key of the peer link
+      ansible.builtin.include_tasks: peer_key.yml
+      when: director_needs_key | bool
+
+    - name: Provide keepalived
+      ansible.builtin.include_tasks: keepalived.yml
+      when:
+        - director_engine == 'keepalived'
+        - "'agent' in director_differs"
+
+    - name: Install the files on a host without systemd
+      ansible.builtin.include_tasks: install.yml
+      when: director_service_manager != 'systemd'
+
+    - name: Apply the revision
+      ansible.builtin.import_tasks: commit.yml
+      when: director_service_manager == 'systemd'
+
+    - name: Confirm the change of a master if clients are served
+      ansible.builtin.include_tasks: witness.yml
+      when:
+        - director_service_manager == 'systemd'
+        - director_change.witnesses | default({}) | length > 0
+
+    - name: Provide BIRD
+      ansible.builtin.include_tasks: bird.yml
+      when: director_description.announce is defined
+
+    - name: Announce the VIPs to the routers
+      lvs.cluster.director_announce:
+        description: "{{ director_description }}"
+        service_manager: "{{ director_service_manager }}"
+      when: director_description.announce is defined or 'announce' in director_differs

@@ -20,6 +20,7 @@ PLAYBOOKS = Path(__file__).parents[3] / "playbooks"
 VIP = "10.8.0.80"
 UNREACHABLE = {"ansible_ssh_common_args": "-F none -o ProxyCommand=false", "lvs_address": "10.8.0.3"}
 
+VARS_FILES = [str(PLAYBOOKS / "vars/health.yml"), str(PLAYBOOKS / "vars/change.yml")]
 PREFLIGHT = {"import_playbook": str(PLAYBOOKS / "plays/preflight.yml"), "vars": {"change_kind": "site"}}
 
 
@@ -105,8 +106,8 @@ def test_an_unchanged_play_examines_once_and_fails_only_if_serving_is_required(
     director, tmp_path, is_required, expected
 ):
     """Without the plays that need systemd."""
-    finish = {**read_plays("change.yml")[-1], "vars_files": [str(PLAYBOOKS / "vars/health.yml")]}
-    finish["tasks"] = [{"import_tasks": str(PLAYBOOKS / "tasks/stages/next.yml")}]
+    finish = {**read_plays("change.yml")[-1], "vars_files": VARS_FILES}
+    finish["tasks"][-1] = {"import_tasks": str(PLAYBOOKS / "tasks/verdict.yml")}
     (tmp_path / "play.yml").write_text(json.dumps([PREFLIGHT, finish]))
     variables = json.dumps({"lvs_verify_ports": [5432], "lvs_require_serving": is_required})
     status, output = play(director, tmp_path, tmp_path / "play.yml", "-e", variables)
@@ -119,12 +120,10 @@ def test_an_unchanged_play_examines_once_and_fails_only_if_serving_is_required(
 @pytest.mark.parametrize("is_forced", [False, True])
 def test_upgrade_stops_at_a_holder_without_a_successor(director, tmp_path, is_forced):
     """The master's turn without the role, which needs systemd. So d2 stays without an engine."""
-    (move,) = yaml.safe_load((PLAYBOOKS / "tasks/stages/hand_over.yml").read_text())
-    tasks = [task for task in move["block"] if "ansible.builtin.include_tasks" not in task]
-    turn = {"hosts": "d1", "gather_facts": False, "ignore_unreachable": True, "vars": move["vars"], "tasks": tasks}
-    (tmp_path / "play.yml").write_text(
-        json.dumps([PREFLIGHT, {**turn, "vars_files": [str(PLAYBOOKS / "vars/health.yml")]}])
-    )
+    text = "".join((PLAYBOOKS / f"tasks/stages/{name}.yml").read_text() for name in ("hand_over", "hand_back"))
+    tasks = [task for part in yaml.safe_load_all(text) for task in part if "ansible.builtin.include_tasks" not in task]
+    turn = {"hosts": "d1", "gather_facts": False, "ignore_unreachable": True, "vars_files": VARS_FILES, "tasks": tasks}
+    (tmp_path / "play.yml").write_text(json.dumps([PREFLIGHT, turn]))
     file, backup = tmp_path / "keepalived.conf", Host("d2")
     file.write_text(
         f"vrrp_instance V {{\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {{\n{VIP}/24\n}}\n}}\n"

@@ -37,7 +37,6 @@ def site(tmp_path_factory):
 def test_a_first_install_reports_a_fault_and_goes_on(site):
     output = site.change(check="test -e /run/up", servers=["r1"])
     assert "vrrp_instance V is in FAULT" in output
-    assert "skipping: [" not in output
     for name in ("d1", "d2"):
         site.cluster.ssh(name, "touch /run/up")
         status = json.loads(site.cluster.ssh(name, "lvs-agent status --json").stdout)

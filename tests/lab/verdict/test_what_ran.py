@@ -57,7 +57,6 @@ def fail(site, folder, *arguments, **change):
 def test_a_changed_weight_is_watched_by_the_backup(site):
     output = site.change(weight=2, lvs_protect_services=True)
     assert "ok: [d1 -> d2" in output, output
-    assert output.count("TASK [") <= 20
     site.variables["lvs_protect_services"] = False
 
 

@@ -1,8 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+# After --check, an uninstall or the failure of every cluster there is nothing to judge, and only the texts are shown.
 - name: Show the verdict
   lvs.cluster.cluster_verdict:
-    expected: "{{ health_expected }}"
+    step: "{{ 'verdict' if verdict_is_due else 'text' }}"
+    expected: "{{ health_expected if verdict_is_due else {} }}"
     results: "{{ health_results }}"
     after_change: "{{ lvs_plan.has_changed | default(false) }}"
     baseline: "{{ health_baseline }}"
@@ -14,4 +16,6 @@
       notes: "{{ lvs_plan.notes | default([]) }}"
       advice: "{{ lvs_plan.advice | default({}) }}"
       is_strict: "{{ health_strict | default(false) }}"
+  vars:
+    verdict_is_due: "{{ lvs_plan.stage | default('verdict') == 'verdict' }}"
   run_once: true
