@@ -9,8 +9,10 @@ KERNEL_TESTS = $(patsubst %,tests/lab/%.py,ipvs/test_ipvs_kernel ipvs/test_ipvs_
 
 .PHONY: help demo probe test test-all unit coverage lint mypy sanity conformance parity differential interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs deb setup lab-up lab-down lab-shell clean build/lvs-agent
 
+## Getting started
+
 help:                  # this list
-	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
+	@awk -F':[^#]*# ' '/^## /{printf "%s%s\n", gap, substr($$0, 4); gap = "\n"} /^[a-z\/-]+:.*# /{printf "  make %-16s %s\n", $$1, $$2}' Makefile
 
 demo:                  # a cluster of four virtual machines: set it up, kill a director, measure the gap
 	@tools/setup demo
@@ -18,6 +20,12 @@ demo:                  # a cluster of four virtual machines: set it up, kill a d
 
 probe:                 # what this machine lacks for the tests; changes nothing
 	@tools/probe hosts realtime history | sed '1i This machine cannot run every test:' | sed '2,$$s/^/  /'
+
+setup:                 # packages, Python environments and disk images for the tests
+	@tools/setup
+	@python conftest.py >/dev/null  # the link by which benchmarks import the collection
+
+## Before a commit
 
 test: probe            # every subsystem in about five minutes; the last line is `N passed, 0 failed, 0 skipped`
 	@tools/run-tests --tier quick
@@ -49,6 +57,8 @@ sanity:                # ansible-test with the newest and the oldest Python; rel
 	tools/ansible-test.sh sanity --python $$(python -c 'import sysconfig; print(sysconfig.get_python_version())')
 	if tools/probe python3.9; then tools/ansible-test.sh sanity --python 3.9 --test compile --test import; fi
 
+## Comparisons and measurements
+
 conformance: setup     # VRRP row by row: the agent, Debian's keepalived and FRR (docs/conformance.md)
 	@tools/setup frr
 	@cd tests && python -m conformance --speaker agent,keepalived,frr --format markdown
@@ -74,6 +84,8 @@ fuzz: setup            # a million mutated keepalived.conf: no traceback, nothin
 
 storm: setup           # 10,000 checks fail at once, scripts hang, the log's disk is full: how late adverts get (1 minute)
 	@python tests/bench/check_storm.py
+
+## Long tests of one subject
 
 drills:                # every drill of playbooks/drill.yml on lab hosts, beside tcpdump; its page in a browser (an hour)
 	@tools/run-tests drills
@@ -113,19 +125,7 @@ versions: setup        # nft 0.9.8, BIRD 3, and tests of VRRP and IPVS on Linux 
 chaos:                 # random faults on real directors in guests, judged by clients and the wire; CHAOS_SEED=1 CHAOS_ROUNDS=5
 	@tools/run-tests chaos
 
-release-check: setup   # all that a release has to pass, with times: sanity on three cores, importer, molecule, ...
-	@tools/release-check
-
-docs:                  # the documentation site, in build/docs; warnings are errors
-	@tools/setup venv
-	@tools/docs
-
-deb:                   # the Debian packages of the agent, in build/ (docs/howto/install.md)
-	@tools/build-deb
-
-setup:                 # packages, Python environments and disk images for the tests
-	@tools/setup
-	@python conftest.py >/dev/null  # the link by which benchmarks import the collection
+## Hosts to experiment with
 
 lab-up: setup          # the demo's hosts to play with: d1 d2 r1 r2
 	@python tests/lab/hosts/lab up
@@ -135,6 +135,18 @@ lab-down:              # end the hosts of lab-up
 
 lab-shell:             # make lab-shell HOST=d1
 	@python tests/lab/hosts/lab shell $(or $(HOST),$(error HOST=d1, d2, r1 or r2))
+
+## Building and releasing
+
+release-check: setup   # all that a release has to pass, with times: sanity on three cores, importer, molecule, ...
+	@tools/release-check
+
+docs:                  # the documentation site, in build/docs; warnings are errors
+	@tools/setup venv
+	@tools/docs
+
+deb:                   # the Debian packages of the agent, in build/ (docs/howto/install.md)
+	@tools/build-deb
 
 build/lvs-agent:       # a script that runs the agent from this checkout
 	@tools/setup venv
