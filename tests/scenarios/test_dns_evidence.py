@@ -38,9 +38,19 @@ def publish(director, listed, seconds):
     return read_weights(director)
 
 
+def list_serving(weights):
+    return sorted(server for server, weight in weights.items() if weight)
+
+
+def let_responses_differ(director):
+    publish(director, [R1], 1)
+    publish(director, [R1, R2], 5)
+
+
 @pytest.mark.parametrize(("line", "seconds"), [("", 30), ("hold_time 8", 8)])
 def test_a_record_is_gone_after_the_hold_time_in_which_dns_worked(start, line, seconds):
     director = start([R1, R2], line)
+    let_responses_differ(director)
     publish(director, [R1], 2)
     publish(director, Response(error="timeout"), seconds)
     assert publish(director, [R1], seconds - 4) == {R1: 1, R2: 1}
@@ -48,9 +58,12 @@ def test_a_record_is_gone_after_the_hold_time_in_which_dns_worked(start, line, s
 
 
 @pytest.mark.parametrize("count", [8, 1])
-def test_partial_responses_drain_nobody(start, count):
+def test_partial_responses_drain_nobody_once_they_are_known(start, count):
     servers = [f"10.1.0.{number}" for number in range(11, 23)]
     director = start(servers)
+    for _lookup in range(80):
+        publish(director, director.random.sample(servers, count), 1)
+    director.restart()
     for _lookup in range(80):
         assert publish(director, director.random.sample(servers, count), 1) == dict.fromkeys(servers, 1)
     assert director.list_problems() == []
@@ -58,7 +71,7 @@ def test_partial_responses_drain_nobody(start, count):
 
 def test_a_response_without_the_primary_servers_promotes_no_backup(start):
     records = Record(R1, 0, 1, 80, "one"), Record(R2, 1, 1, 80, "two")
-    director = start(Response(records), "type SRV")
+    director = start(Response(records), "type SRV", "hold_time 30")
     assert publish(director, Response(records[1:]), 10) == {R1: 1}
     assert publish(director, Response(records[1:]), 25) == {R1: 0, R2: 1}
 
@@ -71,14 +84,14 @@ def test_partial_responses_are_not_inferred_from_restarts(start):
         director.cluster.dead_servers = set()
         publish(director, [R1, R2], 6)
     director.kernel.busy_servers.add(R2)
-    assert publish(director, [R1], 34) == {R1: 1, R2: 0}
+    assert publish(director, [R1], 2) == {R1: 1, R2: 0}
 
 
 def test_held_servers_leave_room_for_new_ones(start):
-    assert publish(start([R1, R2], "max_servers 2"), [R1, R3], 5) == {R1: 1, R2: 0, R3: 1}
+    assert publish(start([R1, R2], "max_servers 2", "hold_time 30"), [R1, R3], 5) == {R1: 1, R2: 0, R3: 1}
 
 
-@pytest.mark.parametrize("hold", ["", "hold_time 0"])
+@pytest.mark.parametrize("hold", ["", "hold_time 30"])
 @pytest.mark.parametrize(
     ("protocol", "line", "fault", "weights"),
     [
@@ -111,7 +124,7 @@ def test_a_step_of_the_clock_does_not_change_a_drain(start, step):
 
 
 def test_a_missing_server_that_dies_loses_its_flows_although_dns_has_died_too(start):
-    director = start([R1, R2], protocol="UDP")
+    director = start([R1, R2], "hold_time 30", protocol="UDP")
     publish(director, [R1], 3)
     director.lost_servers.add(R2)
     assert publish(director, Response(error="timeout"), 8) == {R1: 1}
@@ -120,21 +133,48 @@ def test_a_missing_server_that_dies_loses_its_flows_although_dns_has_died_too(st
 BLUE, GREEN = [R1, R2, R3], ["10.1.0.21", "10.1.0.22", "10.1.0.23"]
 
 
-@pytest.mark.parametrize(
-    "steps",
-    [(GREEN, BLUE), (GREEN, BLUE + GREEN, BLUE), ([R1, R2], BLUE, [R1, R3], BLUE, [R2, R3], BLUE, [R1])],
-    ids=["switch back", "overlap", "rolling"],
-)
-def test_a_deploy_does_not_prolong_the_hold_time(start, steps):
+DEPLOYS = {
+    "one server": ([R1, R2], BLUE),
+    "switch back": (GREEN, BLUE),
+    "overlap": (GREEN, BLUE + GREEN, BLUE),
+    "rolling": ([R1, R2], BLUE, [R1, R3], BLUE, [R2, R3], BLUE),
+    "rolling without a pause": ([R1, R2], [R1, R3], [R2, R3], BLUE),
+}
+
+
+@pytest.mark.parametrize("name", DEPLOYS)
+def test_no_server_is_held_in_repeated_deploys(start, name):
     director = start(BLUE)
-    for listed in steps:
-        publish(director, listed, 4)
-    assert [server for server, weight in publish(director, steps[-1], 30).items() if weight] == steps[-1]
+    for listed in DEPLOYS[name] * 4:
+        assert list_serving(publish(director, listed, 6)) == listed
+
+
+@pytest.mark.parametrize("lookups", [1, 2])
+def test_name_servers_that_differ_drain_nobody_once_that_is_known(start, lookups):
+    director = start([R1, R2])
+    for listed in ([R1], [R1, R2]) * 2:
+        publish(director, listed, lookups)
+    for listed in ([R1], [R1, R2]) * 5:
+        assert publish(director, listed, lookups) == {R1: 1, R2: 1}
+
+
+def test_partial_responses_are_recognised_behind_a_cache(start):
+    director = start(BLUE)
+    for listed in ([R1, R2], [R2, R3], [R1, R3]) * 3:
+        publish(director, listed, 10)
+    assert list_serving(publish(director, [R1, R2], 40)) == BLUE
+
+
+def test_a_difference_is_forgotten(start):
+    director = start([R1, R2])
+    let_responses_differ(director)
+    publish(director, [R1, R2], 600)
+    assert publish(director, [R1], 2) == {R1: 1, R2: 0}
 
 
 def test_the_floor_does_not_keep_a_dead_server_for_the_long_hold_time(start):
     director = start(BLUE, line=files.own("floor 100%"))
-    for listed in ([R1, R2], [R2, R3], [R1, R3]) * 2:
+    for listed in ([R1, R2], [R2, R3], [R1, R3]) * 3:
         publish(director, listed, 2)
     director.lost_servers.add(R3)
     assert publish(director, [R1, R2], 36) == {R1: 1, R2: 1}

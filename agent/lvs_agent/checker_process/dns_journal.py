@@ -8,6 +8,7 @@ import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..dns_pool.absences import COMPLETE
 from ..dns_pool.members import Members, dump_member, parse_member, reconfigure
 from ..memory import match_predecessors
 from ..paths import AGENT_STATE
@@ -21,10 +22,11 @@ FILE_NAME = "dns-pools.json"
 
 
 class StoredPool(NamedTuple):
-    """name: the DNS name."""
+    """name: the DNS name. responses: as in `Absences`."""
 
     name: str
     members: Members
+    responses: str = COMPLETE
 
 
 def open_file(folder: str) -> StateFile[list[tuple[str, StoredPool]]]:
@@ -33,7 +35,8 @@ def open_file(folder: str) -> StateFile[list[tuple[str, StoredPool]]]:
 
 
 def _parse_pool(row: Any) -> tuple[str, StoredPool]:
-    return str(row["service"]), StoredPool(str(row["name"]), tuple(map(parse_member, row["servers"])))
+    members = tuple(map(parse_member, row["servers"]))
+    return str(row["service"]), StoredPool(str(row["name"]), members, str(row.get("responses", COMPLETE)))
 
 
 def read_pools(folder: str) -> dict[str, StoredPool]:
@@ -44,7 +47,12 @@ def read_pools(folder: str) -> dict[str, StoredPool]:
 def dump_pools(pools: Mapping[str, StoredPool]) -> list[dict[str, object]]:
     """Return the content of the file."""
     return [
-        {"service": service, "name": pool.name, "servers": list(map(dump_member, pool.members))}
+        {
+            "service": service,
+            "name": pool.name,
+            "servers": list(map(dump_member, pool.members)),
+            "responses": pool.responses,
+        }
         for service, pool in pools.items()
     ]
 

@@ -15,6 +15,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Callable
 
 from ..control import events
+from ..dns_pool.absences import COMPLETE, resume_absences
 from ..dns_pool.members import Members, Observation, advance, shift_times
 from ..dns_pool.records import Query, Response, select_servers
 from ..plan import dns_pools as plan_pools
@@ -82,6 +83,7 @@ class DnsPools:
         now, old = self._clock(), self.pools
         continued = dns_journal.continue_pools(document, before, now)
         table = read_table() if len(continued) < len(listed) else None
+        responses = {stored.name: stored.responses for stored in before.values()}
         self.pools = {}
         for name, block, settings in listed:
             source = plan_pools.plan_source(document, block, settings)
@@ -92,6 +94,7 @@ class DnsPools:
             if members is None:
                 members = plan_pools.adopt_members(document, block, settings, table or {}, now)
             pool = self.pools[name] = FollowedPool(block, settings, source, members)
+            pool.absences = resume_absences(responses.get(settings.name, COMPLETE), self._loop.now())
             pool.is_renamed = name in before and before[name].name != settings.name
             if name in old and old[name].source.query == source.query:
                 pool.absences, pool.is_renamed = old[name].absences, old[name].is_renamed
@@ -215,7 +218,10 @@ class DnsPools:
         return True
 
     def _list_members(self) -> dict[str, StoredPool]:
-        return {name: StoredPool(pool.settings.name, pool.members) for name, pool in self.pools.items()}
+        return {
+            name: StoredPool(pool.settings.name, pool.members, pool.absences.responses)
+            for name, pool in self.pools.items()
+        }
 
     def _save(self) -> None:
         """Store the members if they have changed. After an error they still serve, and each review tries again."""

@@ -4,10 +4,14 @@
 
 Route 53 gives 8 of its records at random, Consul cuts a response without a flag, and name servers differ for a while
 after each change. So one response proves that a server exists, but not that another is gone.
+
+Most names have complete responses, and a deploy relies on that: it takes a server out of DNS, waits, and stops it. So a
+missing server is held by default only after records have come and gone in a way that no deploy explains.
 """
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection, Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
@@ -24,20 +28,47 @@ PARTIAL_RETURNS = 3
 """So many records that were missing and came back show that responses are partial."""
 PARTIAL_FACTOR = 20
 """Then the default hold time is so much longer: 8 of 100 records miss a server 12 times in a row in 1 case of 3."""
+MAX_GAP = 5.0
+"""Seconds. A server that one response lacks for no longer than this was not stopped and started meanwhile."""
+RELAPSE_LOOKUPS = 3
+"""No deploy takes a server out again within so many lookups of its return."""
+COMPLETE, DIFFERING, PARTIAL = "complete", "differing", "partial"
+"""What the responses of a name have been. These words are stored."""
 
 
 class Absences(NamedTuple):
-    """What the responses for one pool have lacked. It is not stored: a new process begins each hold time anew."""
+    """What the responses for one pool have lacked. Only `responses` is stored: a new process begins each hold anew."""
 
     seconds: Mapping[Identity, float] = MappingProxyType({})
     """For how long each server has been missing. It outlasts the server, so that a late return counts too."""
     returns: tuple[float, ...] = ()
-    """When the last few came back."""
+    """When the last few came back in the place of others."""
+    differed_at: float | None = None
+    """When a record last came and went faster than in a deploy."""
+    back_for: Mapping[Identity, int] = MappingProxyType({})
+    """The lookups since each server last came back."""
+    same_size_for: int = 0
+    """The lookups since a response last had another number of records."""
+    size: int = 0
 
     @property
     def is_partial(self) -> bool:
         """Whether responses are known to lack servers that exist."""
         return len(self.returns) >= PARTIAL_RETURNS
+
+    @property
+    def responses(self) -> str:
+        """COMPLETE, DIFFERING or PARTIAL."""
+        if self.is_partial:
+            return PARTIAL
+        return COMPLETE if self.differed_at is None else DIFFERING
+
+
+def resume_absences(responses: str, now: float) -> Absences:
+    """Continue from what an earlier process knew of the responses."""
+    if responses == PARTIAL:
+        return Absences(returns=(now,) * PARTIAL_RETURNS)
+    return Absences(differed_at=now if responses == DIFFERING else None)
 
 
 def record_response(
@@ -45,25 +76,49 @@ def record_response(
 ) -> Absences:
     """Count a usable response. It stands for one interval, so that an outage of DNS uses up no hold time."""
     memory = PARTIAL_FACTOR * _find_default(source)
+    returned = [server for server in present if server in before.seconds]
+    dropped = [server for server in missing if server not in before.seconds]
+
     seconds = dict.fromkeys(missing, 0.0)
-    returns = [moment for moment in before.returns if now - moment < memory]
-    returns += [now] * _count_returns(before, present, missing)
     for server, absence in before.seconds.items():
         if server not in present and (server in missing or absence < memory):
             seconds[server] = absence + source.interval
-    return Absences(seconds, tuple(returns[-PARTIAL_RETURNS:]))
+
+    returns = [moment for moment in before.returns if now - moment < memory]
+    if dropped:
+        returns += [now] * _count_returns(before, returned, len(present))
+
+    differed_at = before.differed_at
+    if _is_too_quick(source, before, returned, dropped):
+        differed_at = now
+    elif differed_at is not None and now - differed_at >= memory:
+        differed_at = None
+
+    back_for = {server: count + 1 for server, count in before.back_for.items() if count * source.interval < memory}
+    back_for.update(dict.fromkeys(returned, 0))
+    same_size_for = before.same_size_for + 1 if len(present) == before.size else 0
+    return Absences(seconds, tuple(returns[-PARTIAL_RETURNS:]), differed_at, back_for, same_size_for, len(present))
 
 
-def _count_returns(before: Absences, present: Collection[Identity], missing: Collection[Identity]) -> int:
-    """Count the records that came back in the place of others.
+def _is_too_quick(source: Source, before: Absences, returned: list[Identity], dropped: list[Identity]) -> bool:
+    """Whether a record has come back or gone again sooner than in a deploy."""
+    if source.interval <= MAX_GAP and any(before.seconds[server] == 0 for server in returned):
+        return True
+    return any(before.back_for.get(server, math.inf) < RELAPSE_LOOKUPS for server in dropped)
 
-    Those of a rolling deploy displace none, and a switch back to all former servers is one event. If these counted, the
-    servers of a bad release would get clients for the long hold time.
+
+def _count_returns(before: Absences, returned: list[Identity], size: int) -> int:
+    """Count the records that came back in the place of others, unless a deploy explains that.
+
+    A rolling deploy brings each server back once, and ends with a longer response. A switch between two sets of servers
+    replaces the whole response. If these counted, a deploy would stop servers that still get clients.
     """
-    if all(server in before.seconds for server in missing):
+    is_switch = len(returned) == size
+    if before.responses != COMPLETE:
+        return 1 if is_switch else len(returned)
+    if is_switch:
         return 0
-    count = sum(server in before.seconds for server in present)
-    return 1 if count == len(present) else count
+    return sum(before.back_for.get(server, math.inf) < before.same_size_for for server in returned)
 
 
 def select_held(
@@ -75,7 +130,7 @@ def select_held(
     """
     hold_time = source.hold_time
     if hold_time is None:
-        hold_time = _find_default(source) * (PARTIAL_FACTOR if absences.is_partial else 1)
+        hold_time = _find_default(source) * {COMPLETE: 0, DIFFERING: 1, PARTIAL: PARTIAL_FACTOR}[absences.responses]
     held = [server for server in missing if absences.seconds[server] < hold_time]
     failed_time = _find_default(source) if absences.is_partial else 0.0
     held = [server for server in held if server not in failed or absences.seconds[server] < failed_time]

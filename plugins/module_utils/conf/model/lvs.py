@@ -92,8 +92,8 @@ class DnsPool(RealServer):
     max_servers: int | None = key(Int(1, 2000), "a response with more servers is refused", default=256)
     hold_time: float | None = key(
         Seconds(0, 86400),
-        "time for which responses must lack a server before it is removed; if not set, 12 intervals and at least 30 s,"
-        " and 20 times that while responses are partial",
+        "time for which responses must lack a server before it is removed; if not set, 0 until responses have"
+        " differed, then 12 intervals and at least 30 s, and 20 times that while responses are partial",
     )
     drain_timeout: float | None = key(
         Seconds(0, 86400), "longest time for which a removed server keeps its connections", default=300.0
