@@ -44,7 +44,7 @@ from .drains import FALLBACK_SCHEDULERS, Drains, IsRestored
 from .history import Failure, History
 from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
-from .local_node import LocalNode
+from .local_node import LocalNode, is_local_node
 from .lvs_timeouts import LvsTimeouts
 from .method_changes_io import MethodChanges
 from .notices import CheckChange, Notices, default_user
@@ -80,6 +80,9 @@ TIMEOUTS = "timeouts"
 
 BYPASS_KEY = "backup_only"
 """The key in `handover` that is set while the sysctl of this name has to be turned off again."""
+
+LOCAL_SERVICES_KEY = "local_services"
+"""The key in `handover` for the services that are bypassed or pinned."""
 
 ANNOUNCES_KEY = "announces"
 """The key in `handover` that is set while this process writes announcements."""
@@ -195,6 +198,8 @@ class Checker:
         self._watch_routes()
         if PREPARED in resume or "services" not in resume:
             self._initialise_files(is_start=True)
+        self.local_node.has_foreign_services = bool(set(current or ()) - self._own_keys() - self.table.to_remove)
+        self._prepare_local_node()
         self._start_pools(current, is_prepared=PREPARED in resume)
         self._sync_settings(self.sync, self.timeouts)
         self._update_local_node()
@@ -284,6 +289,8 @@ class Checker:
         old_keys = {key for service in before.services.values() for key in service.keys}
         self.table.to_remove |= old_keys - self._own_keys()
         self._foreign -= self.table.to_remove
+        if self._prepare_local_node():
+            return list(self.plan.services)
         return changed
 
     def _observe_members(self, name: str, pool: FollowedPool) -> Observation:
@@ -370,6 +377,20 @@ class Checker:
         self._update_local_node()  # first: a new master forwards nothing until then
         self._sync_settings(self.sync)
 
+    def _prepare_local_node(self) -> bool:
+        """Choose bypass or pin before a plan reaches the table; return whether that changes any service.
+
+        The master sends clients to a real server whether or not that server's own agent is ready.
+        """
+        node, services, now = self.local_node, self.plan.services.values(), self.loop.now()
+        if not is_local_node(self.host.local_node, self.document, services):
+            return False
+        self._sync_settings(self.sync)  # the bypass needs the backup daemon
+        if self.table.ipvs is None:
+            return False
+        self.loop.wake("local node", now, self._update_local_node)
+        return node.update(self.table.ipvs, self.document, services, self.sync.states, now)
+
     def _update_local_node(self, _now: float = 0.0) -> None:
         """Keep a backup that is a real server from scheduling the master's packets again."""
         node, now = self.local_node, self.loop.now()
@@ -401,12 +422,16 @@ class Checker:
         """The state that the next checker continues from: our services and the settings changed in the kernel."""
         own = (self._own_keys() | self.table.to_remove) - self._foreign
         services = [tuple(vars(key).values()) for key in own]
+        local_services = []
+        for name in self.plan.services.keys() & self.local_node.local_services:
+            local_services += [tuple(vars(place.key).values()) for place in self.plan.services[name].services]
         return {
             "services": json.dumps(services),
             ACCEPT_LOCAL: json.dumps(self.runner.context.paths.original),
             TIMEOUTS: self.timeouts.handover(),
             "sync": "asked" if self.sync.configured else "",
             BYPASS_KEY: "set" if self.local_node.owns_sysctl else "",
+            LOCAL_SERVICES_KEY: json.dumps(local_services),
             ANNOUNCES_KEY: "yes" if self.announcements is not None else "",
         }
 

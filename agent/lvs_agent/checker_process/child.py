@@ -22,21 +22,23 @@ from ..checks.path_io import Paths
 from ..ipc import handover_file as handover
 from ..ipc import messages
 from ..ipc.child_loop import follow_parent, freeze_heap
+from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs
+from ..ipvs.table import ServiceKey
 from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..plan import script_helper
 from ..state_file_io import list_damage
 from ..system import open_files_io
-from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, BYPASS_KEY, TIMEOUTS, Checker
+from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, BYPASS_KEY, LOCAL_SERVICES_KEY, TIMEOUTS, Checker
 from .commands import Commands
 from .examiner import Examiner
 from .group_marks_io import GroupMarks
 from .host_io import Host
 from .host_settings_io import find_blocked_servers, list_lost_settings, list_stuck_clients
 from .ledger_keeper import LedgerKeeper
-from .local_node import LocalNode
+from .local_node import LocalNode, drop_remote_servers
 from .local_node_io import KERNEL
 from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
@@ -66,20 +68,38 @@ def release(state: Mapping[str, str]) -> None:
     if timeouts.original is not None:
         with contextlib.suppress(OSError), Ipvs() as ipvs:
             timeouts.restore(ipvs)
-    if state.get(BYPASS_KEY):
-        node = LocalNode(KERNEL)
-        node.owns_sysctl = True
-        with contextlib.suppress(OSError), Ipvs() as ipvs:
-            node.end_bypass(ipvs)
+    release_local_node(state)
     if state.get(ANNOUNCES_KEY):
         from .announcements_io import release as withdraw  # noqa: PLC0415 - it imports pyroute2, and few need it
 
         withdraw()
 
 
-def _exit_if_kept(channel: Channel) -> None:
+def release_local_node(state: Mapping[str, str]) -> None:
+    """Leave a backup that is a real server so that it serves without an agent, and any engine can follow.
+
+    state: the last `handover` of a checker whose table has stayed.
+    """
+    keys = [ServiceKey(*key) for key in json.loads(state.get(LOCAL_SERVICES_KEY, "[]"))]
+    node = LocalNode(KERNEL)
+    node.owns_sysctl = bool(state.get(BYPASS_KEY))
+    if not keys and not node.owns_sysctl:
+        return
+    try:
+        with Ipvs() as ipvs:
+            try:
+                table = ipvs.dump(keys)
+                ipvs.apply(diff(table, drop_remote_servers(table, KERNEL.list_addresses())))
+            finally:
+                node.end_bypass(ipvs)
+    except OSError as error:
+        logging.getLogger("checker").error("backup_only or weights of 0 may be left on this backup: %s", error)
+
+
+def _exit_if_kept(channel: Channel, checker: Checker) -> None:
     """With -I the table stays, also if the parent was killed and could not say so."""
     if handover.is_kept("checker", channel.handover_path):
+        release_local_node(checker.handover())
         os._exit(0)
 
 
@@ -137,7 +157,7 @@ def run(
     checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
         messages.States(checker.handover())
     )
-    checker.local_node.on_sysctl_owned = checker.timeouts.changed
+    checker.local_node.on_changed = checker.timeouts.changed
     follow_parent(
         channel,
         loop,
@@ -173,7 +193,7 @@ def run(
         },
         first={messages.Journal, messages.VrrpStates},
         without_parent=handover.make_orphan_handler(
-            loop, channel.handover_path, TABLE_LINGER, partial(_exit_if_kept, channel)
+            loop, channel.handover_path, TABLE_LINGER, partial(_exit_if_kept, channel, checker)
         ),
     )
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))

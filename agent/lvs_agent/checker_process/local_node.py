@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.stats import PLACEHOLDER, STATE_BACKUP
-from ..ipvs.table import F_SCHED1, Entry, Forward
+from ..ipvs.table import F_SCHED1, Entry, Forward, Table
 from ..plan.checks import destination_in
 from ..problem import Finding, lower_to_warning, make_finding
 from .drains import FALLBACK_SCHEDULERS
@@ -108,6 +108,30 @@ def find_local_server(service: Service, own: Collection[str]) -> str | None:
     return local if has_remote else None
 
 
+def is_local_node(kernel: Kernel, document: model.Document, services: Iterable[Service]) -> bool:
+    """Return whether another director may send packets for a VIP here, which a plain table would schedule again."""
+    if not list_idle_vips(document, {}):
+        return False
+    try:
+        own = kernel.list_addresses()
+    except OSError:
+        return True
+    return any(find_local_server(service, own) for service in services)
+
+
+def drop_remote_servers(table: Table, own: Collection[str]) -> Table:
+    """Return bypassed or pinned services as they can stay without an agent.
+
+    Neither the bypass nor a weight of 0 can stay, because keepalived undoes neither. It does add what is missing.
+    """
+    kept = {}
+    for key, entry in table.items():
+        local = tuple(each for each in entry.destinations if each.address in own and each.weight)
+        if local:  # a service without a server would refuse the master's packets
+            kept[key] = Entry(entry.service, local)
+    return kept
+
+
 def pin_entry(entry: Entry, service: Service, role: Role, *, is_synced: bool) -> Entry:
     """Give all new connections to the local server, whatever its state here: the master has chosen it."""
     place = entry.service
@@ -139,8 +163,8 @@ class LocalNode:
         self._kernel = kernel
         self.owns_sysctl = False
         """Whether this checker or an earlier one has turned backup_only on."""
-        self.on_sysctl_owned: Callable[[], None] = lambda: None
-        """Called when `owns_sysctl` has changed."""
+        self.on_changed: Callable[[], None] = lambda: None
+        """Called when `owns_sysctl` or `local_services` has changed."""
         self.has_foreign_services = False
         self._settles_at = 0.0
         self._roles: dict[str, Role] = {}
@@ -170,7 +194,14 @@ class LocalNode:
             self._pinned = {}  # this host may be master by now
             with contextlib.suppress(OSError):
                 self.end_bypass(ipvs)
+        if before[0] != self._roles:
+            self.on_changed()
         return before != (self._roles, self._pinned)
+
+    @property
+    def local_services(self) -> Collection[str]:
+        """The names of the services that are bypassed or pinned."""
+        return self._roles.keys()
 
     def find_next_update(self, now: float) -> float | None:
         """Return when `update` is due without an event."""
@@ -241,7 +272,7 @@ class LocalNode:
             if not self._kernel.is_backup_only():
                 self._kernel.set_backup_only(True)
                 self.owns_sysctl = True
-                self.on_sysctl_owned()
+                self.on_changed()
             if not has_daemon:
                 ipvs.start_daemon(PLACEHOLDER)
         except OSError as error:
@@ -259,7 +290,7 @@ class LocalNode:
         if self.owns_sysctl:
             self._kernel.set_backup_only(False)
             self.owns_sysctl = False
-            self.on_sysctl_owned()
+            self.on_changed()
         if self._is_bypassed is not False and any(daemon.is_placeholder for daemon in ipvs.daemons()):
             ipvs.stop_daemon(STATE_BACKUP)
         self._is_bypassed = False

@@ -107,7 +107,7 @@ def _has_kept(child: str, path: str) -> bool:
 def _find_reason_to_keep(socket_path: str, file: str, *, keeps_ipvs: bool = False) -> str:
     """Why the addresses stay, or ''. Restores the settings of a checker that has ended, unless an engine serves.
 
-    keeps_ipvs: those settings stay too (-I).
+    keeps_ipvs: those settings stay too (-I), except those that would keep another engine from forwarding.
     """
     try:  # a start refused because another engine serves must not remove its addresses
         engines.refuse_keepalived((True, False))
@@ -117,10 +117,13 @@ def _find_reason_to_keep(socket_path: str, file: str, *, keeps_ipvs: bool = Fals
         return f"nothing is removed: {error}"
     path = handover_file.path_of(socket_path)
     report = {} if handover_file.serves("checker", path) else handover_file.last_report("checker", path)
-    if report and not keeps_ipvs:
+    if report:
         from ..checker_process import child as checker_child  # noqa: PLC0415 - see main
 
-        checker_child.release(report)
+        if keeps_ipvs:
+            checker_child.release_local_node(report)
+        else:
+            checker_child.release(report)
     return _SERVES if handover_file.serves("vrrp", path) else ""
 
 

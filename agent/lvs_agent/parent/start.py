@@ -113,20 +113,32 @@ def serve(options: SimpleNamespace, claimed: Sequence[str] = ()) -> int:
             text = f"{options.file}: bug in reading it: {type(error).__name__}: {error}; please report it"
             return Config.unreadable(options.file, text)
 
-    callbacks = _callbacks(daemon_options, planner)
-    callbacks = replace(callbacks, on_reachable=caller.release)
+    callbacks = replace(_callbacks(daemon_options, planner), on_reachable=caller.release)
     if not options.namespace and not (directories and directories.is_inherited):
         callbacks = replace(callbacks, prepare_table=_preparing(table_identity, daemon_options, planner))
     parent = Parent(daemon_options, config, reread, callbacks)
     status = parent.run()
     if status == EXEC_AGAIN:
         return _exec_again(home, parent.title.words)
+    _release_local_node(parent)
     if directories is not None:
         directories_io.leave_run_directory(directories.run)
-    # Python drops its handlers while it exits, and a repeated signal would then replace the exit status.
+    _ignore_signals()
+    return status
+
+
+def _release_local_node(parent: Parent) -> None:
+    """With -I the checker was killed, so that its table stays."""
+    if "checker" in parent.options.keep and "checker" in parent.children:
+        from ..checker_process.child import release_local_node  # noqa: PLC0415 - only virtual servers need it
+
+        release_local_node(parent.children["checker"].states)
+
+
+def _ignore_signals() -> None:
+    """Python drops its handlers while it exits, and a repeated signal would then replace the exit status."""
     for number in (signal.SIGTERM, signal.SIGINT, *REQUESTS):
         signal.signal(number, signal.SIG_IGN)
-    return status
 
 
 def _prepare_process(options: SimpleNamespace, document: model.Document) -> Options:
@@ -226,10 +238,13 @@ def _preparing(
         document = config.document
         if not daemon_options.checkers or not document.virtual_servers:
             return None
-        from ..plan import checks as plan_checks  # noqa: PLC0415 - only virtual servers need it
+        from ..checker_process import local_node, local_node_io  # noqa: PLC0415 - only virtual servers need them
+        from ..plan import checks as plan_checks  # noqa: PLC0415
 
         # the last plan may be that of a refused file
         planned = plan_checks.plan(document, checker_notices.default_user(document), planner.last)
+        if local_node.is_local_node(local_node_io.KERNEL, document, planned.services.values()):
+            return None  # its table must not precede the bypass
         journals = (daemon_options.journal, find_weights_journal(daemon_options.journal))
         inputs = {**config.inputs, **{f"{prepared_table.IDLE}{journal}": "" for journal in journals}}
         prepared = prepared_table.prepare(document, planned, inputs)

@@ -172,6 +172,34 @@ def test_a_restarted_backup_takes_over_from_a_dead_master(pair):
         assert {get(VIP, timeout=2) for _request in range(2)} == {"d2", None}  # the file has no checks
 
 
+@pytest.mark.parametrize(
+    ("engine", "more"),
+    [("keepalived", ""), ("keepalived", service("10.9.0.2")), ("agent", "")],
+    ids=["bypassed", "pinned", "agent"],
+)
+def test_any_engine_can_follow_a_stop_that_keeps_the_table(pair, engine, more):
+    d1, d2 = pair.directors
+    for director in pair.directors:
+        director.run(*ON_LO.split())
+    d1.up(router(150) + service(), OWN_STATE)
+    d1.expect(lambda: not is_bypassed(d1))
+    d2.up(router(100) + service() + more, (*OWN_STATE, "sh", "-c", 'exec "$@" -I', "sh"))
+    pair.await_master(d1)
+    assert d2.stop(d2.program) == 0
+    assert not is_bypassed(d2)
+    assert d2.ipvs()[f"TCP {VIP}:80 rr"] == {"10.9.0.2:80": 1}
+    pair.assert_both_serve()
+    assert d1.stop(d1.program) == 0
+    if engine == "agent":
+        d2.up(d2.conf.read_text(), OWN_STATE)
+    else:
+        d2.start("keepalived", "-n", "-l", "-f", str(d2.conf), log=str(d2.folder / "log"))
+    d2.expect(lambda: VIP in d2.run("ip", "address", "show", "eth0") and not is_bypassed(d2))
+    becomes(lambda: d2.ipvs()[f"TCP {VIP}:80 rr"], {"10.9.0.1:80": 1, "10.9.0.2:80": 1})
+    pair.client.run("ip", "neighbour", "flush", "all")
+    pair.assert_both_serve()
+
+
 def test_a_backup_without_the_vip_says_so(pair):
     backup = pair.directors[1]
     pair.launch(has_vip=False)
