@@ -96,6 +96,25 @@ def test_the_clients_of_the_others_notice_nothing(world, fault, name):
         assert before <= world.machines["d3"].accepted
 
 
+@pytest.mark.parametrize(("name", "in_standby"), [("d1", ()), ("d2", ()), ("d1", ("d2", "d3"))])
+def test_a_director_that_stops_hands_over_its_youngest_connections(world, name, in_standby):
+    for other in in_standby:
+        faults.standby(world, other, "")
+    world.run(12)
+    stopping, opened = world.machines[name], set()
+    faults.stop(world, name, "")
+    for number in range(60):
+        if stopping.accepted:
+            stopping.kernel.connections.add(number)
+            opened.add(number)
+        world.run(0.03)
+    world.run(4)
+    assert opened
+    assert not stopping.is_running
+    for other in find_serving(world):
+        assert opened <= world.machines[other].kernel.connections
+
+
 def test_a_director_that_cannot_forward_gets_clients_only_as_the_last_one(world):
     for name, serving in (("d2", {"d1", "d3"}), ("d1", {"d3"}), ("d3", {"d1"})):
         faults.no_ipvs(world, name, "")

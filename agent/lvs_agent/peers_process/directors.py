@@ -150,8 +150,9 @@ class Directors:
         self._turn(self.loop.now())
 
     def can_hand_over(self) -> bool:
-        """Whether this director is master of a virtual router whose connections another one could fetch."""
-        return self.cluster.plan.syncs and bool(self._find_masters() and self._find_answering())
+        """Whether this director has clients whose connections another one could fetch."""
+        has_clients = bool(self._find_masters()) or self.sharing.serving
+        return self.cluster.plan.syncs and has_clients and bool(self._find_answering())
 
     def close(self) -> None:
         """Close all connections, and remove all that was set."""

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Before a linked master stops, the other directors fetch its connections: before it yields, and again afterwards.
+"""Before a director with clients stops, the others fetch its connections: before it yields, and again afterwards.
 
 Each step waits for their answer, because a busy director can need longer than the skew time to set its packet filter.
 """
@@ -21,12 +21,18 @@ log = logging.getLogger("peers")
 
 
 def hand_over(directors: Directors, send: messages.Send, is_released: Callable[[], bool]) -> None:
-    """Keep the link while the VRRP process hands over. is_released: whether that process has ended its work."""
+    """Keep the link while the clients move. is_released: whether the VRRP process has ended its work."""
     if not directors.can_hand_over():
         return
     _request_fetch(directors, 1, is_released)
     send(messages.MayYield())
-    if directors.loop.run_until(lambda: is_released() or not directors.can_hand_over(), STOP_TIMEOUT):
+    directors.sharing.give_clients_away()
+
+    def has_yielded() -> bool:
+        return is_released() or not (directors.can_hand_over() or directors.sharing.is_proposing)
+
+    # Shared clients that nobody has wanted move when this process ends.
+    if directors.loop.run_until(has_yielded, STOP_TIMEOUT) or directors.sharing.addresses:
         _request_fetch(directors, 2, is_released)
 
 

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Callable
 from ..peers.returning import SILENCE
 from ..shares.agreement import CELLS, ShareState, digest_weights
 from ..shares.fallback import REPORT_TTL, Election, SharesReport, VrrpReport
+from ..shares.machine import Phase
 from .shared_address import BEACON_TTL, RENEW_INTERVAL, Context, SharedAddress
 
 if TYPE_CHECKING:
@@ -49,7 +50,7 @@ class Sharing:
         self.context = Context("", os.urandom(4).hex(), has_key=False, peers=0)
         self.ready = True
         """Whether this director wants clients; not while it waits for the connections of the others."""
-        self.is_impaired = False
+        self.is_impaired = self._is_stopping = False
         self.yielding: Collection[str] = ()
         """The instances whose services another director serves better."""
         self.requests: Mapping[str, tuple[str, float]] = {}
@@ -71,6 +72,11 @@ class Sharing:
     def serving(self) -> bool:
         """Whether this director accepts clients of any shared address."""
         return any(one.share.cells for one in self.addresses.values())
+
+    @property
+    def is_proposing(self) -> bool:
+        """Whether this director leads, and the others wait for its word before they take their new clients."""
+        return any(one.share.phase is Phase.LEADING and not one.share.agreed for one in self.addresses.values())
 
     def configure(
         self, planned: tuple[SharedRouter, ...], peers: tuple[str, ...], configured: Collection[str], *, has_key: bool
@@ -132,6 +138,11 @@ class Sharing:
         self.is_impaired = bool(reason)
         self.request_update()
 
+    def give_clients_away(self) -> None:
+        """Prepare a stop. As in standby, this director keeps clients only while no other director wants them."""
+        self._is_stopping = True
+        self.request_update()
+
     def forget_others(self) -> None:
         """The link is closed."""
         self._others = {}
@@ -163,7 +174,7 @@ class Sharing:
         heard = [self._others[peer] for peer in self._peers if peer in answering and peer in self._others]
         for key, one in self.addresses.items():
             others = {name: reports[key] for name, reports in heard if key in reports}
-            is_unable = self.is_impaired or one.plan.instance in self.yielding
+            is_unable = self.is_impaired or self._is_stopping or one.plan.instance in self.yielding
             one.update(
                 self.context,
                 elections.get(key, Election()),

@@ -147,7 +147,7 @@ def run(
     channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
     if not stays[-1]:
-        handover.run()
+        handover.run(has_shares=shared.is_configured)
     routers.stop(keep=stays[-1])
     if not stays[-1]:
         shared.close()

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
-from ..peers.takeover import STOP_FETCH_TIMEOUT, STOP_TIMEOUT
+from ..peers.takeover import MAX_HANDOVER_DURATION, STOP_FETCH_TIMEOUT, STOP_TIMEOUT
 from ..vrrp.planned import GRACE_INTERVALS
 from ..vrrp.reasons import Reason
 from ..vrrp.router import State
@@ -38,12 +38,24 @@ class PlannedStop:
         self._is_terminated = True
         self._routers.loop.stop()
 
-    def run(self) -> None:
-        """Run the loop until the masters have yielded, or no backup can be expected any more. Routers with
-        active_active have no addresses here: the peers process gives their clients away.
+    def run(self, *, has_shares: bool) -> None:
+        """Run the loop until the clients have moved, or no other director can be expected any more.
+
+        has_shares: a router has active_active. The peers process gives its clients away, and needs it to run meanwhile.
         """
-        if not (self._is_ordered and self._routers.returning.wait and self._find_masters()):
+        if not (self._is_ordered and self._routers.returning.wait):
             return
+        deadline = self._routers.loop.now() + MAX_HANDOVER_DURATION
+        if self._find_masters():
+            self._yield_masters()
+        elif has_shares:
+            for name, instance in self._routers.routers.items():
+                if instance.router.state is State.BACKUP:  # it must not preempt meanwhile
+                    self._routers.arbiter.add(name, Reason.STOPPING)
+        if has_shares:
+            self._wait(lambda: messages.HandedOver() in self._progress, deadline - self._routers.loop.now())
+
+    def _yield_masters(self) -> None:
         self._wait(lambda: bool(self._progress) or not self._find_masters(), STOP_FETCH_TIMEOUT)
         if self._is_terminated:
             return

@@ -86,6 +86,11 @@ class SharedAddresses:
         self._report = SharesReport()
         self._updated_at = math.inf
 
+    @property
+    def is_configured(self) -> bool:
+        """Whether there is such a virtual router."""
+        return bool(self._entries)
+
     def configure(self, planned: Iterable[SharedRouter]) -> None:
         """Use this plan, after the virtual routers have got theirs."""
         before = self._entries
