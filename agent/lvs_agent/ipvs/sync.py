@@ -120,6 +120,13 @@ def read_state(encoded: bytes) -> int:
     return int(_RECORD.unpack_from(encoded)[4])
 
 
+def read_server(encoded: bytes) -> tuple[bytes, int]:
+    """The packed address and the port of the real server of an encoded record."""
+    size = 16 if encoded[0] else 4
+    start = _RECORD.size + 2 * size
+    return encoded[start : start + size], int(_RECORD.unpack_from(encoded)[7])
+
+
 def read_timeout(encoded: bytes) -> int:
     """The seconds after which the connection of an encoded record expires."""
     return int(_CLIENT_FIELDS.unpack_from(encoded)[3])

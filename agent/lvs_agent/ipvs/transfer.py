@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from . import sync
 from .connections import read
+from .stats import Timeouts
 from .table import Forward, ServiceKey
 
 if TYPE_CHECKING:
@@ -33,6 +34,19 @@ _STATES = {
 _ACTIVE = {("TCP", name) for name in ("ESTABLISHED", "SYN_SENT", "SYN_RECV", "SYNACK")} | {("SCTP", "ESTABLISHED")}
 """The states in which a connection counts as active (ip_vs_proto_tcp.c, ip_vs_proto_sctp.c); for UDP all do."""
 _PLAIN_WORDS = 9
+_STATE_NAMES = {(protocol, number): name for (protocol, name), number in _STATES.items()}
+DEFAULT_TIMEOUTS = Timeouts(900, 120, 300)
+_CLOSING_TIMEOUTS = {
+    "FIN_WAIT": 120,
+    "TIME_WAIT": 120,
+    "CLOSE": 10,
+    "CLOSE_WAIT": 60,
+    "LAST_ACK": 30,
+    **dict.fromkeys(("S-SENT", "S-RECEIVED", "S-ACK-SENT", "CLOSED"), 61),
+}
+"""The kernel's seconds for each state of TCP and SCTP from which a connection never becomes established again."""
+SYNC_DELAY = 3
+"""The most seconds for which a sync daemon holds a record. The timer of the copy starts so much later."""
 
 Key = tuple[int, str, int, str, int]
 """The fields that identify a connection: protocol, client and virtual address with their ports."""
@@ -140,16 +154,52 @@ def find_key(line: str) -> bytes:
     return ports + _pack_address(client) + _pack_address(virtual)
 
 
-def is_outdated(line: str, record: bytes) -> bool:
-    """Whether the encoded record is of an established connection, and the line with the same key is not.
+def _find_idle_time(protocol: str, state: str, expires: int, timeouts: Timeouts) -> int:
+    """The seconds since the last packet or sync record of an established or closing connection."""
+    if state == "ESTABLISHED":
+        return (timeouts if protocol == "TCP" else DEFAULT_TIMEOUTS).tcp - expires
+    return (timeouts.tcp_fin if state == "FIN_WAIT" else _CLOSING_TIMEOUTS[state]) - expires
 
-    That line is of the connection's handshake, or of an earlier connection from the same port. It expires soon.
+
+def has_just_closed(line: str, timeouts: Timeouts) -> bool:
+    """Whether a sync record from before the end of this connection can still be under way."""
+    words = line.split()
+    if len(words) < _PLAIN_WORDS or words[7] not in _CLOSING_TIMEOUTS:
+        return False
+    return _find_idle_time(words[0], words[7], int(words[8]), timeouts) <= SYNC_DELAY + 1
+
+
+def is_outdated(line: str, record: bytes, timeouts: Timeouts = DEFAULT_TIMEOUTS, delay: float = 0.0) -> bool:
+    """Whether another director's encoded record has to replace the line with the same key.
+
+    If one is established and the other is closing, the connection has ended, unless the client has used its port again.
+    That shows in another server, or in a packet well after the end. delay: the most seconds since the record was read.
     """
-    protocol, _client, client_port, *_service_and_server, state = line.split()[:8]
-    is_template = not int(client_port, 16)
-    return (
-        not is_template and state != "ESTABLISHED" and sync.read_state(record) == _STATES.get((protocol, "ESTABLISHED"))
-    )
+    protocol, _client, client_port, _virtual, _port, server, server_port, here, expires = line.split()[:_PLAIN_WORDS]
+    there = _STATE_NAMES.get((protocol, sync.read_state(record)), "")
+    if here == there or "ESTABLISHED" not in (here, there) or not int(client_port, 16):
+        return False
+    is_closing = here in _CLOSING_TIMEOUTS or there in _CLOSING_TIMEOUTS
+    if not is_closing or sync.read_server(record) != (_pack_address(server), int(server_port, 16)):
+        return there == "ESTABLISHED"
+    idle_here = _find_idle_time(protocol, here, int(expires), timeouts)
+    idle_there = _find_idle_time(protocol, there, sync.read_timeout(record) - 1, timeouts)
+    if there == "ESTABLISHED":
+        return idle_here - idle_there > SYNC_DELAY
+    return idle_there + int(delay) - idle_here <= SYNC_DELAY
+
+
+def encode_dormant(line: str, ways: Ways, timeouts: Timeouts, delay: float) -> Iterator[bytes]:
+    """For a line that the serving director lacks, the record that makes it inactive, if it may have ended there.
+
+    The state NONE loses no connection that was only quiet: it keeps server and timer, and the next ACK makes it
+    established again (ip_vs_proto_tcp.c). delay: the most seconds since that director's list was read.
+    """
+    for one in read([line]):
+        if one.protocol != "TCP" or one.state != "ESTABLISHED" or not one.client_port:
+            continue
+        if timeouts.tcp - one.expires > _CLOSING_TIMEOUTS["CLOSE"] + delay:
+            yield from encode([line.replace("ESTABLISHED", "NONE", 1)], ways)
 
 
 def _pack_address(text: str) -> bytes:

@@ -123,7 +123,7 @@ class Directors:
         self.handover.find_held_back = self.sharing.find_better_served
         self.handover.list_other_blockers = self.ledgers.list_blockers
         self.handover.is_comparing = self.comparison.check_return
-        host.exchange.on_answered = self._on_answered
+        host.exchange.on_answered, host.exchange.find_stream = self._on_answered, host.streams.find_stream
         host.streams.on_connected, host.streams.on_message = self._on_connected, self._on_message
         host.streams.on_closed = host.exchange.forget
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import logging
 from dataclasses import dataclass, field
@@ -13,6 +14,7 @@ from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
 from ..ipvs.sync_interface_io import find_index, is_deaf
+from ..ipvs.transfer import SYNC_DELAY
 from ..system.namespaces_io import inside
 from . import samples, wire
 from .transfer_io import ConnectionReceiver, ConnectionSender, Receipt
@@ -34,6 +36,9 @@ LONG_ANSWER = 50
 """The datagrams from which an answer counts as long."""
 SLOW = 2.0
 """Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
+REVIEW_DELAY = 2.0 * SYNC_DELAY
+"""Seconds after the last request of a switch at which it is repeated once. By then the other director's sync daemon has
+sent its last records, which revive connections that have ended here, and that director has heard of those ends."""
 MIN_COUNTED_SHARE = 0.9
 """If the kernel counts less than this share of the connections that its daemon has read, it may have refused some. The
 numbers are never equal, because connections begin and end meanwhile."""
@@ -54,6 +59,10 @@ class TransferProgress:
     asked_at: float = 0.0
     last: bool = False
     """Whether the present request is the last one before the takeover."""
+    is_review: bool = False
+    """Whether it is the one after REVIEW_DELAY."""
+    is_first: bool = False
+    """Whether it is the first one on its stream, so that the answer has all connections."""
 
 
 class Exchange:
@@ -62,11 +71,14 @@ class Exchange:
     def __init__(self, loop: Loop) -> None:
         self._loop = loop
         self.on_answered: Callable[[str, bool], None] = lambda _name, _complete: None
+        self.find_stream: Callable[[str], Stream | None] = lambda _name: None
         self.namespace: str | None = None
         """The network namespace of the IPVS table."""
         self.transfers: dict[str, TransferProgress] = {}
         self.receiver: ConnectionReceiver | None = None
         self.givers: dict[Stream, ConnectionSender] = {}
+        self._asked_on: dict[str, Stream] = {}
+        """By director: the stream of the last request."""
         self._daemon: Daemon | None = None
         self._index = 0
         """Of the interface to which `receiver` sends."""
@@ -85,6 +97,8 @@ class Exchange:
                 daemon = next((one for one in daemons if one.state == STATE_BACKUP and not is_deaf(one)), None)
                 if daemon is not None:
                     self._open_receiver(daemon)
+                if self.receiver is not None:
+                    self.receiver.timeouts = ipvs.timeouts()
         except OSError as error:
             log.debug("no sync daemon to be seen: %s", error)
             daemon = None
@@ -107,7 +121,14 @@ class Exchange:
         if transfer.asking or stream is None or self._daemon is None:
             return
         transfer.asking, transfer.last, transfer.asked_at = True, last, self._loop.now()
+        transfer.is_review, transfer.is_first = False, self._asked_on.get(name) is not stream
+        self._asked_on[name] = stream
+        self._loop.cancel((self, name))
         stream.send(wire.encode(wire.AskConnections(self._daemon.syncid, whole)))
+
+    def _review(self, name: str, _now: float) -> None:
+        self.ask(name, self.find_stream(name), last=False, whole=False)
+        self.transfers[name].is_review = True
 
     def restart(self) -> None:
         """Count anew, for another return. Requests that are under way are still answered."""
@@ -157,6 +178,8 @@ class Exchange:
             transfer.lacking, transfer.asking = lacking, False
             slow = self._loop.now() - transfer.asked_at > SLOW
             transfer.last = transfer.last or slow
+            if not (returning or slow or transfer.is_review):
+                self._loop.wake((self, name), self._loop.now() + REVIEW_DELAY, functools.partial(self._review, name))
             self.on_answered(name, count <= FEW or transfer.rounds >= ROUNDS or slow)
 
         if receiver is None:
@@ -166,7 +189,10 @@ class Exchange:
         elif count > MAX_QUICK_LINES:
             receiver.when_in(lambda: self._verify_many(receiver, datagrams, receipt, transfer.asked_at, compared))
         else:
-            receiver.when_in(lambda: receiver.compare(iter(datagrams), compared))
+            receiver.when_in(lambda: receiver.compare(iter(datagrams), compared, transfer.asked_at))
+            if returning and transfer.is_first:
+                with contextlib.suppress(OSError), self._inside(), Ipvs() as ipvs:  # else they expire by themselves
+                    receiver.retire_leftovers(datagrams, ipvs.dump(), transfer.asked_at)
 
     def _verify_many(
         self,
@@ -184,12 +210,12 @@ class Exchange:
             if self._count_connections() >= MIN_COUNTED_SHARE * lasting:
                 done(0)
             else:
-                receiver.compare(iter(datagrams), done)
+                receiver.compare(iter(datagrams), done, asked_at)
 
         if receipt.count == len(datagrams):
             receiver.count_lasting(datagrams, self._loop.now() - asked_at, on_counted)
         else:
-            receiver.compare(iter(datagrams), done)
+            receiver.compare(iter(datagrams), done, asked_at)
 
     def _count_connections(self) -> int:
         """The connections and templates of all destinations; -1 if the table is out of reach."""
@@ -205,9 +231,11 @@ class Exchange:
         sender = self.givers.setdefault(stream, ConnectionSender(self._loop, stream))
         try:
             with self._inside(), Ipvs() as ipvs:
-                table = ipvs.dump()
+                table, timeouts = ipvs.dump(), ipvs.timeouts()
             files = [self.unbuffered() for _each in range(2 if whole else 1)]
-            sender.give(syncid, table, files, lambda count: stream.send(wire.encode(wire.EndOfConnections(count))))
+            sender.give(
+                syncid, table, timeouts, files, lambda count: stream.send(wire.encode(wire.EndOfConnections(count)))
+            )
         except OSError as error:
             stream.send(wire.encode(wire.Refused(f"its table is out of reach: {error}")))
 

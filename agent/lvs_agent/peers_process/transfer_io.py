@@ -28,7 +28,7 @@ from . import slices, wire
 from .delivery_io import Delivery
 
 if TYPE_CHECKING:
-    from ..ipvs.stats import Daemon
+    from ..ipvs.stats import Daemon, Timeouts
     from ..ipvs.table import Table
     from ..loop import Loop
     from ..peers.stream_io import Stream
@@ -84,10 +84,14 @@ class ConnectionSender:
     def __init__(self, loop: Loop, stream: Stream) -> None:
         self._loop, self._stream = loop, stream
         self._sent_heads: set[str] = set()
+        self._early_ends: dict[str, float] = {}
+        """Those sent just after their end, and when they are due once more: a late sync record may revive them."""
         self._forget_at = math.inf
         self._busy = False
 
-    def give(self, syncid: int, table: Table, files: Sequence[BinaryIO], done: Callable[[int], None]) -> None:
+    def give(
+        self, syncid: int, table: Table, timeouts: Timeouts, files: Sequence[BinaryIO], done: Callable[[int], None]
+    ) -> None:
         """Send all connections that are new or have changed their state; `done` gets their number. files: the kernel's
         list of connections, which is read in slices and closed. Open twice, it is read slowly but without gaps.
         """
@@ -98,6 +102,9 @@ class ConnectionSender:
         self._busy = True
         if self._loop.now() >= self._forget_at:
             self._sent_heads, self._forget_at = set(), math.inf
+        now = self._loop.now()
+        self._sent_heads -= {head for head, due in self._early_ends.items() if due <= now}
+        self._early_ends = {head: due for head, due in self._early_ends.items() if due > now}
         count = 0
         seen: set[str] = set()
 
@@ -107,6 +114,8 @@ class ConnectionSender:
                 head = words[0] if words else ""
                 seen.add(head)
                 if head not in self._sent_heads:
+                    if transfer.has_just_closed(line, timeouts):
+                        self._early_ends[head] = now + transfer.SYNC_DELAY + 1
                     yield line
 
         def steps() -> Iterator[bool]:
@@ -157,6 +166,8 @@ class ConnectionReceiver:
         self._in: list[Callable[[], None]] = []
         self.active_at = float("-inf")
         """When it last worked on connections."""
+        self.timeouts = transfer.DEFAULT_TIMEOUTS
+        """Those of this kernel. The other directors are taken to have the same."""
         self.resent_count = 0
         """The number of connections that had to be repeated."""
         self._socket, self._place = _to_ourselves(daemon)
@@ -246,9 +257,37 @@ class ConnectionReceiver:
 
         slices.work(self._loop, object(), steps(), lambda: done(count))
 
-    def compare(self, datagrams: Iterator[bytes], done: Callable[[int], None], tries: int = TRIES) -> None:
+    def retire_leftovers(self, datagrams: Sequence[bytes], table: Table, asked_at: float) -> None:
+        """Make the idle connections inactive that are not among these, which are all of the serving director.
+
+        A kernel keeps its connections while the agent is stopped, and never hears of those that end meanwhile.
+        """
+        dormant: list[bytes] = []
+
+        def steps() -> Iterator[bool]:
+            known: set[bytes] = set()
+            for datagram in datagrams:
+                with contextlib.suppress(ValueError):  # `compare` logs it
+                    known.update(map(sync.find_key, sync.split(datagram)[1]))
+                yield False
+            ways = transfer.Ways(table)
+            for number, line in enumerate(islice(read_lines(self._table), 2 * connections.MAX_QUICK_LINES)):
+                if transfer.find_key(line) not in known:
+                    dormant.extend(transfer.encode_dormant(line, ways, self.timeouts, self._loop.now() - asked_at))
+                if number % _LINES == 0:
+                    yield False
+
+        def pass_on() -> None:
+            for datagram in sync.join(self._daemon.syncid, dormant, LENGTH):
+                self.take(datagram)
+
+        slices.work(self._loop, object(), steps(), pass_on)
+
+    def compare(
+        self, datagrams: Iterator[bytes], done: Callable[[int], None], asked_at: float = math.inf, tries: int = TRIES
+    ) -> None:
         """Check whether these connections are in the table and repeat missing ones; `done` gets the number missing. The
-        answers of several directors can be compared at the same time.
+        answers of several directors can be compared at the same time. asked_at: when they were requested.
         """
         turn = object()
         lacking: dict[bytes, bytes] = {}
@@ -267,15 +306,17 @@ class ConnectionReceiver:
                 yield False
             if not lacking:
                 return
+            delay = max(0.0, self._loop.now() - asked_at)
             for number, line in enumerate(read_lines(self._table)):
                 key = transfer.find_key(line)
-                if key in lacking and not transfer.is_outdated(line, lacking[key]):
+                if key in lacking and not transfer.is_outdated(line, lacking[key], self.timeouts, delay):
                     del lacking[key]
                 if not lacking:
                     return
                 if number % _LINES == 0:
                     self.active_at = self._loop.now()
                     yield False
+                    delay = max(0.0, self._loop.now() - asked_at)
 
         def compared() -> None:
             if not lacking or tries <= 1:
@@ -289,7 +330,7 @@ class ConnectionReceiver:
             if number > max(connections.MAX_QUICK_LINES, 10 * len(lacking)):
                 self.when_in(lambda: done(0))
             else:
-                self.when_in(lambda: self.compare(iter(rest), done, tries - 1))
+                self.when_in(lambda: self.compare(iter(rest), done, asked_at, tries - 1))
 
         begin = self._loop.now() + SETTLE
         self._loop.wake(turn, begin, lambda _now: slices.work(self._loop, turn, steps(), compared))

@@ -285,6 +285,7 @@ class Exchange(exchange.Exchange):
         self.receiver = SimpleNamespace(
             take=self._take,
             compare=self._compare,
+            retire_leftovers=lambda *_answer: None,  # these connections have no states
             when_in=loop.afterwards,
             close=tuple,
             resent_count=0,
@@ -294,7 +295,7 @@ class Exchange(exchange.Exchange):
     def _take(self, datagram, _receipt=None):
         self._kernel.connections.update(json.loads(datagram))
 
-    def _compare(self, datagrams, done):
+    def _compare(self, datagrams, done, _asked_at):
         for datagram in datagrams:
             self._take(datagram)
         done(0)

@@ -10,6 +10,7 @@ import pytest
 
 from lvs_agent.ipvs import sync, transfer
 from lvs_agent.ipvs.connections import read
+from lvs_agent.ipvs.stats import Timeouts
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, Table, table
 
 HEAD = "Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires PEName PEData\n"
@@ -62,19 +63,58 @@ def test_one(line: str, flags: int, state: int, mark: int) -> None:
     assert not transfer.is_outdated(line, sync.record(record))
 
 
+LINE = "TCP 0A000001 9C40 0A000064 0050 0A000016 0050 {}"
+LINE6 = "TCP fd00:0:0:0:0:0:0:1 9C40 fd00:0:0:0:0:0:0:64 0050 fd00:0:0:0:0:0:0:16 0050 {}"
+
+
+def encode_line(line: str) -> bytes:
+    (record,) = transfer.encode([line], transfer.Ways(TABLE))
+    return record
+
+
+@pytest.mark.parametrize("line", [LINE, LINE6])
 @pytest.mark.parametrize(
-    ("here", "there", "is_outdated"),
+    ("earlier", "later"),
     [
-        ("FIN_WAIT", "ESTABLISHED", True),
-        ("SYN_RECV", "ESTABLISHED", True),
-        ("ESTABLISHED", "FIN_WAIT", False),
-        ("SYN_RECV", "CLOSE", False),
+        ("SYN_RECV 59", "ESTABLISHED 899"),
+        ("NONE 800", "ESTABLISHED 700"),
+        ("ESTABLISHED 899", "FIN_WAIT 119"),
+        ("ESTABLISHED 500", "TIME_WAIT 20"),
+        ("ESTABLISHED 898", "CLOSE 9"),
+        ("ESTABLISHED 898", "CLOSE_WAIT 59"),
+        ("ESTABLISHED 899", "FIN_WAIT 116"),  # the copy has come late
+        ("FIN_WAIT 115", "ESTABLISHED 899"),  # the port is used again
+        ("CLOSE 2", "ESTABLISHED 898"),
     ],
 )
-def test_only_an_established_connection_replaces_an_entry(here: str, there: str, is_outdated: bool) -> None:
-    line = "TCP 0A000001 9C40 0A000064 0050 0A000016 0050 {} 50"
-    (record,) = transfer.encode([line.format(there)], transfer.Ways(TABLE))
-    assert transfer.is_outdated(line.format(here), record) is is_outdated
+def test_the_later_state_wins_on_both_directors(line: str, earlier: str, later: str) -> None:
+    assert transfer.is_outdated(line.format(earlier), encode_line(line.format(later)))
+    assert not transfer.is_outdated(line.format(later), encode_line(line.format(earlier)))
+
+
+def test_an_end_does_not_replace_a_handshake() -> None:
+    assert not transfer.is_outdated(LINE.format("SYN_RECV 50"), encode_line(LINE.format("CLOSE 9")))
+
+
+def test_another_server_shows_a_new_connection() -> None:
+    closed, opened = LINE.format("FIN_WAIT 119").replace("0A000016", "0A000017"), LINE.format("ESTABLISHED 899")
+    assert transfer.is_outdated(closed, encode_line(opened))
+    assert not transfer.is_outdated(opened, encode_line(closed))
+
+
+def test_an_end_that_was_long_under_way_closes_no_newer_connection() -> None:
+    assert not transfer.is_outdated(LINE.format("ESTABLISHED 890"), encode_line(LINE.format("FIN_WAIT 119")), delay=30)
+
+
+def test_idle_times_follow_lvs_timeouts() -> None:
+    record = encode_line(LINE.format("FIN_WAIT 29"))
+    assert transfer.is_outdated(LINE.format("ESTABLISHED 7199"), record, Timeouts(7200, 30))
+
+
+@pytest.mark.parametrize(("state", "count"), [("ESTABLISHED 700", 1), ("ESTABLISHED 895", 0), ("FIN_WAIT 50", 0)])
+def test_only_an_idle_connection_becomes_dormant(state: str, count: int) -> None:
+    records = transfer.encode_dormant(LINE.format(state), transfer.Ways(TABLE), transfer.DEFAULT_TIMEOUTS, 0)
+    assert list(records) == [encode_line(LINE.format("NONE 700"))] * count
 
 
 def test_a_reused_record_is_the_one_of_its_own_line() -> None:

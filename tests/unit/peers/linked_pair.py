@@ -9,7 +9,7 @@ import socket
 from socket import AF_INET
 from typing import TYPE_CHECKING, Any, Callable
 
-from lvs_agent.ipvs import sync
+from lvs_agent.ipvs import sync, transfer
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
 
@@ -44,6 +44,9 @@ class Kernel:
 
     def daemons(self) -> tuple[Daemon, ...]:
         return (Daemon(STATE_BACKUP, "lo", 7),)
+
+    def timeouts(self) -> Any:
+        return transfer.DEFAULT_TIMEOUTS
 
     def dump(self) -> Any:
         return TABLE

@@ -16,6 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from linked_pair import HEAD, KEY, TABLE, Kernel, line, until
 
 from lvs_agent.ipc import messages
+from lvs_agent.ipvs.transfer import DEFAULT_TIMEOUTS
 from lvs_agent.loop import Loop
 from lvs_agent.peers_process import directors, exchange, samples, transfer_io
 from lvs_agent.peers_process.status import list_problems, report
@@ -269,7 +270,7 @@ def test_a_connection_is_sent_again_before_its_copy_can_have_expired() -> None:
     loop = SimpleNamespace(now=lambda: now[0], wake=lambda _key, _when, call: call(now[0]))
     sender = transfer_io.ConnectionSender(loop, SimpleNamespace(send=lambda *_bodies: None, full=False))
     for now[0] in (0, 2, 200, 400, 402):
-        sender.give(7, TABLE, [io.BytesIO((HEAD + line(1)).encode())], counts.append)
+        sender.give(7, TABLE, DEFAULT_TIMEOUTS, [io.BytesIO((HEAD + line(1)).encode())], counts.append)
     assert counts == [1, 0, 0, 1, 0]
 
 
