@@ -190,7 +190,7 @@ tiers:
   tests/scenarios/test_random_faults.py: ci
   tests/scenarios/test_refresh.py: {test_thousands_*: all}
   tests/scenarios/test_shared_address.py: {"*": ci, test_each_gets_*: quick, test_a_stop_*: quick, "*_that_it_cannot_see": all}
-  tests/scenarios/test_dns_evidence.py: {test_partial_*: ci, test_a_dropped_*: ci}
+  tests/scenarios/test_dns_evidence.py: {test_partial_*: ci, test_a_dropped_*: ci, test_a_difference_*: ci}
   tests/scenarios/test_drains.py: {test_no_property_*: all, "test_no_property_*[0]": ci}
   tests/scenarios/test_shared_drains.py: {test_all_directors_*: all, "test_all_directors_*[0]": ci}
   tests/scenarios/test_slow_handover.py: {test_a_return_*: ci, test_a_standby_waits_*: ci}
@@ -250,7 +250,7 @@ tiers:
   tests/lab/ipvs/test_ipvs_commands.py: all
   tests/lab/ipvs/test_paused_master.py: all
   tests/lab/ipvs/test_measuring.py: all
-  tests/lab/ipvs/test_local_nodes.py: {"*": all, "*[plain]": ci}
+  tests/lab/ipvs/test_local_nodes.py: {"*": all, "*[plain]": ci, "*[bypassed]": ci}
   tests/lab/ipvs/test_probe_examples.py: all
   tests/lab/ipvs/test_shared_drains_kernel.py: all
   tests/lab/ipvs/test_sharing_connections.py: all

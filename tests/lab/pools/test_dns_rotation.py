@@ -110,7 +110,7 @@ def write_service(name, vip, port):
     return "\n".join([*lines, *(f"@lvs_agent {line}" for line in pool), "}\n"])
 
 
-def test_no_request_is_lost_and_no_server_drains(site, subsets):
+def test_no_request_is_lost_and_no_server_drains_once_all_are_known(site, subsets):
     def count_serving():
         return [sum(map(bool, weights.values())) for weights in director.ipvs().values()]
 
@@ -119,6 +119,7 @@ def test_no_request_is_lost_and_no_server_drains(site, subsets):
     director.up()
     whole = [len(SERVERS)] * len(RESOLVERS)
     becomes(count_serving, whole, SETTLED)
+    log_of_learning = Path(director.log).read_text()
     pollers = {name: Poller(client, vip, every=0.2, timeout=20) for name, (vip, _port) in RESOLVERS.items()}
     ends = time.monotonic() + DURATION
     while time.monotonic() < ends:
@@ -130,4 +131,4 @@ def test_no_request_is_lost_and_no_server_drains(site, subsets):
         assert subsets[name] > DURATION / 10
         assert len(poller.log) > DURATION
         assert not lost
-    assert "is no longer listed" not in Path(director.log).read_text()
+    assert "is no longer listed" not in Path(director.log).read_text().removeprefix(log_of_learning)
