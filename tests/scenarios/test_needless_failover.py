@@ -10,6 +10,7 @@ import pytest
 from lvs_agent.peers import partition_guard, takeover
 
 from . import linked_site
+from .directors import files
 from .directors.clients import Clients
 from .directors.cluster import SYNC_DELAY
 from .directors.files import VIP
@@ -116,6 +117,29 @@ def test_an_undisputed_master_soon_resets_what_it_does_not_know(interval, delay)
     with start(interval) as (site, _clients):
         kernel = site.directors[0].kernel
         assert site.run_until(lambda: kernel.resets("expired", VIP)) == pytest.approx(delay, abs=0.05)
+
+
+@pytest.mark.parametrize("stopped", [0, 1])
+def test_nothing_is_delayed_while_the_other_director_is_stopped(stopped):
+    with start(0.2) as (site, clients):
+        site.directors[stopped].stop()
+        site.run(8)
+        assert not site.directors[1 - stopped].kernel.filters
+        site.directors[stopped].start()
+        site.run(10)
+        site.began_at = site.now
+        interrupt(site, isolate, 0.1)
+        assert_nothing_lost(site, clients)
+
+
+@pytest.mark.parametrize(("backup_only", "is_guarded"), [("0", False), ("1", True)])
+def test_a_kernel_that_forwards_unknown_connections_needs_no_guard(backup_only, is_guarded):
+    with linked_site.start(rest=files.service(80, [files.R1])) as site:
+        backup = site.directors[1]
+        backup.host_files["/proc/sys/net/ipv4/vs/sloppy_tcp"] = "1"
+        backup.host_files["/proc/sys/net/ipv4/vs/backup_only"] = backup_only
+        site.run(7)
+        assert bool(backup.kernel.filters) is is_guarded
 
 
 def test_rules_that_a_reload_of_the_firewall_removed_come_back():

@@ -51,6 +51,7 @@ from .notices import CheckChange, Notices, default_user
 from .packets_io import count_packets
 from .records import Recorder, parse_pool
 from .route_watch_io import RouteWatch
+from .stranded import drop_failed_servers
 from .sync_daemons import FLUSH_TIME, SyncDaemons
 
 if TYPE_CHECKING:
@@ -169,7 +170,7 @@ class Checker:
         """Apply changed requests and waiting verdicts. Backup servers may then take over or give way."""
         self._apply_requests()
         for name, service in self.plan.services.items():
-            if service.pool.failover_threshold is not None:
+            if service.pool.has_fallback:
                 self._verdicts.setdefault(name, [])
         self._apply_verdicts()
 
@@ -647,7 +648,7 @@ class Checker:
             self.states[key.service] = state
             self._load_changed.add(key.service)
             self._unsaved.add(key.service)
-            if self.plan.services[key.service].pool.failover_threshold is not None:
+            if self.plan.services[key.service].pool.has_fallback:
                 self._verdicts.setdefault(key.service, [])  # an agent can drain the last server of a pool
             self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
         return verdict_unchanged
@@ -775,7 +776,10 @@ class Checker:
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
 
     def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
-        yield from self.local_node.pin_entries(service, self._client_entries(service))
+        entries = self._client_entries(service)
+        if effective.has_udp_flows(service.block) and self.table.expires_connections():
+            entries = (drop_failed_servers(service, self.states[service.name], entry) for entry in entries)
+        yield from self.local_node.pin_entries(service, entries)
         yield from service.paths  # a drained server is still checked
 
     def _client_entries(self, service: plan_checks.Service) -> Iterator[Entry]:

@@ -45,7 +45,9 @@ from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
 from .problems import list_problems
 from .quorums import report_quorums
+from .resets_io import Resets
 from .service_rules_io import list_missing_rules
+from .udp_flows_io import UdpFlows
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -131,7 +133,7 @@ def run(
     marks = GroupMarks(loop)
     keeper = LedgerKeeper(checker, channel.send)
     commands = Commands(checker, keeper, channel.send)
-    examiner = Examiner(checker, channel.send, find_blocked_servers)
+    examiner, resets = Examiner(checker, channel.send, find_blocked_servers), Resets(checker)
     checker.on_verdicts = examiner.update
     checker.on_replanned = partial(_report_plan, checker, examiner, channel)
     left_out = list_left_out(document, checker.document)
@@ -172,6 +174,7 @@ def run(
             *list_lost_settings(checker.document, services=checker.plan.services.values()),
             *list_stuck_clients(checker.document, checker.plan.services, checker.states),
             *checker.notices.notifier.list_problems(),
+            *resets.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),
             *list_damage(checker.announcements.file if checker.announcements else None),
@@ -199,6 +202,7 @@ def run(
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
     checker.start(resume)
     keeper.start()
+    UdpFlows(checker).watch()
     Supervision(loop, scripts, checker.notices.notifier)
     examiner.configure()
     marks.configure(document, checker.plan.services.values())

@@ -4,15 +4,19 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import logging
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Iterator
 from socket import IPPROTO_UDP
 from typing import TYPE_CHECKING, Callable
 
 from ..control import events
+from ..ipvs import connections
 from ..ipvs.diff import Verb, diff, diff_hash_weights, with_hash_weights
+from ..ipvs.netlink_io import CONNECTIONS
 from ..ipvs.order import diff_order
+from ..ipvs.sysctls_io import read_switch
 from ..ipvs.table import Destination
 from ..system.namespaces_io import inside
 
@@ -22,6 +26,7 @@ if TYPE_CHECKING:
     from ..ipvs.netlink_io import Ipvs
     from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Entry, ServiceKey, Table
+    from .stranded import Removals
 
 log = logging.getLogger("checker")
 
@@ -29,7 +34,6 @@ RETRY_DELAY = 2.0
 """Seconds from a first error to the attempt that decides whether the director is impaired."""
 RECONCILE_INTERVAL = 10.0
 """Seconds between two comparisons with the kernel's table when no verdict changes."""
-EXPIRE_SYSCTL = "/proc/sys/net/ipv4/vs/expire_nodest_conn"
 
 
 class KernelTable:
@@ -46,6 +50,8 @@ class KernelTable:
         """Why the table cannot be accessed; '' when it can."""
         self.on_access_change: Callable[[str], None] = lambda _error: None
         """Called with the error when the table cannot be accessed, and with '' when it can."""
+        self.removal_observers: list[Callable[[Removals], None]] = []
+        """Called before destinations leave services that stay."""
         self._reported: str | None = None
         self.to_remove: set[ServiceKey] = set()
         """Services that only an earlier configuration has, until the kernel has removed them."""
@@ -79,6 +85,7 @@ class KernelTable:
         is_whole: no other services are desired.
         """
         changes = list(diff(current, desired))
+        self._announce_removals(changes)
         for key, entry in current.items():
             before = self._hashed.pop(key, None)
             if key in desired and entry.service.scheduler != desired[key].service.scheduler:
@@ -88,20 +95,33 @@ class KernelTable:
         self._hashed.update({key: entry for key, entry in desired.items() if entry.service.scheduler == "mh"})
         return self.apply(tuple(with_hash_weights(changes)), self.failures if is_whole else desired)
 
+    def _announce_removals(self, changes: Iterable[Change]) -> None:
+        removals: dict[ServiceKey, list[Destination]] = {}
+        for change in changes:
+            if change.verb is Verb.DEL_DEST and change.destination is not None:
+                removals.setdefault(change.service.key, []).append(change.destination)
+        if removals:
+            for observe in self.removal_observers:
+                observe(removals)
+
     def restore_order(self, entries: Iterable[Entry]) -> None:
         """Give the destinations of these services the wanted order, as far as that cannot end a connection."""
         wanted = {entry.service.key: entry for entry in entries}
         for key, current in (self.dump(list(wanted)) or {}).items():
             changes = diff_order(current, wanted[key])
-            if changes and (key.protocol == IPPROTO_UDP or not self._expires_connections()):
+            if changes and (key.protocol == IPPROTO_UDP or not self.expires_connections()):
                 self.apply(tuple(with_hash_weights(changes)))
 
-    def _expires_connections(self) -> bool:
-        try:
-            with inside(self._namespace()), open(EXPIRE_SYSCTL, encoding="ascii") as file:
-                return file.read().strip() != "0"
-        except OSError:
-            return True
+    def expires_connections(self) -> bool:
+        """Return whether a destination's removal deletes its connections. If that cannot be read, it may."""
+        return read_switch("expire_nodest_conn", self._namespace()) is not False
+
+    def list_connections(self) -> Iterator[connections.Connection]:
+        """Read the kernel's connections line by line. Raises OSError and ValueError."""
+        with contextlib.ExitStack() as stack:
+            with inside(self._namespace()):
+                lines = stack.enter_context(open(CONNECTIONS, encoding="ascii", errors="replace"))
+            yield from connections.read(lines)
 
     def read_stats(self, keys: Container[ServiceKey]) -> tuple[ServiceStats, ...] | None:
         """The counters of these services; None if the table cannot be accessed."""

@@ -12,14 +12,13 @@ An announcement with `dev lo` would survive, but after a rollback an earlier age
 from __future__ import annotations
 
 import contextlib
-import ctypes
 import logging
 import select
 import socket
-import struct
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Callable
 
+from ..system.bpf_io import attach_filter
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
@@ -31,7 +30,7 @@ _REPAIR_PAUSE = 0.1
 """Seconds between two repairs, so that a program that insists cannot keep the checks from running."""
 _PER_TURN = 256  # messages
 _GROUPS = 0x40 | 0x400  # RTMGRP_IPV4_ROUTE, RTMGRP_IPV6_ROUTE
-_RTM_DELROUTE, _SO_ATTACH_FILTER = 25, 26
+_RTM_DELROUTE = 25
 _LOAD_HALF, _LOAD_BYTE, _JUMP_IF_EQUAL, _RETURN = 0x28, 0x30, 0x15, 0x06  # classic BPF
 _TYPE_OFFSET, _PROTOCOL_OFFSET = 4, 21  # nlmsg_type, rtm_protocol
 
@@ -96,10 +95,9 @@ def _open_socket(protocols: Sequence[int]) -> socket.socket:
         (_RETURN, 0, 0, 0),
         (_RETURN, 0, 0, 0xFFFF),
     ]
-    program = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
     sock = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, socket.NETLINK_ROUTE)
+    attach_filter(sock, steps)
     try:
-        sock.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, struct.pack("HP", len(steps), ctypes.addressof(program)))
         sock.bind((0, _GROUPS))
     except OSError:
         sock.close()

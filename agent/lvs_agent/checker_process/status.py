@@ -210,6 +210,8 @@ def describe(service: Service, effect: pool_events.Effect) -> tuple[object, ...]
     if isinstance(effect, pool_events.ServerDown):
         return events.SERVER_DOWN, effect.server, name
     if isinstance(effect, pool_events.ServerHeld):
+        if not service.pool.floor_count:
+            return events.SERVER_FAILS_OPEN, effect.server, name
         return events.SERVER_HELD, effect.server, name, service.pool.floor_count
     if isinstance(effect, pool_events.ServerFree):
         return events.SERVER_FREE, effect.server, name

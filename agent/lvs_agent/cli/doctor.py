@@ -25,6 +25,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue imp
 from ..control import unix
 from ..problem import make_finding
 from .check import ERRORS, OK, UNREADABLE, WARNED, choose_file, print_findings, print_folded, read
+from .doctor_connections import list_hanging_connections
 from .doctor_requests_io import add_measurements
 from .doctor_rules import apply_rules
 from .operate import request_parser
@@ -61,11 +62,13 @@ def main(arguments: list[str]) -> int:
     print_folded([each for each in config.findings if each.level == "warning" and each.code not in _HOST_FAULTS])
     try:
         findings = examine_host(config, options.socket)
-        findings, summary = add_measurements(config.document, _ask_status(options.socket), findings)
+        status = _ask_status(options.socket)
+        findings, summary = add_measurements(config.document, status, findings)
     except host_io.ProbeError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return UNREADABLE
     findings = [each._replace(level=NOTE) if look_up(each.code).is_requested else each for each in findings]
+    findings += (each._replace(level=NOTE) for each in list_hanging_connections(config.document, status))
     if options.format == "json":
         print(json.dumps([finding.as_doctor_row() for finding in findings], indent=1))
     else:

@@ -87,6 +87,12 @@ SERVER_HELD = _event(
     "%s of %s fails and stays: the floor of %d keeps it",
     "real_server virtual_server floor",
 )
+SERVER_FAILS_OPEN = _event(
+    "server-fails-open",
+    "2801051c0f224961ae3b13ac39827ebc",
+    "%s of %s fails and gets clients all the same, because no server passes its checks",
+    "real_server virtual_server",
+)
 SERVER_FREE = _event(
     "server-free",
     "0dd6a32cc059453497bfc82d73d9c869",

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells whether a sync daemon still has its interface. Call these in the daemon's network namespace.
+"""Reaches a sync daemon by its interface, and tells whether it has one. Call these in the daemon's network namespace.
 
 The kernel binds a daemon's socket to the interface's index. If the interface is deleted and made again, as ifdown and
 ifup do with a bond or a VLAN, the daemon is still listed with that name, but sends and receives nothing.
@@ -9,10 +9,11 @@ ifup do with a bond or a VLAN, the daemon is still listed with that name, but se
 from __future__ import annotations
 
 import socket
+import struct
 import sys
 from ipaddress import ip_address
 
-from ..network import SYNC_GROUP
+from ..network import SYNC_GROUP, SYNC_PORT
 from .stats import STATE_BACKUP, Daemon
 
 
@@ -44,3 +45,24 @@ def is_deaf(daemon: Daemon) -> bool:
         elif (current, line.split()[0]) == (index, wanted):
             return False
     return True
+
+
+def open_local_sender(daemon: Daemon) -> tuple[socket.socket, tuple[str, int]]:
+    """A socket that reaches only this host's backup daemon, and its address."""
+    group, port = daemon.group or SYNC_GROUP, daemon.port or SYNC_PORT
+    index = socket.if_nametoindex(daemon.interface)
+    wide = ":" in group
+    sock = socket.socket(socket.AF_INET6 if wide else socket.AF_INET, socket.SOCK_DGRAM)
+    try:
+        if wide:
+            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_IF, index)
+            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 0)
+            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_LOOP, 1)
+        else:
+            sock.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, struct.pack("=8xi", index))  # ip_mreqn
+            sock.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_TTL, 0)
+            sock.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_LOOP, 1)
+    except OSError:
+        sock.close()
+        raise
+    return sock, (group, port)

@@ -23,20 +23,30 @@ _REQUEST = struct.Struct("=BBxxI48s")  # inet_diag_req_v2: family, protocol, sta
 _IDENTITY = struct.Struct("!HH16s16s4s8x")  # inet_diag_sockid: ports, addresses, interface, cookie
 _MAPPED = bytes(10) + b"\xff\xff"
 _TCP = struct.Struct("!HHIIBBHHH")
-_SYN_ACK = 0x12
+SYN, RST, ACK = 0x02, 0x04, 0x10
+_IPV6_HEADER_SIZE = 40
 
 
 class Connection(NamedTuple):
-    """A local TCP socket. The addresses are packed, and have four bytes also if an IPv6 socket carries IPv4."""
+    """A TCP connection. The addresses are packed, and have four bytes also if an IPv6 socket carries IPv4."""
 
     address: bytes
     port: int
     peer: bytes
     peer_port: int
-    interface: int
+    interface: int = 0
     """The index of the interface or VRF to which it is bound, or 0."""
-    request: bytes
-    """The body of a request that concerns only this socket."""
+    request: bytes = b""
+    """For a local socket: the body of a request that concerns only this one."""
+
+
+class Segment(NamedTuple):
+    """A TCP segment from the peer."""
+
+    connection: Connection
+    flags: int
+    sequence: int
+    acknowledged: int
 
 
 def encode_dump(family: int) -> bytes:
@@ -61,11 +71,32 @@ def find_family(address: bytes) -> int:
     return AF_INET if len(address) == 4 else AF_INET6
 
 
+def parse_segment(packet: bytes) -> Segment | None:
+    """Read an IP packet with TCP directly after its header; None if it is too short."""
+    if packet[0] >> 4 == 6:
+        peer, address, start = packet[8:24], packet[24:40], _IPV6_HEADER_SIZE
+    else:
+        peer, address, start = packet[12:16], packet[16:20], 4 * (packet[0] & 0x0F)
+    if len(packet) < start + _TCP.size:
+        return None
+    peer_port, port, sequence, acknowledged, _offset, flags = _TCP.unpack_from(packet, start)[:6]
+    return Segment(Connection(address, port, peer, peer_port), flags, sequence, acknowledged)
+
+
 def encode_tickle(connection: Connection) -> bytes:
     """Return the TCP segment that makes the peer send an ACK."""
+    return _encode_segment(connection, SYN | ACK, 0, 0)
 
+
+def encode_reset(received: Segment) -> bytes:
+    """Return the reset that the sender of an ACK accepts. Its own ACK flag lets it pass peers/partition_guard.py."""
+    return _encode_segment(received.connection, RST | ACK, received.acknowledged, received.sequence)
+
+
+def _encode_segment(connection: Connection, flags: int, sequence: int, acknowledged: int) -> bytes:
     def pack(total: int) -> bytes:
-        return _TCP.pack(connection.port, connection.peer_port, 0, 0, _TCP.size << 2, _SYN_ACK, 1024, total, 0)
+        ports = connection.port, connection.peer_port
+        return _TCP.pack(*ports, sequence, acknowledged, _TCP.size << 2, flags, 1024, total, 0)
 
     # the pseudo headers of IPv4 and IPv6 have the same sum
     pseudo_header = connection.address + connection.peer + struct.pack("!HH", IPPROTO_TCP, _TCP.size)

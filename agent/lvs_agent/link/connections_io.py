@@ -119,7 +119,7 @@ def _tickle(connections: Sequence[Connection]) -> str:
             source = connection.address, connection.interface
             try:
                 if source not in senders:
-                    senders[source] = stack.enter_context(_open_sender(*source))
+                    senders[source] = stack.enter_context(open_sender(*source))
                 peer = socket.inet_ntop(wire.find_family(connection.peer), connection.peer)
                 senders[source].sendto(wire.encode_tickle(connection), (peer, 0))
                 sent += 1
@@ -130,15 +130,15 @@ def _tickle(connections: Sequence[Connection]) -> str:
     return "" if sent else failure
 
 
-def _open_sender(address: bytes, interface: int) -> socket.socket:
-    """Open a raw socket that sends from an address which this host does not have."""
+def open_sender(address: bytes, interface: int = 0, *, is_foreign: bool = True) -> socket.socket:
+    """Open a raw socket that sends from an address. is_foreign: also if this host does not have it."""
     family = wire.find_family(address)
     with contextlib.ExitStack() as stack:
         sender = stack.enter_context(socket.socket(family, socket.SOCK_RAW, socket.IPPROTO_TCP))
         if family == socket.AF_INET:
-            sender.setsockopt(socket.IPPROTO_IP, socket.IP_TRANSPARENT, 1)
+            sender.setsockopt(socket.IPPROTO_IP, socket.IP_TRANSPARENT, is_foreign)
         else:
-            sender.setsockopt(socket.IPPROTO_IPV6, _IPV6_TRANSPARENT, 1)
+            sender.setsockopt(socket.IPPROTO_IPV6, _IPV6_TRANSPARENT, is_foreign)
         if interface:
             sender.setsockopt(socket.SOL_SOCKET, _SO_BINDTOIFINDEX, interface)
         with contextlib.suppress(PermissionError):  # in a user namespace

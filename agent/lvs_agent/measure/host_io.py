@@ -135,6 +135,15 @@ def sample_connections(keys: Collection[ServiceKey]) -> list[Connection]:
         with Ipvs() as ipvs:
             if not any(row.active or row.inactive for service in ipvs.stats(keys) for row in service.destinations):
                 return []  # the kernel would walk through all buckets
+    except (OSError, ValueError):
+        return []
+    return read_first_connections()
+
+
+def read_first_connections() -> list[Connection]:
+    """Return as many entries of the connection table as can be read quickly."""
+    try:
+        with Ipvs() as ipvs:
             return list(itertools.islice(ipvs.connections(), MAX_QUICK_LINES))
     except (OSError, ValueError):
         return []

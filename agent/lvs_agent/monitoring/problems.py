@@ -194,9 +194,13 @@ def _of_service(service: Service) -> Iterator[Finding]:
     backups = [server["alive"] for server in service["servers"] if server.get("backup")]
     sorry = "; the sorry server serves" if service["sorry_server"] and service["sorry_server"]["in"] else ""
     used = [server for server in service["servers"] if server["alive"] and server["weight"]]
+    kept = [server for server in service["servers"] if server.get("held") and server["weight"]]
     if used and "backup_pool" in service and service["backup_pool"]["in"]:
         text = f"{title}: the backup servers serve; {sum(primaries)} of {len(primaries)} primary servers are up"
         yield make_finding("backup-pool-serves", name, text)
+    elif kept and len(kept) == sum(bool(server["weight"]) for server in service["servers"]):
+        text = f"{title}: every server is down or drained; {len(kept)} still get clients, as the service fails open"
+        yield make_finding("all-servers-down", name, text)
     elif primaries and not any(primaries):
         text = (
             "every primary server is down, and no backup server can serve" if any(backups) else "every server is down"
@@ -204,9 +208,6 @@ def _of_service(service: Service) -> Iterator[Finding]:
         yield make_finding("all-servers-down", name, f"{title}: {text}{sorry}")
     elif not service["quorum_up"]:
         yield make_finding("no-quorum", name, f"{title}: no quorum{sorry}")
-    elif primaries and all(server.get("held") or not server["alive"] for server in service["servers"]):
-        text = f"{title}: 0 of {len(service['servers'])} up; servers that are down still get clients, because of floor"
-        yield make_finding("all-servers-down", name, text)
     elif not used:
         up = sum(primaries) + sum(backups)
         yield make_finding("no-server", name, f"{title}: {up} of {len(service['servers'])} up, none takes connections")

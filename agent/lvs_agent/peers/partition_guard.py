@@ -5,7 +5,7 @@ iptables-restore(8). Pure.
 
 They catch the same packets as takeover_filter.py, but can stay for any time: each connection is
 affected only for a few seconds, in which the link can bring it. After that its client gets the reset. Refusals of new
-connections pass at once, and so do new connections to a server's own address.
+connections pass at once, and so do connections to a server's own address: with iptables only new ones.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ..system import nftables
+from .takeover_filter import exempt_routed
 
 TABLE = "lvs_agent_partition"
 _CHAIN, _DELAY_CHAIN = "LVS-AGENT-PARTITION", "LVS-AGENT-DELAY"
@@ -62,6 +63,7 @@ class PartitionGuard:
                 resets = f"{word} saddr {{ {addresses} }} tcp flags & (rst | ack) == rst"
                 lines.append(f"add rule {table} own {resets} jump {delay}")
             if servers:
+                lines += exempt_routed(table, word, kind, f"{{ {servers} }}")
                 lines.append(f"add rule {table} servers {word} saddr . tcp sport {{ {servers} }} jump {delay}")
         return nftables.replace_table("inet", TABLE, lines)
 

@@ -36,6 +36,8 @@ class PeerState:
     """Of the cluster's description that its file was made from; '' if that is not known."""
     starting: bool = False
     """Its virtual routers have not begun, so it is still open whether it returns or serves."""
+    stopped: bool = False
+    """This is its last report before a planned stop, so its silence is no partition."""
 
 
 @dataclass(frozen=True)

@@ -20,6 +20,8 @@ TABLE = "lvs_agent_return"
 _CHAIN = "LVS-AGENT-RETURN"
 LASTS = 10
 """Seconds after which nft removes the addresses by itself, even if this process has ended."""
+ROUTED_MEMORY = 3600
+"""Seconds after its client's last packet for which a routed connection is recognised."""
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,7 @@ class TakeoverFilter:
                 lines += [
                     f"add set inet {TABLE} {word}_servers {{ type {kind} . inet_service; timeout {LASTS}s; }}",
                     f"add element inet {TABLE} {word}_servers {{ {', '.join(servers)} }}",
+                    *exempt_routed(f"inet {TABLE}", word, kind, f"@{word}_servers"),
                     f"add rule inet {TABLE} servers {word} saddr . tcp sport @{word}_servers drop",
                 ]
         return nftables.replace_table("inet", TABLE, lines)
@@ -76,6 +79,21 @@ class TakeoverFilter:
     def iptables_removal() -> str:
         """The iptables-restore input to remove the rules; it fails if they do not exist."""
         return "\n".join(["*mangle", f"-D POSTROUTING -j {_CHAIN}", f"-F {_CHAIN}", f"-X {_CHAIN}", "COMMIT", ""])
+
+
+def exempt_routed(table: str, word: str, kind: str, servers: str) -> list[str]:
+    """Return the nft commands that let the chain `servers` accept connections to a NAT server's own address.
+
+    Their clients' packets pass the hook `forward`, which those of IPVS never do. word, kind: the family's names.
+    """
+    options = f"type {kind} . inet_service; size 262144; flags dynamic,timeout; timeout {ROUTED_MEMORY}s;"
+    request = f"{word} daddr . tcp dport {servers} tcp flags & rst == 0"
+    return [
+        f"add chain {table} routed {{ type filter hook forward priority 0; policy accept; }}",
+        f"add set {table} {word}_routed {{ {options} }}",
+        f"add rule {table} routed {request} update @{word}_routed {{ {word} saddr . tcp sport }}",
+        f"add rule {table} servers {word} daddr . tcp dport @{word}_routed accept",
+    ]
 
 
 def _family(addresses: Iterable[str], *, wide: bool) -> list[str]:

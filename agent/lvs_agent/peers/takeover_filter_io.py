@@ -36,14 +36,15 @@ class Rules:
 
     def set(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
         """Set the rules, and return whether that worked. If not, log once that young connections may break."""
+        is_empty = not wanted.addresses and not wanted.servers
         # a renewal leaves no moment without rules: nft replaces them in one transaction, and iptables' do not expire
-        if self._by != ("nft",) or not wanted.addresses:
+        if self._by != ("nft",) or is_empty:
             if self._is_set and (wanted == self._wanted or self._replace_by_iptables(wanted)):
                 self._wanted = wanted
                 return True
             self.remove()
         self._wanted = wanted
-        worked = not wanted.addresses or self._set(("nft", wanted.nft())) or self._set_by_iptables(wanted)
+        worked = is_empty or self._set(("nft", wanted.nft())) or self._set_by_iptables(wanted)
         if not worked:
             self._failing.clear()
             if not self._warned:

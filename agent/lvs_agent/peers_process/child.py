@@ -107,6 +107,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
     probes.close()
     if stops and not stops[-1].keep:
         planned_stop.hand_over(directors, channel.send, lambda: bool(releases))
+        directors.announce_stop()
     channel.send(messages.HandedOver())
     directors.close()
     return 0

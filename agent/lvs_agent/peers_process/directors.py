@@ -154,6 +154,11 @@ class Directors:
         has_clients = bool(self._find_masters()) or self.sharing.serving
         return self.cluster.plan.syncs and has_clients and bool(self._find_answering())
 
+    def announce_stop(self) -> None:
+        """Tell the others that this director gets no more clients."""
+        self.cluster.here = replace(self.cluster.here, stopped=True)
+        self._send_reports()
+
     def close(self) -> None:
         """Close all connections, and remove all that was set."""
         self.sharing.close()
@@ -295,7 +300,7 @@ class Directors:
         has_rival = any(self.both_master.get(name) for name in self._find_answering())
         is_new_master = now - self._took_over_at < INTERRUPTION  # the former one's silence does not show yet
         self.handover.check_partition(
-            isolated=has_rival or is_new_master or bool(self._silent),
+            isolated=has_rival or is_new_master or any(not peers[name].state.stopped for name in self._silent),
             has_backups=len(self._find_masters()) < len(self.cluster.plan.routers),
         )
         self._check_failed_masters(now)

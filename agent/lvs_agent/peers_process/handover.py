@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
+from ..ipvs.sysctls_io import schedules_any_segment
 from ..peers import gate, partition_guard, returning, takeover
 from ..peers.partition_guard import PartitionGuard
 from ..peers.returning import Peer, PeerState
@@ -79,6 +80,7 @@ class Handover:
         """Whether the permission to take over waits for the filter."""
         self._takeover = takeover.State.UNKNOWN
         self._guarded: PartitionGuard | None = None
+        self._is_sloppy = False
         self._keeps_brief_guard = False
         """Whether clients can come here before the link shows that another director has had them."""
         self._switched_at = self._renewed_at = self._extended_at = self._audited_at = -math.inf
@@ -299,28 +301,38 @@ class Handover:
         for name in sorted(self.outdated):
             self._ask(name)
         self._check_switch(now)
+        if now >= self._audited_at + AUDIT_INTERVAL:
+            self._audited_at = now
+            self._is_sloppy = cluster.plan.syncs and schedules_any_segment(cluster.plan.namespace)
+            self._guard.restore()
+        can_fetch = cluster.plan.syncs and not all(peer.state.stopped for peer in cluster.peers.values())
         is_exposed = (isolated or bool(self.outdated)) if cluster.here.master else has_backups
-        guards = cluster.plan.syncs and is_exposed
-        self._keeps_brief_guard = cluster.plan.syncs and (has_backups or cluster.plan.has_short_timers)
+        guards = can_fetch and is_exposed
+        self._keeps_brief_guard = can_fetch and (has_backups or cluster.plan.has_short_timers)
         if cluster.plan.syncs or self._takeover is not takeover.State.UNKNOWN:
             self._step_takeover(takeover.Event.ISOLATED if guards else takeover.Event.LINKED)
         if guards or self._takeover is takeover.State.OPEN:  # follows a reload
             self._update_guard()
-        if now >= self._audited_at + AUDIT_INTERVAL:
-            self._audited_at = now
-            self._guard.restore()
 
     def lacks_guard(self) -> bool:
         """Return whether the guard is wanted and cannot be set."""
         return self._guarded is not None and self._guard.has_failed
 
-    def _update_guard(self) -> None:
-        quiet, wanted = self._cluster.plan.quiet, None
-        addresses = tuple(address for address in quiet.addresses if address not in self._cluster.plan.floating)
+    def _plan_guard(self) -> PartitionGuard | None:
+        plan = self._cluster.plan
+        addresses = tuple(address for address in plan.quiet.addresses if address not in plan.floating)
+        if self._is_sloppy:  # IPVS forwards what it does not know, so this host sends no reset
+            addresses = ()
+        if not addresses and not plan.quiet.servers:
+            return None
         if self._takeover is not takeover.State.OPEN:
-            wanted = PartitionGuard(addresses, quiet.servers)
-        elif self._keeps_brief_guard:
-            wanted = PartitionGuard(addresses, quiet.servers, partition_guard.BRIEF_DELAY)
+            return PartitionGuard(addresses, plan.quiet.servers)
+        if self._keeps_brief_guard:
+            return PartitionGuard(addresses, plan.quiet.servers, partition_guard.BRIEF_DELAY)
+        return None
+
+    def _update_guard(self) -> None:
+        wanted = self._plan_guard()
         if wanted != self._guarded:
             self._guarded = wanted
             self._guard.set(wanted)

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING, Callable, TextIO
 
+from .. import slices
 from ..ipvs import connections, transfer
-from . import slices
 from .transfer_io import read_lines
 
 if TYPE_CHECKING:

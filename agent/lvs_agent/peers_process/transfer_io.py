@@ -15,16 +15,16 @@ import io
 import logging
 import math
 import socket
-import struct
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, BinaryIO, Callable, TextIO
 
+from .. import slices
 from ..ipvs import connections, sync, transfer
-from ..network import SYNC_GROUP, SYNC_PORT
-from . import slices, wire
+from ..ipvs.sync_interface_io import open_local_sender
+from . import wire
 from .delivery_io import Delivery
 
 if TYPE_CHECKING:
@@ -170,7 +170,7 @@ class ConnectionReceiver:
         """Those of this kernel. The other directors are taken to have the same."""
         self.resent_count = 0
         """The number of connections that had to be repeated."""
-        self._socket, self._place = _to_ourselves(daemon)
+        self._socket, self._place = open_local_sender(daemon)
 
     def take(self, datagram: bytes, receipt: Receipt | None = None) -> None:
         """Queue a datagram from the other director. With a receipt, later ones wait until the daemon has read it."""
@@ -334,24 +334,3 @@ class ConnectionReceiver:
 
         begin = self._loop.now() + SETTLE
         self._loop.wake(turn, begin, lambda _now: slices.work(self._loop, turn, steps(), compared))
-
-
-def _to_ourselves(daemon: Daemon) -> tuple[socket.socket, tuple[str, int]]:
-    """A socket that reaches only this host's backup daemon, and its address."""
-    group, port = daemon.group or SYNC_GROUP, daemon.port or SYNC_PORT
-    index = socket.if_nametoindex(daemon.interface)
-    wide = ":" in group
-    sock = socket.socket(socket.AF_INET6 if wide else socket.AF_INET, socket.SOCK_DGRAM)
-    try:
-        if wide:
-            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_IF, index)
-            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 0)
-            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_LOOP, 1)
-        else:
-            sock.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, struct.pack("=8xi", index))  # ip_mreqn
-            sock.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_TTL, 0)
-            sock.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_LOOP, 1)
-    except OSError:
-        sock.close()
-        raise
-    return sock, (group, port)

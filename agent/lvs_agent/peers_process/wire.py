@@ -199,6 +199,7 @@ _STATE = {
     "reached": _COUNT,
     "revision": _TEXT,
     "starting": bool,
+    "stopped": bool,
 }
 _WEIGHTS = vol.All(vol.Schema({_TEXT: _integer(1, MOST_WEIGHT)}), vol.Length(max=MAX_DIRECTORS))
 _SHARE = {

@@ -26,6 +26,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..ipvs import table as ipvs
 from ..pool import state as pool_state
 from ..pool import weights
+from ..pool.fail_open import Failure
 from ..service_key import ServerKey
 from . import services as plan_paths
 from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
@@ -354,8 +355,17 @@ def _service(
         next(filter(None, map(_load_settings, blocks)), None),
         (block.failover_threshold or 100) if servers and servers[-1].backup else None,
         floor_percent=int(block.floor[:-1]) if isinstance(block.floor, str) else 0,
+        classify_failure=_classify_failure if block.fail_open and not block.floor else None,
     )
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths), leaving=leaving)
+
+
+def _classify_failure(key: CheckKey) -> Failure:
+    if key.check.name in ("FILE_CHECK", "agent_check"):
+        return Failure.SWITCHED_OFF
+    if key.check.name in ("TCP_CHECK", "PING_CHECK", "BFD_CHECK"):
+        return Failure.UNREACHABLE
+    return Failure.BAD_RESPONSE
 
 
 def _load_settings(block: model.VirtualServer) -> weights.LoadSettings | None:

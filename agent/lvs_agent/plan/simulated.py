@@ -97,7 +97,8 @@ class _Simulation:
         drained = {self.service.destinations[key].key for key in self.drained}
         self.service = mark_drained(self.service, lambda address, port: (address, port) in drained)
         state, _effects = pool_state.initial_state(self.service.pool, {}, had_quorum=before.quorum_up)
-        down = [pool_state.Verdict(key, "", up=False) for key in self.failed]
+        by_key = self.service.pool.by_key
+        down = [pool_state.Verdict(key, check, up=False) for key in self.failed for check in by_key[key].checks]
         return pool_state.step(self.service.pool, state, down)[0]
 
 

@@ -21,7 +21,7 @@ class ServerDown(NamedTuple):
 
 
 class ServerHeld(NamedTuple):
-    """A server failed but stays in the table, because the floor keeps the last servers."""
+    """A server failed but stays in the table, because of floor or fail_open."""
 
     server: Hashable
 

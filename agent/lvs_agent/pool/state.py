@@ -10,6 +10,8 @@ Two options that keepalived does not have, both off by default. floor: the numbe
 the table even if their checks fail; such a server is held: it counts as up until enough others are. slow_start: the
 seconds in which the weight of a server that recovers or is undrained grows from a small share to the full value.
 
+With fail_open, failed servers are held while no other one can serve; fail_open.py chooses them.
+
 Backup servers count for neither quorum nor floor. While they take over (backup.py), the table has only them.
 
 Long because each of these rules depends on the running sums of one update.
@@ -24,10 +26,12 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import (
     TYPE_CHECKING,
+    Any,
+    Callable,
     NamedTuple,
 )
 
-from . import backup
+from . import backup, fail_open
 from . import weights as slow_start
 from .events import (
     BackupIn,
@@ -56,7 +60,7 @@ NO_CHECKS: frozenset[Hashable] = frozenset()
 class Server:
     """A server of the pool. inhibit: weight 0 instead of removal when down. alpha_checks: checks that count as failed
     until they succeed. override: the weight that an operator has set at run time. drained:
-    only set in a pool with backup servers; the drains themselves are applied to the finished table. joining: it comes
+    only set in a pool with a fallback; the drains themselves are applied to the finished table. joining: it comes
     from DNS and has never been up, so while it is down it has not failed.
     """
 
@@ -94,6 +98,13 @@ class Pool:
     failover_threshold: int | None = None
     """The percentage of failed primary servers at which the backup servers take over; None: there are none."""
     floor_percent: int = 0
+    classify_failure: Callable[[Any], fail_open.Failure] | None = None
+    """Only with fail_open: takes the key of a failed check."""
+
+    @property
+    def has_fallback(self) -> bool:
+        """Whether a drain or a weight of 0 can bring other servers into the table."""
+        return self.failover_threshold is not None or self.classify_failure is not None
 
     @cached_property
     def floor_count(self) -> int:
@@ -178,6 +189,7 @@ def initial_state(
     update = _Update(pool, {server.key: ServerState(failed.get(server.key, NO_CHECKS)) for server in pool.servers})
     if pool.init_notifies:
         update.effects += [ServerUp(key) for key, server_state in update.server_states.items() if server_state.up]
+    update.follow_fail_open()
     update.update_quorum(at_start=True, had_quorum=had_quorum)
     return update.result()
 
@@ -187,12 +199,15 @@ def step(pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0
     update = _Update(pool, state.server_states, state, now)
     for verdict in verdicts:
         update.apply_verdict(verdict)
+    if pool.classify_failure is not None:
+        update.follow_fail_open()
+        update.update_quorum()
     return update.result()
 
 
 def with_load(state: State, server: Hashable, load: LoadEffect) -> State:
-    """The pool after a load agent's answer changed its server's weight or limit. A `step` has to follow if there are
-    backup servers.
+    """The pool after a load agent's answer changed its server's weight or limit. A `step` has to follow if the pool
+    has a fallback.
     """
     return replace(state, loads={**state.loads, server: load})
 
@@ -227,7 +242,8 @@ def reload(
         deltas = tuple(delta for delta in before.deltas if delta[0] in server.checks)
         server_states[server.key] = ServerState(failed_checks.get(server.key, NO_CHECKS), deltas)
     sorry_in = old.sorry_in and pool.sorry is not None and (old_pool is None or old_pool.sorry == pool.sorry)
-    held = tuple(key for key in old.held if pool.floor_count and key in server_states and not server_states[key].up)
+    can_hold = pool.floor_count or pool.classify_failure is not None
+    held = tuple(key for key in old.held if can_hold and key in server_states and not server_states[key].up)
     held = tuple(key for key in held if not pool.by_key[key].backup)
     successors = _choose_successors(old, pool, server_states, held) if pool.floor_percent else ()
     held += successors
@@ -251,6 +267,7 @@ def reload(
             update.update_quorum()
     update.effects += map(ServerHeld, successors)
     update.release_held()
+    update.follow_fail_open()
     update.update_quorum(at_start=pool.sorry is not None)
     return update.result()
 
@@ -318,6 +335,11 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry
     return tuple(pool_entries)
 
 
+def _is_available(server: Server, server_state: ServerState, load: LoadEffect | None) -> bool:
+    """Whether a server may get clients, apart from its checks."""
+    return server_state.table_weight(server) > 0 and not server.drained and not (load and load.drain)
+
+
 def _is_draining(server: Server, state: State) -> bool:
     """Whether a server has to keep its connections, although its drain may have made the other pool take over."""
     load = state.loads.get(server.key)
@@ -370,11 +392,45 @@ class _Update:
 
     def release_held(self) -> None:
         """Release held servers that the floor no longer needs, the longest held first."""
+        if self.pool.classify_failure is not None:
+            return
         while self.held and self.up_count + len(self.held) > self.pool.floor_count:
             key = next(iter(self.held))
             self.sum -= self.share(key)
             del self.held[key]
             self.effects.append(ServerDown(key))
+
+    def follow_fail_open(self) -> None:
+        """Hold the servers that fail_open needs now, and release the others. It reads the whole pool."""
+        if self.pool.classify_failure is None:
+            return
+        failures = self._list_failures(self.pool.classify_failure)
+        chosen = OrderedDict.fromkeys(fail_open.choose_servers(failures, has_sorry_server=self.pool.sorry is not None))
+        added = [key for key in chosen if key not in self.held]
+        released = [key for key in self.held if key not in chosen]
+        self.sum -= sum(map(self.share, released))
+        self.held = chosen
+        self.sum += sum(map(self.share, added))
+        downs = {effect.server: at for at, effect in enumerate(self.effects) if isinstance(effect, ServerDown)}
+        for key in added:
+            if key in downs:  # it has only just failed, and never leaves the table
+                self.effects[downs[key]] = ServerHeld(key)
+            else:
+                self.effects += (ServerUp(key), ServerHeld(key))
+        self.effects += map(ServerDown, released)
+
+    def _list_failures(self, classify: Callable[[Any], fail_open.Failure]) -> dict[Hashable, fail_open.Failure]:
+        """Return the failure of each primary server that could take clients; nothing if a healthy server does."""
+        failures = {}
+        for server in self.pool.servers:
+            server_state = self.server_states[server.key]
+            if not _is_available(server, server_state, self.loads.get(server.key)):
+                continue
+            if server_state.up:
+                return {}
+            if not server.backup and not server.joining:
+                failures[server.key] = max(map(classify, server_state.failed))
+        return failures
 
     def _apply_floor(self, key: Hashable, before: ServerState, after: ServerState) -> bool:
         """Apply the floor: hold a failing server, or free a held one that is up again. True if either was done."""
@@ -405,7 +461,8 @@ class _Update:
         share = self.share(key)
         self.server_states[key] = after
         self.up_count += 0 if server.backup else after.up - before.up
-        floor_applied = bool(self.pool.floor_count) and not server.backup and self._apply_floor(key, before, after)
+        has_floor = bool(self.pool.floor_count) and not server.backup
+        floor_applied = (has_floor or key in self.held) and self._apply_floor(key, before, after)
         self.sum += self.share(key) - share
         if floor_applied:
             pass
@@ -418,8 +475,9 @@ class _Update:
             self.effects.append(ServerDown(key))
         if self.counts_as_up(key) and before.weight(server) != after.weight(server):
             self.effects.append(WeightChanged(key, after.weight(server)))
-        self.release_held()
-        self.update_quorum()
+        if self.pool.classify_failure is None:  # else `step` decides after the last verdict
+            self.release_held()
+            self.update_quorum()
 
     def update_quorum(self, *, at_start: bool = False, had_quorum: bool = False) -> None:
         """Gain or lose the quorum by the present sum."""
@@ -465,8 +523,7 @@ def _choose_servers(
         server_state, load = state.server_states[server.key], state.loads.get(server.key)
         if server.joining and not server_state.up:
             continue
-        is_available = server_state.table_weight(server) > 0 and not server.drained and not (load and load.drain)
-        standings[server.backup].append(backup.Standing(server_state.up, is_available))
+        standings[server.backup].append(backup.Standing(server_state.up, _is_available(server, server_state, load)))
     threshold = pool.failover_threshold or 100
     backup_in = backup.takes_over(standings[False], standings[True], threshold, quorum_up=state.quorum_up)
     after = replace(state, backup_in=backup_in, sorry_in=state.sorry_in and not backup_in)

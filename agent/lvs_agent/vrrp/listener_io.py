@@ -4,17 +4,17 @@
 
 from __future__ import annotations
 
-import ctypes
 import select
 import socket
-import struct
 from typing import TYPE_CHECKING, Callable
+
+from ..system.bpf_io import attach_filter
 
 if TYPE_CHECKING:
     from ..loop import Loop
 
 PACKETS_PER_TURN = 32
-_ETH_P_ARP, _SO_ATTACH_FILTER = 0x0806, 26
+_ETH_P_ARP = 0x0806
 _LOAD_WORD, _LOAD_BYTE, _COPY, _IF_EQUAL, _IF_SAME, _RETURN = 0x20, 0x30, 0x07, 0x15, 0x1D, 0x06
 _ACCEPT_OR_DROP = ((_RETURN, 0, 0, 64), (_RETURN, 0, 0, 0))
 _FILTERS = {
@@ -66,13 +66,3 @@ def _open_socket(family: int) -> socket.socket:
         sock = socket.socket(socket.AF_INET6, socket.SOCK_RAW | flags, socket.IPPROTO_ICMPV6)
     attach_filter(sock, _FILTERS[family] + _ACCEPT_OR_DROP)
     return sock
-
-
-def attach_filter(sock: socket.socket, steps: tuple[tuple[int, int, int, int], ...]) -> None:
-    """Select a socket's packets by classic BPF. Closes the socket and raises OSError if that fails."""
-    program = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
-    try:
-        sock.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, struct.pack("HP", len(steps), ctypes.addressof(program)))
-    except OSError:
-        sock.close()
-        raise

@@ -8,8 +8,8 @@ import socket
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ..system.bpf_io import attach_filter
 from . import ah, packet
-from .listener_io import attach_filter
 
 SAMPLE_SIZE = 128
 """The most packets to read at once. The buffer holds fewer, so a sample has none from before the last one."""

@@ -49,7 +49,7 @@ def kernel(modules: Sequence[str], sysctls: Mapping[str, str], table_bits: int =
     table_bits: the size of the connection table, as connection_table.choose gives it.
     """
     desired: dict[Setting, str] = {Setting(Kind.MODULE, name): "loaded" for name in modules}
-    desired.update({Setting(Kind.SYSCTL, key): value for key, value in sysctls.items()})
+    desired.update({Setting(Kind.SYSCTL, key): " ".join(value.split()) for key, value in sysctls.items()})
     if modules:
         desired[Setting(Kind.FILE, MODULES_FILE)] = _HEAD + "".join(f"{name}\n" for name in sorted(set(modules)))
     if table_bits:

@@ -63,7 +63,7 @@ def read_facts(run: Run, settings: Sequence[Setting]) -> Facts:
         if setting.kind is Kind.MODULE:
             values[setting] = "loaded" if _has_module(setting.name) else None
         elif setting.kind is Kind.SYSCTL:
-            values[setting] = _stripped(_read(_sysctl(setting.name)))
+            values[setting] = _read_sysctl(setting.name)
         elif setting.kind is Kind.LINK:
             values[setting] = links.get(setting.name)
         elif setting.kind is Kind.ADDRESS:
@@ -94,7 +94,7 @@ def carry_out(run: Run, plan: Plan, path: str = RECORD) -> None:
         setting, now, value = batch[0]
         # This sysctl exists only since its module was loaded.
         if setting.kind is Kind.SYSCTL and now is None and value is not None:
-            late[setting] = _stripped(_read(_sysctl(setting.name)))
+            late[setting] = _read_sysctl(setting.name)
         if setting.kind in _BY_IP:
             _ip(run, family(setting), "".join(_ip_line(step) for step in batch))
         elif setting.kind is Kind.UNIT and value and only_adds_units(plan.steps) and _is_up_to_date(run, setting.name):
@@ -365,6 +365,12 @@ def _has_module(name: str) -> bool:
     return any(line.endswith(f"/{name}.ko") for line in builtin.splitlines())
 
 
+def _read_sysctl(key: str) -> Value:
+    """Return the value with spaces between its words, where the kernel prints tabs."""
+    text = _read(_sysctl(key))
+    return None if text is None else " ".join(text.split())
+
+
 def _sysctl(key: str) -> str:
     """The file of a sysctl. Its name has dots, or slashes if the name of a link contains a dot."""
     return "/proc/sys/" + key if "/" in key else "/proc/sys/" + key.replace(".", "/")
@@ -378,10 +384,6 @@ def _read(path: str) -> str | None:
         return None
     except OSError as error:
         raise HostError(f"{path}: {error.strerror}") from error
-
-
-def _stripped(text: str | None) -> Value:
-    return None if text is None else text.strip()
 
 
 def _remove_directory(path: str) -> None:

@@ -167,6 +167,13 @@ CODES = (
         "set the sysctl net.ipv4.vs.expire_quiescent_template to 1, or remove inhibit_on_failure",
     ),
     Code(
+        "connections-hang",
+        WARNING,
+        Source.DOCTOR,
+        "Clients have open connections to a failed server, and wait up to 15 minutes if it is dead. It is only a note.",
+        "to end such connections at once, write reset_connections in the virtual server, without inhibit_on_failure",
+    ),
+    Code(
         "backup-pool-down",
         WARNING,
         Source.AGENT,

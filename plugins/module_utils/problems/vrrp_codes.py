@@ -171,8 +171,8 @@ CODES = (
         "reset-failed",
         WARNING,
         Source.AGENT,
-        "`reset_connections` failed at the last failover, so clients may have waited.",
-        "repair the cause that the message names; the next move tries again",
+        "`reset_connections` failed when a VIP last moved or a server last failed, so clients may have waited.",
+        "repair the cause that the message names; the next move or failure tries again",
     ),
     Code(
         "address-in-use",

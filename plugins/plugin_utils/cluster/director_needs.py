@@ -12,11 +12,10 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.placing import place
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import failover, redispatch
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import lvs as lvs_rules
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import redispatch
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.traps import (
     keeps_persistent_clients,
-    keeps_udp_clients,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
@@ -49,10 +48,14 @@ REUSE = "3"
 # A backup that boots meanwhile resets it, so that by default its first ARP request has the other network's address.
 # If it has new MAC addresses, the server keeps the old one, and the checks fail for about 40 s.
 ARP_SYSCTL = "net.ipv4.conf.all.arp_announce"
+SLOPPY_SYSCTL = "net.ipv4.vs.sloppy_tcp"
+# Any packet renews the backup's copy of its connection, at most once a second. By default only every 50th does, so the
+# copy of a quiet connection expires. With a longer period, a backup that has just started would miss busy ones.
+SYNC_BY_TIME = {"net.ipv4.vs.sync_refresh_period": "1", "net.ipv4.vs.sync_threshold": "0 0"}
 # Behind routers, a connection may come to a director that did not see its beginning. It is accepted there
 # (sloppy_tcp), and connections of a server that left the table go on as on the other directors.
 ANNOUNCED = {
-    "net.ipv4.vs.sloppy_tcp": "1",
+    SLOPPY_SYSCTL: "1",
     EXPIRE_SYSCTL: "0",
     QUIESCENT_SYSCTL: "0",
 }
@@ -100,6 +103,7 @@ def check(
         by_level["error"] += takeover_actions.list_refusals(reading.document, replaced.notifying, file)
         by_level["error"] += agent_checks.list_refusals(reading.document, replaced.servers, file)
         by_level["warning"] += agent_checks.list_warnings(reading.document, file)
+        by_level["warning"] += _warn_of_agent_keywords(reading.document, file)
         by_level["warning"] += takeover_actions.list_warnings(reading.document, file)
     # The servers of a description share their check, so one mistake has the same place for each of them.
     errors, warnings = (list(dict.fromkeys(by_level[level])) for level in ("error", "warning"))
@@ -108,7 +112,10 @@ def check(
 
 def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict[str, object]:
     """Everything that a director needs for its file, in the format of the modules, and the file's virtual addresses."""
-    kernel = needs(document)
+    kernel = needs(document, str(inventory.variables(host).get("director_engine", "agent")))
+    used_marks = {server.fwmark for server in document.virtual_servers}
+    if any(mark.protocol.upper() == "UDP" and mark.fwmark in used_marks for mark in inventory.marks(host)):
+        kernel.sysctls[EXPIRE_SYSCTL] = "1"
     bird = bird_config.of_host(document, host, inventory)
     return {
         "modules": kernel.modules,
@@ -120,10 +127,8 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
     }
 
 
-def needs(document: model.Document) -> Needs:
-    """The kernel modules and sysctls for the virtual servers: IPVS, schedulers, IP forwarding for NAT,
-    conn_reuse_mode for DR and TUN, expire_nodest_conn for UDP, expire_quiescent_template for backup and DNS pools,
-    the last two for redispatch, and arp_announce for probes of NAT services."""
+def needs(document: model.Document, engine: str = "agent") -> Needs:
+    """Return the kernel modules and sysctls for the virtual servers."""
     if not document.virtual_servers:
         return Needs([], {})
     modules = {"ip_vs"}
@@ -139,20 +144,44 @@ def needs(document: model.Document) -> Needs:
             sysctls.update(_forwarding(document, virtual_server))
         if used - {"NAT"}:
             sysctls["net.ipv4.vs.conn_reuse_mode"] = REUSE
-        if keeps_udp_clients(virtual_server):
-            sysctls[EXPIRE_SYSCTL] = "1"
-    if any(map(effective.redispatch, document.virtual_servers)) and redispatch.find_obstacle(document) is None:
-        sysctls[EXPIRE_SYSCTL] = "1"
     settings = effective.global_defs(document)
     if "net.ipv4.ip_forward" in sysctls and settings.peer_key and settings.peer_probe is not False:
         sysctls[ARP_SYSCTL] = "2"
     if settings.announce_table is not None:
         sysctls.update(ANNOUNCED)
+    sysctls.update(_choose_connection_sysctls(document, engine))
+    return Needs(sorted(modules), sysctls)
+
+
+def _choose_connection_sysctls(document: model.Document, engine: str) -> dict[str, str]:
+    """Return the sysctls that decide what happens to clients when a server or the master fails."""
+    sysctls = {}
+    if redispatch.needs_expiry(document):
+        sysctls[EXPIRE_SYSCTL] = "1"
+    if failover.needs_sloppy_tcp(document):
+        sysctls[SLOPPY_SYSCTL] = "1"
+    # Frequent messages leave a backup with UDP flows to a removed server, and only the agent repairs those.
+    strands_flows = engine == "keepalived" and any(map(effective.has_udp_flows, document.virtual_servers))
+    if effective.sync_daemon(document) is not None and not strands_flows:
+        sysctls.update(SYNC_BY_TIME)
     for virtual_server in document.virtual_servers:
         moves_clients = virtual_server.backup_real_servers or virtual_server.dns_pool or virtual_server.redispatch
         if moves_clients and keeps_persistent_clients(virtual_server, document):
             sysctls[QUIESCENT_SYSCTL] = "1"
-    return Needs(sorted(modules), sysctls)
+    return sysctls
+
+
+def _warn_of_agent_keywords(document: model.Document, file: str) -> list[str]:
+    """Return a warning for each service whose clients fare worse with keepalived than its keywords say."""
+    effects = []
+    for server in document.virtual_servers:
+        name = f"virtual_server {lvs_rules.name(server)}"
+        if server.fail_open:
+            effects.append(f"keepalived ignores fail_open, so {name} refuses its clients when all checks fail")
+        if server.reset_connections:
+            when = "only at their next packet" if redispatch.needs_expiry(document) else "at no time"
+            effects.append(f"with keepalived, the clients of a failed server of {name} get their reset {when}")
+    return [f"{file}: warning[agent-only]: {effect}\n  help: use director_engine: agent" for effect in effects]
 
 
 def _refuse_backup_pools(document: model.Document, file: str) -> list[str]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import packet_rules
@@ -58,17 +58,18 @@ def mark_errors(document: model.Document, marks: Sequence[fwmarks.Mark]) -> Iter
 def warnings(document: model.Document, inventory: Inventory, director: str) -> Iterator[str]:
     """Assumptions about marks, real servers that no play prepares, and services that some clients cannot use."""
     marks = inventory.marks(director)
-    yield from _sticky_udp(document, inventory.variables(director).get("director_sysctls") or {})
+    yield from _sticky_udp(document, inventory.variables(director))
     yield from _unknown_ports(document, marks) if inventory.opens_ports(director) else ()
     yield from dict.fromkeys(_assumed_addresses(document, inventory, marks))
     yield from _unknown_servers(document, inventory)
 
 
-def _sticky_udp(document: model.Document, sysctls: Mapping[str, object]) -> Iterator[str]:
-    name = director_needs.EXPIRE_SYSCTL
+def _sticky_udp(document: model.Document, variables: Mapping[str, Any]) -> Iterator[str]:
+    name, sysctls = director_needs.EXPIRE_SYSCTL, variables.get("director_sysctls") or {}
     expires = str({**director_needs.needs(document).sysctls, **sysctls}.get(name)) == "1"
     for server in filter(keeps_udp_clients, document.virtual_servers):
-        if not expires or any(effective.inhibit_on_failure(server, real) for real in server.server_blocks):
+        inhibits = any(effective.inhibit_on_failure(server, real) for real in server.server_blocks)
+        if not expires or (inhibits and variables.get("director_engine") == "keepalived"):
             yield (
                 f"{server.address or server.group} {server.port or ''}: warning[udp-clients-stay]: clients that keep"
                 " their port stay with a server that has failed, as long as they send\n"

@@ -7,37 +7,48 @@
 recommended:
   cluster: {peer_link: true}
   instance: {version: 3, advert_int: 0.2}
-  web: &web
-    lvs_sched: wlc
+  pool: &pool
+    lvs_sched: mh
+    mh-port: true
+    mh-fallback: true
+    sloppy_tcp: true
     delay_loop: 1
+    delay_before_retry: 0.2
     TCP_CHECK: {connect_timeout: 1}
-    HTTP_GET: {url: [{path: /}], connect_timeout: 5}
     inhibit_on_failure: true
     redispatch: true
+    fail_open: true
+  web: &web
+    <<: *pool
+    HTTP_GET: {url: [{path: /}]}
   sticky:
     <<: *web
+    mh-port: false
     persistence_timeout: 600
-  pool:
-    lvs_sched: wlc
-    delay_loop: 1
-    TCP_CHECK: {connect_timeout: 1}
-    inhibit_on_failure: true
-    redispatch: true
   dns:
     lvs_sched: rr
     ops: true
-    delay_loop: 5
-    DNS_CHECK: {type: SOA, name: example.com}
-  udp:
-    lvs_sched: rr
-    delay_loop: 5
-    UDP_CHECK: {payload: "00", require_reply: "00"}
-  database:
-    lvs_sched: wlc
     delay_loop: 1
-    HTTP_GET: {connect_port: 8008, url: [{path: /primary}], connect_timeout: 1, delay_before_retry: 1}
-    inhibit_on_failure: true
-    redispatch: true
+    delay_before_retry: 0.2
+    DNS_CHECK: {type: SOA, name: example.com, connect_timeout: 2, retry: 1}
+    fail_open: true
+  udp:
+    lvs_sched: mh
+    mh-port: true
+    mh-fallback: true
+    delay_loop: 1
+    delay_before_retry: 0.2
+    UDP_CHECK: {payload: "00", require_reply: "00", connect_timeout: 2}
+    fail_open: true
+  database:
+    lvs_sched: fo
+    sloppy_tcp: true
+    alpha: true
+    delay_loop: 1
+    delay_before_retry: 0.2
+    TCP_CHECK: {connect_timeout: 1}
+    HTTP_GET: {connect_port: 8008, url: [{path: /primary}]}
+    reset_connections: true
 
 # Without `warmup`, the first check comes at a random time within a minute, and until then a standby gets writes.
 defaults:

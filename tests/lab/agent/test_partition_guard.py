@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import socket
 import time
 
@@ -11,6 +12,7 @@ import pytest
 from netns import Host, bridge, plug
 
 from lvs_agent.peers import partition_guard
+from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers.takeover_filter_io import Rules
 from lvs_agent.shares.lease_io import lacks_rules
 
@@ -48,3 +50,30 @@ def test_the_reset_of_an_unknown_connection_comes_late(prefix):
     assert not director.run("nft", "list", "tables")
     director.close()
     client.close()
+
+
+@pytest.mark.parametrize("kind", [partition_guard.PartitionGuard, TakeoverFilter])
+def test_a_connection_that_is_only_routed_to_a_nat_server_loses_no_packet(kind):
+    name = kind.__name__[0]
+    with contextlib.ExitStack() as stack:
+        director, client, server = (stack.enter_context(contextlib.closing(Host(role + name))) for role in "dcr")
+        for number, host in enumerate((client, server)):
+            bridge(f"br{name}{number}")
+            plug(director, f"eth{number}", f"br{name}{number}", f"10.{number}.0.9/24")
+            plug(host, "eth0", f"br{name}{number}", f"10.{number}.0.1/24")
+            host.batch(f"route add default via 10.{number}.0.9")
+        director.sysctl(**{"net/ipv4/ip_forward": 1})
+        with server:
+            listener = stack.enter_context(socket.create_server(("10.1.0.1", 80)))
+        with client:
+            connection = stack.enter_context(socket.create_connection(("10.1.0.1", 80), 20))
+        accepted = stack.enter_context(listener.accept()[0])
+        with director:
+            assert Rules().set(kind((), (("10.1.0.1", 80),)))
+        connection.send(b"x")
+        accepted.send(accepted.recv(1))
+        assert connection.recv(1) == b"x"
+        names, counts = (
+            line.split() for line in server.read("/proc/thread-self/net/snmp").splitlines() if "Tcp:" in line
+        )
+        assert counts[names.index("RetransSegs")] == "0"

@@ -121,7 +121,7 @@ class Cluster:
                 raise ValueError("\n".join(rendering.errors))
             document = conf.read(rendering.text, director.name).document
             director.priority = document.vrrp_instances[0].priority
-            needs = director_needs.needs(document)
+            needs = director_needs.needs(document, self.engine)
             director.run("modprobe", "-a", *needs.modules)
             self.sysctls = {**needs.sysctls, **(sysctls or {})}
             self._set_sysctls(director)

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pathlib
 
-from lvs_agent.checker_process.kernel_table_io import EXPIRE_SYSCTL
 from lvs_agent.dns_pool.records import Record, Response
 
 from .cases import INTERVAL, VIP
@@ -56,7 +55,7 @@ class DnsDirector(Director):
 
     def __init__(self, features):
         super().__init__(features)
-        self.host_files[EXPIRE_SYSCTL] = "0"
+        self.host_files["/proc/sys/net/ipv4/vs/expire_nodest_conn"] = "0"
         self.journal = pathlib.Path(self.disk, "dns-pools.json")
         self.response = Response(error="timeout")
         self.passed, self.cut, self.unchecked, self.outages = set(), [], [], 0

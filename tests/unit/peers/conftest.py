@@ -61,7 +61,7 @@ def pair(monkeypatch: pytest.MonkeyPatch, reserve_port) -> Iterator[Callable[...
     monkeypatch.setattr(exchange, "is_deaf", lambda _daemon: False)
     monkeypatch.setattr(
         transfer_io,
-        "_to_ourselves",
+        "open_local_sender",
         lambda _daemon: (socket.socket(socket.AF_INET, socket.SOCK_DGRAM), current[0].sock.getsockname()),
     )
     yield make

@@ -200,7 +200,7 @@ def test_a_table_that_is_slow_to_read_is_sampled_seldom() -> None:
 def test_the_answers_of_two_directors_are_compared_at_the_same_time(monkeypatch: pytest.MonkeyPatch) -> None:
     with contextlib.closing(Loop()) as loop, Kernel([]) as kernel:
         sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        monkeypatch.setattr(transfer_io, "_to_ourselves", lambda _daemon: (sock, kernel.sock.getsockname()))
+        monkeypatch.setattr(transfer_io, "open_local_sender", lambda _daemon: (sock, kernel.sock.getsockname()))
         taker = transfer_io.ConnectionReceiver(loop, kernel.daemons()[0], lambda: io.StringIO(HEAD))
         done = []
         taker.take(b"queued")
@@ -285,7 +285,7 @@ def test_datagrams_that_trickle_in_are_observed_in_full_bursts(monkeypatch: pyte
     monkeypatch.setattr(transfer_io, "GATHERING_TIME", 3600)
     with contextlib.closing(Loop()) as loop, Kernel([]) as kernel, kernel.sock:
         sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        monkeypatch.setattr(transfer_io, "_to_ourselves", lambda _daemon: (sock, kernel.sock.getsockname()))
+        monkeypatch.setattr(transfer_io, "open_local_sender", lambda _daemon: (sock, kernel.sock.getsockname()))
         with contextlib.closing(transfer_io.ConnectionReceiver(loop, kernel.daemons()[0], io.StringIO)) as receiver:
             for _number in range(2 * transfer_io.AT_ONCE + 1):
                 receiver.take(b"datagram", receipt)

@@ -89,7 +89,8 @@ UDP = {**NAT, "protocol": "UDP", "sorry_server": "127.0.0.1 53"}
     [
         (inventory(TWO_NETWORKS, [NAT], {**ADDRESSES, "r1": ["10.9.0.11"]}), ["unknown-real-server", "unused-real-server"]),
         (inventory(TWO_NETWORKS, [UDP]), []),
-        (inventory(TWO_NETWORKS, [{**UDP, "inhibit_on_failure": True}]), ["udp-clients-stay"]),
+        (inventory(TWO_NETWORKS, [{**UDP, "inhibit_on_failure": True}]), []),
+        (inventory(TWO_NETWORKS, [{**UDP, "inhibit_on_failure": True}], director_engine="keepalived"), ["udp-clients-stay"]),
         (inventory(TWO_NETWORKS, [UDP], director_sysctls={"net.ipv4.vs.expire_nodest_conn": 0}), ["udp-clients-stay"]),
         (inventory(TWO_NETWORKS[:1], [MARK], lvs_open_ports=True), ["unknown-ports"]),
     ],

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`redispatch` gets its sysctls only where they harm no service, and a finding says when it has no effect."""
+"""Keywords get their sysctls only where these harm no service, and a finding says when one has no effect."""
 
 from __future__ import annotations
 
@@ -10,11 +10,15 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine imp
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.director_needs import (
     EXPIRE_SYSCTL,
     QUIESCENT_SYSCTL,
+    SLOPPY_SYSCTL,
+    SYNC_BY_TIME,
     needs,
 )
 
 INHIBIT, REDISPATCH, SORRY = "inhibit_on_failure", "@lvs_agent redispatch", "sorry_server 10.1.0.9 80"
-CODES = ("requests-stay", "redispatch-obstacle", "udp-clients-stay")
+CODES = ("requests-stay", "redispatch-obstacle", "udp-clients-stay", "sloppy-tcp-off", "quiet-connections")
+RESET, SLOPPY, MH = "@lvs_agent reset_connections", "@lvs_agent sloppy_tcp", "lvs_sched mh"
+SYNC = "global_defs {\nlvs_sync_daemon eth0\n}\n"
 CHECK = "TCP_CHECK {\n}"
 POOL = """@lvs_agent dns_pool web.example.org {
 @lvs_agent network 10.1.0.0/16
@@ -37,6 +41,12 @@ SAFE = {
     "another without checks": WEB + service(81, inside=""),
     "single datagrams": WEB + service(53, "ops", protocol="UDP"),
     "UDP has the sysctl anyway": WEB + service(81) + service(53, protocol="UDP"),
+    "a database beside it": WEB + service(5432, RESET),
+    "a database alone": service(5432, RESET),
+    "UDP that is left with one server": service(81) + service(53, protocol="UDP", count=1),
+    "UDP that has just got ops": service(53, "ops", protocol="UDP"),
+    "UDP behind routers": "global_defs {\n@lvs_agent announce_table 100\n}\n" + service(53, protocol="UDP"),
+    "UDP by a firewall mark": service(7, protocol="UDP").replace("10.0.0.1", "fwmark"),
     "a DNS pool": WEB + service(81, INHIBIT, POOL, count=0),
 }
 WITHOUT_EFFECT = {
@@ -46,7 +56,7 @@ WITHOUT_EFFECT = {
     "a load agent removes servers": WEB + service(81, "@lvs_agent agent_check 3333", inside=""),
     "a hashed DNS pool": WEB + service(81, INHIBIT, "lvs_sched mh", POOL, count=0),
     "behind routers": "global_defs {\n@lvs_agent announce_table 100\n}\n" + WEB,
-    "UDP": service(53, "ops", REDISPATCH, protocol="UDP"),
+    "UDP": service(53, "ops", REDISPATCH, protocol="UDP") + service(81),
 }
 
 
@@ -100,8 +110,52 @@ def test_persistent_clients_leave_too():
         (service(80, INHIBIT) + service(81), "0", []),
         (service(80), "0", []),
         (service(53, protocol="UDP"), "1", []),
-        (service(53, INHIBIT, protocol="UDP"), "1", ["warning udp-clients-stay"]),
+        (service(53, INHIBIT, protocol="UDP"), "1", []),
+        (service(53, INHIBIT, protocol="UDP"), "0", ["warning udp-clients-stay"]),
+        (service(80, SLOPPY, MH), "0", ["warning sloppy-tcp-off"]),
+        (service(80, SLOPPY, MH), "1", []),
+        (SYNC + service(80), "0", ["note quiet-connections"]),
+        (SYNC + service(80), "1", []),
     ],
 )
 def test_a_director_is_told_what_to_set(text, value, findings):
     assert list_findings(text, value) == findings
+
+
+@pytest.mark.parametrize(
+    ("other", "is_set"),
+    [
+        ("", True),
+        (service(81, "lvs_sched fo"), True),
+        (service(81, count=1), True),
+        (service(81, protocol="UDP"), True),
+        (service(81, MH, "persistence_timeout 50"), True),
+        (service(81, MH, "persistence_timeout 50", "mh-port"), False),
+        (service(81), False),
+        (service(81, "lvs_sched sh"), False),
+        (service(81, POOL, count=0), False),
+    ],
+)
+def test_sloppy_tcp_needs_every_service_to_choose_alike_on_all_directors(other, is_set):
+    text = service(80, SLOPPY, MH, "mh-port") + other
+    assert (SLOPPY_SYSCTL in read_sysctls(text)) is is_set
+    assert list_findings(text) == ([] if is_set else ["warning sloppy-tcp-off"])
+
+
+def test_mh_alone_is_not_made_sloppy():
+    assert SLOPPY_SYSCTL not in read_sysctls(service(80, MH))
+
+
+@pytest.mark.parametrize(
+    ("text", "engine", "is_set"),
+    [
+        (WEB, "agent", False),
+        (SYNC + WEB, "agent", True),
+        (SYNC + WEB, "keepalived", True),
+        (SYNC + service(53, protocol="UDP"), "agent", True),
+        (SYNC + service(53, protocol="UDP"), "keepalived", False),
+    ],
+)
+def test_a_sync_daemon_renews_connections_by_time(text, engine, is_set):
+    sysctls = needs(conf.read(text, "x.conf").document, engine).sysctls
+    assert (SYNC_BY_TIME.items() <= sysctls.items()) is is_set

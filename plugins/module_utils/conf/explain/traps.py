@@ -145,7 +145,7 @@ Weights are whole numbers. If a load agent reports 50%, a weight of 100 becomes 
 @ udp-clients-stay
 IPVS remembers the real server of a UDP client by the client's address and port, for as long as the client sends.
 DNS resolvers, phones and syslog clients always use the same port, so they continue to send to a server that has
-been removed. net.ipv4.vs.expire_nodest_conn=1 prevents that, unless inhibit_on_failure keeps the server in the table.
+been removed. net.ipv4.vs.expire_nodest_conn=1 prevents that. With keepalived, also leave inhibit_on_failure out.
 - virtual_server 10.0.0.1 53 {
 -     protocol UDP
 -     real_server 10.1.0.1 53 {
@@ -186,8 +186,8 @@ it into /etc/sysctl.d and ip_vs into /etc/modules-load.d; the keyword alone does
 
 @ redispatch-obstacle
 redispatch needs net.ipv4.vs.expire_nodest_conn=1, which holds for all services, and resets the connections of each
-server that leaves the table. So the role sets it only if failed servers stay there (inhibit_on_failure), no dns_pool
-has to be sorted for sh or mh, and the director is not behind routers. UDP has no SYN that could be repeated.
+server that leaves the table. So the role sets it only if each service has inhibit_on_failure or reset_connections, no
+dns_pool has to be sorted for sh or mh, and the director is not behind routers. UDP has no SYN that could be repeated.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP
 -     @lvs_agent redispatch
@@ -203,6 +203,74 @@ has to be sorted for sh or mh, and the director is not behind routers. UDP has n
 +     real_server 10.1.0.1 80 {
 +         TCP_CHECK {
 +         }
++     }
++ }
+
+@ keep-or-reset
+A service says what happens to the open connections of a failed server. inhibit_on_failure keeps them, so a false alarm
+does no harm. reset_connections ends them, so the clients of a database connect to the new primary.
+- virtual_server 10.0.0.1 80 {
+-     protocol TCP
+-     inhibit_on_failure
+-     @lvs_agent reset_connections
+-     real_server 10.1.0.1 80 {
+-     }
+-     real_server 10.1.0.2 80 {
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     protocol TCP
++     @lvs_agent reset_connections
++     real_server 10.1.0.1 80 {
++     }
++     real_server 10.1.0.2 80 {
++     }
++ }
+
+@ sloppy-tcp-off
+The sync daemon tells a backup of a new connection after up to three seconds. With net.ipv4.vs.sloppy_tcp=1, a new
+master schedules a connection that it does not know, and with mh or fo it chooses the same server again. The sysctl
+holds for all services, so the role director sets it only if every TCP service has one of these schedulers. On other
+hosts, put it into /etc/sysctl.d and ip_vs into /etc/modules-load.d; the keyword alone does nothing.
+- virtual_server 10.0.0.1 80 {
+-     protocol TCP
+-     lvs_sched wlc
+-     @lvs_agent sloppy_tcp
+-     real_server 10.1.0.1 80 {
+-     }
+-     real_server 10.1.0.2 80 {
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     protocol TCP
++     lvs_sched mh
++     @lvs_agent sloppy_tcp
++     real_server 10.1.0.1 80 {
++     }
++     real_server 10.1.0.2 80 {
++     }
++ }
+
+@ quiet-connections
+By default the sync daemon repeats a connection every 50 packets. A database pool or a websocket can need hours for
+those, and the backup forgets it after 15 minutes. With net.ipv4.vs.sync_threshold="0 0" and sync_refresh_period=1, any
+packet renews the backup's copy, at most once a second. The role director sets both. On other hosts, put them into
+/etc/sysctl.d and ip_vs into /etc/modules-load.d.
+- global_defs {
+-     lvs_sync_daemon eth0
+- }
+- virtual_server 10.0.0.1 80 {
+-     protocol TCP
+-     real_server 10.1.0.1 80 {
+-     }
+-     real_server 10.1.0.2 80 {
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     protocol TCP
++     real_server 10.1.0.1 80 {
++     }
++     real_server 10.1.0.2 80 {
 +     }
 + }
 

@@ -242,6 +242,16 @@ def protocol(virtual_server: model.VirtualServer) -> str | None:
     return virtual_server.protocol or "UDP"
 
 
+def is_udp(virtual_server: model.VirtualServer) -> bool:
+    """Whether the service's clients use UDP. For a firewall mark, that is known only if the file says so."""
+    return (protocol(virtual_server) or virtual_server.ports_protocol or virtual_server.protocol) == "UDP"
+
+
+def has_udp_flows(virtual_server: model.VirtualServer) -> bool:
+    """Whether IPVS binds a UDP client that keeps its port to one server, for as long as the client sends."""
+    return is_udp(virtual_server) and not virtual_server.ops
+
+
 def persistence_timeout(virtual_server: model.VirtualServer, groups: Iterable[model.VirtualServerGroup] = ()) -> int:
     """The persistence timeout in seconds, 0 without persistence.
 

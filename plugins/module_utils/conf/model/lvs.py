@@ -156,6 +156,14 @@ class VirtualServer(Declared):
     redispatch: bool | None = key(
         Flag(), "a repeated SYN leaves a failed server; the role director sets the sysctl, for both engines", agent=True
     )
+    reset_connections: bool | None = key(
+        Flag(), "end the open TCP connections of a server that fails or is removed, as a database needs", agent=True
+    )
+    sloppy_tcp: bool | None = key(
+        Flag(),
+        "a new master continues connections that it does not know; the role director sets the sysctl, for both engines",
+        agent=True,
+    )
     lvs_sched: str | None = key(Scheduler(SCHEDULERS), "scheduler", default="wlc", legacy=("lb_algo",))
     hashed: bool | None = key(Flag(), "obsolete, without effect", ignored="it has no effect in keepalived either")
     ops: bool | None = key(Flag(), "one packet scheduling (UDP)")
@@ -212,6 +220,9 @@ class VirtualServer(Declared):
         "fail-open: number or percentage of the servers that checks never remove; these are the last ones that fail",
         default=0,
         agent=True,
+    )
+    fail_open: bool | None = key(
+        Flag(), "while no server passes its checks, all that can be reached get clients; not for a database", agent=True
     )
     agent_check: int | None = key(
         Int(1, 65535), "port of the load agents on the real servers, whose reports change the weights", agent=True

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Callable
 from . import (
     active_active,
     announce,
+    failover,
     global_defs,
     host,
     lvs,
@@ -45,6 +46,7 @@ RULES: tuple[Callable[[RuleContext], None], ...] = (
     *announce.RULES,
     *traps.RULES,
     *redispatch.RULES,
+    *failover.RULES,
     *host.RULES,
 )
 

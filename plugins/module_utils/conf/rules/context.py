@@ -62,6 +62,14 @@ class RuleContext:
         self._parts_of, self._is_checked = parts_of, is_checked
         self._named: list[Any] | None = None
 
+    def read_ipvs_sysctl(self, name: str) -> str | None:
+        """Return a sysctl of net.ipv4.vs; None if the file is for another host or network namespace."""
+        read_sysctl = getattr(self.exists, "setting", None)
+        if read_sysctl is None or self.document.net_namespace or self.document.net_namespace_ipvs:
+            return None
+        value: str | None = read_sysctl(f"net/ipv4/vs/{name}")
+        return value
+
     def error(self, code: str, message: str, block: Declared, attribute: str = "", **at: Any) -> None:
         """Report an error at a keyword of a block, or at the first line of the block if no keyword is given."""
         self._find(ERROR, code, message, block, attribute, **at)

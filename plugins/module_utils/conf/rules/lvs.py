@@ -216,6 +216,9 @@ def quorum_can_be_reached(context: RuleContext, server: model.VirtualServer) -> 
 def floor_can_be_reached(context: RuleContext, server: model.VirtualServer) -> None:
     """A floor above the number of servers is probably a percentage without its sign."""
     floor, count = server.floor, len(server.real_servers)
+    if floor and server.fail_open:
+        message = "fail_open has no effect beside floor, which always keeps some servers"
+        context.warning("useless-option", message, server, "fail_open", help_text="keep one of the two")
     if isinstance(floor, int) and floor > count > 0 and server.dns_pool is None:
         message = f"a floor of {floor} servers is more than the {count} here: no check can ever remove one"
         help_text = f"for a percentage write {min(floor, 100)}%; to keep every server, 100%"

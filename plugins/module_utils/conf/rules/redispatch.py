@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Rules for `redispatch`: a client's repeated SYN leaves a failed server.
+"""Rules for the clients of a failed server: `redispatch`, `reset_connections`, and the sysctl that they share with UDP.
 
 With expire_nodest_conn, IPVS schedules a SYN again if its server has weight 0 or has left the table (ip_vs_in_hook in
 ip_vs_core.c). But the sysctl holds for all services, and also ends the open connections of a server that leaves the
@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ..model import effective
 from . import lvs
-from .traps import keeps_udp_clients
 
 if TYPE_CHECKING:
     from .. import model
@@ -31,19 +30,31 @@ class Obstacle(NamedTuple):
     remedy: str
 
 
+def needs_expiry(document: model.Document) -> bool:
+    """Return whether the role sets expire_nodest_conn.
+
+    A UDP service needs it even with one server or with `ops`, because its clients may be older than this file.
+    """
+    for server in document.virtual_servers:
+        if effective.is_udp(server) or server.redispatch or server.reset_connections:
+            return find_obstacle(document) is None
+    return False
+
+
 def find_obstacle(document: model.Document) -> Obstacle | None:
-    """Return why the role must not set expire_nodest_conn for `redispatch`; None if it may."""
+    """Return why the role must not set expire_nodest_conn; None if it may."""
+    if any(effective.has_udp_flows(server) for server in document.virtual_servers):
+        return None  # nothing is worse than clients that never recover
     if effective.global_defs(document).announce_table is not None:
         harm = "behind routers, it would end connections that the other directors continue"
         return Obstacle(harm, "take redispatch away")
-    if any(keeps_udp_clients(server) for server in document.virtual_servers):
-        return None  # the sysctl is set for that service anyway
     for server in document.virtual_servers:
-        if effective.protocol(server) == "UDP":
+        if effective.is_udp(server):
             continue
-        if _removes_servers(server):
+        if _removes_servers(server) and not server.reset_connections:
             harm = f"a failed check would reset open connections of virtual_server {lvs.name(server)}"
-            return Obstacle(harm, "write inhibit_on_failure in that virtual server")
+            remedy = "in that virtual server, write inhibit_on_failure to keep them, or reset_connections to end them"
+            return Obstacle(harm, remedy)
         if server.dns_pool is not None and server.lvs_sched in ("sh", "mh"):
             harm = f"the dns_pool of virtual_server {lvs.name(server)} could not be kept sorted for {server.lvs_sched}"
             return Obstacle(harm, "choose another scheduler there, or take redispatch away")
@@ -62,10 +73,7 @@ def _removes_servers(server: model.VirtualServer) -> bool:
 
 def requests_can_leave(context: RuleContext) -> None:
     """`redispatch` needs the sysctl. A director that could safely have it gets a note even without the keyword."""
-    read_sysctl = getattr(context.exists, "setting", None)
-    value = read_sysctl("net/ipv4/vs/expire_nodest_conn") if read_sysctl else None
-    if context.document.net_namespace or context.document.net_namespace_ipvs:
-        value = None  # the table's namespace has its own
+    value = context.read_ipvs_sysctl("expire_nodest_conn")
     servers = [server for server in context.document.virtual_servers if effective.protocol(server) != "UDP"]
     asking = [server for server in servers if server.redispatch]
     ready = [server for server in servers if server.inhibit_on_failure and len(server.all_servers) > 1]
@@ -90,4 +98,15 @@ def datagrams_are_not_repeated(context: RuleContext) -> None:
             context.warning("redispatch-obstacle", message, server, "redispatch", help_text="take redispatch away")
 
 
-RULES = (requests_can_leave, datagrams_are_not_repeated)
+def connections_stay_or_end(context: RuleContext) -> None:
+    """An inhibited server stays in the table, so its connections cannot be ended."""
+    for server in context.document.virtual_servers:
+        if not server.reset_connections:
+            continue
+        if any(effective.inhibit_on_failure(server, real) for real in server.server_blocks):
+            message = "reset_connections ends the connections of a failed server, but inhibit_on_failure keeps them"
+            help_text = "keep inhibit_on_failure for a web site, or reset_connections for a database"
+            context.error("keep-or-reset", message, server, "reset_connections", help_text=help_text)
+
+
+RULES = (requests_can_leave, datagrams_are_not_repeated, connections_stay_or_end)

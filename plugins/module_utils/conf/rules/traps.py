@@ -160,24 +160,17 @@ def keeps_udp_clients(virtual_server: model.VirtualServer) -> bool:
     """Whether a service binds UDP clients to one of several servers."""
     has_choice = len(virtual_server.all_servers) + (virtual_server.sorry_server is not None) > 1
     has_choice = has_choice or virtual_server.dns_pool is not None
-    return effective.protocol(virtual_server) == "UDP" and not virtual_server.ops and has_choice
+    return effective.has_udp_flows(virtual_server) and has_choice
 
 
 def clients_of_udp_can_leave(context: RuleContext) -> None:
     """A UDP client that keeps its port continues to use a removed server, unless a sysctl prevents that."""
     read_sysctl: Callable[[str], str | None] | None = getattr(context.exists, "setting", None)
-    value = read_sysctl("net/ipv4/vs/expire_nodest_conn") if read_sysctl else None
-    if value is None:
+    if read_sysctl is None or read_sysctl("net/ipv4/vs/expire_nodest_conn") != "0":
         return
     for server in filter(keeps_udp_clients, context.document.virtual_servers):
-        if value == "0":
-            message = "clients that keep their port stay with a server that is gone, as long as they send"
-            help_text = "sysctl net.ipv4.vs.expire_nodest_conn=1 (director_sysctls), or ops"
-        elif any(effective.inhibit_on_failure(server, real) for real in server.server_blocks):
-            message = "clients that keep their port stay with a server that has failed, as long as they send"
-            help_text = "take inhibit_on_failure away"
-        else:
-            continue
+        message = "clients that keep their port stay with a server that is gone, as long as they send"
+        help_text = "sysctl net.ipv4.vs.expire_nodest_conn=1 (director_sysctls), or ops"
         context.warning("udp-clients-stay", message, server, help_text=help_text)
         return
 

@@ -8,7 +8,7 @@ from collections.abc import Hashable, Iterator
 from typing import TYPE_CHECKING, Callable
 
 if TYPE_CHECKING:
-    from ..loop import Loop
+    from .loop import Loop
 
 SLICE = 0.005
 """The length of a slice in seconds."""

@@ -1,0 +1,193 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`reset_connections` in a virtual server: ends the TCP connections of a server that leaves the kernel's table.
+
+IPVS sends no reset, and a client that waits for a response sends nothing that could provoke one. So each client is made
+to send an ACK (link/connections.py), which has the sequence number that a reset needs. Only the director that has the
+VIP gets that ACK, so a backup's false alarm ends nothing.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import logging
+import select
+import socket
+from collections.abc import Iterator, Sequence
+from functools import partial
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Callable
+
+from .. import slices
+from ..link import connections as wire
+from ..link.connections_io import open_sender
+from ..problem import Finding, make_finding
+from ..system.bpf_io import attach_filter
+from ..system.namespaces_io import inside
+from .stranded import Endpoint, Removals, is_open_at, list_endpoints
+
+if TYPE_CHECKING:
+    from ..ipvs.table import ServiceKey
+    from ..loop import Loop
+    from .checker import Checker
+
+log = logging.getLogger("checker")
+
+LISTING_TIME = 0.5
+"""The most seconds for which reading the kernel's connections delays the removal, which may delete them."""
+ROUND_INTERVAL, ROUNDS = 0.55, 10
+"""Linux responds once in 0.5 s at most. The later rounds are for a director that is about to take over."""
+_BURST = 32
+_HEADERS_SIZE = 80
+_ETHER_TYPES = {socket.AF_INET: 0x0800, socket.AF_INET6: 0x86DD}
+_LOAD_BYTE, _LOAD_HALF_AT_X, _SET_X, _SET_X_TO_IP_HEADER = 0x30, 0x48, 0x01, 0xB1
+_JUMP_IF_EQUAL, _JUMP_IF_AT_LEAST, _RETURN = 0x15, 0x35, 0x06
+
+
+class Resets:
+    """The resets of all services."""
+
+    def __init__(self, checker: Checker) -> None:
+        self._checker = checker
+        self._failures: dict[ServiceKey, str] = {}
+        checker.table.removal_observers.append(self.begin)
+
+    def begin(self, removals: Removals) -> None:
+        """List the connections of these servers now, and reset them once the servers have left."""
+        endpoints: list[Endpoint] = []
+        for service in self._checker.plan.services.values():
+            if service.block.reset_connections:
+                endpoints += (one for one in list_endpoints(service) if one.protocol == "TCP" and one.key in removals)
+        if not endpoints:
+            return
+        for endpoint in endpoints:
+            self._failures.pop(endpoint.key, None)
+        namespace = self._checker.document.net_namespace_ipvs
+        try:
+            clients = self._list_clients(endpoints, removals)
+        except (OSError, ValueError) as error:
+            for endpoint in endpoints:
+                self._record_failure(endpoint.key, error)
+            return
+        for endpoint, pending in clients.items():
+            on_failure = partial(self._record_failure, endpoint.key)
+            _Rounds(self._checker.loop, endpoint, pending, namespace, on_failure).start()
+
+    def list_problems(self) -> Iterator[Finding]:
+        """Report the services whose last reset failed."""
+        for key, error in self._failures.items():
+            yield make_finding("reset-failed", str(key), f"{key}: the clients of a failed server got no reset: {error}")
+
+    def _record_failure(self, key: ServiceKey, error: Exception) -> None:
+        log.error("%s: the connections of a failed server cannot be reset: %s", key, error)
+        self._failures[key] = str(error)
+
+    def _list_clients(self, endpoints: Sequence[Endpoint], removals: Removals) -> dict[Endpoint, set[wire.Connection]]:
+        clients: dict[Endpoint, set[wire.Connection]] = {}
+        loop = self._checker.loop
+        deadline = loop.now() + LISTING_TIME
+        for one in self._checker.table.list_connections():
+            for endpoint in endpoints:
+                if endpoint.includes(one) and is_open_at(one, removals[endpoint.key]):
+                    vip, client = ip_address(one.virtual).packed, ip_address(one.client).packed
+                    connection = wire.Connection(vip, one.virtual_port, client, one.client_port)
+                    clients.setdefault(endpoint, set()).add(connection)
+            if loop.now() > deadline:
+                log.warning("too many connections to list: some clients of a failed server get no reset yet")
+                break
+        return clients
+
+
+class _Rounds:
+    """Prompts the clients of one endpoint until each has got its reset, or the rounds are over."""
+
+    def __init__(
+        self,
+        loop: Loop,
+        endpoint: Endpoint,
+        pending: set[wire.Connection],
+        namespace: str | None,
+        on_failure: Callable[[Exception], None],
+    ) -> None:
+        self._loop, self._endpoint, self._pending = loop, endpoint, pending
+        self._namespace, self._on_failure = namespace, on_failure
+        self._family = socket.AF_INET6 if ":" in endpoint.address else socket.AF_INET
+        self._sockets = contextlib.ExitStack()
+        self._sender: socket.socket | None = None
+        self._rounds_left = ROUNDS
+
+    def start(self, delay: float = 0.0) -> None:
+        """Plan the next round."""
+        self._loop.wake(self, self._loop.now() + delay, self._run_round)
+
+    def _run_round(self, _now: float) -> None:
+        if not self._pending or not self._rounds_left:
+            self._sockets.close()
+            return
+        self._rounds_left -= 1
+        try:
+            self._sender = self._sender or self._open_sockets()
+        except OSError as error:
+            self._sockets.close()
+            if error.errno == errno.EADDRNOTAVAIL:  # another director has the VIP
+                self.start(ROUND_INTERVAL)
+            else:
+                self._on_failure(error)
+            return
+        slices.work(self._loop, self, self._prompt_clients(self._sender), partial(self.start, ROUND_INTERVAL))
+
+    def _open_sockets(self) -> socket.socket:
+        """Return the sender. The ACKs are read at the interface, because IPVS takes them before any IP socket."""
+        vip = ip_address(self._endpoint.address).packed
+        with inside(self._namespace):
+            sender = self._sockets.enter_context(open_sender(vip, is_foreign=False))
+            tap = self._sockets.enter_context(_open_tap(self._family, self._endpoint.ports))
+        self._loop.watch(tap.fileno(), select.EPOLLIN, lambda _events: self._reset_clients(tap, sender))
+        self._sockets.callback(self._loop.forget, tap.fileno())
+        log.info("%s: resetting %d connections of a server that has left", self._endpoint.key, len(self._pending))
+        return sender
+
+    def _prompt_clients(self, sender: socket.socket) -> Iterator[bool]:
+        for number, connection in enumerate(list(self._pending), 1):
+            self._send(sender, connection, wire.encode_tickle(connection))
+            yield number % _BURST == 0
+
+    def _reset_clients(self, tap: socket.socket, sender: socket.socket) -> None:
+        for _packet in range(4 * _BURST):
+            try:
+                packet, (_interface, _protocol, kind, *_link) = tap.recvfrom(_HEADERS_SIZE)
+            except OSError:
+                return
+            segment = wire.parse_segment(packet)
+            if kind == socket.PACKET_OTHERHOST or segment is None or segment.connection not in self._pending:
+                continue
+            has_ended = segment.flags & (wire.SYN | wire.RST)
+            if has_ended or self._send(sender, segment.connection, wire.encode_reset(segment)):
+                self._pending.remove(segment.connection)
+
+    def _send(self, sender: socket.socket, connection: wire.Connection, segment: bytes) -> bool:
+        """Return False if the segment has to wait for the next round, as during the packet filter of a takeover."""
+        try:
+            sender.sendto(segment, (socket.inet_ntop(self._family, connection.peer), 0))
+        except OSError:
+            return False
+        return True
+
+
+def _open_tap(family: socket.AddressFamily, ports: range) -> socket.socket:
+    """Open a socket that gets the headers of incoming TCP segments to these ports."""
+    is_ipv4 = family == socket.AF_INET
+    steps = (
+        (_LOAD_BYTE, 0, 0, 9 if is_ipv4 else 6),  # the protocol
+        (_JUMP_IF_EQUAL, 0, 5, socket.IPPROTO_TCP),
+        (_SET_X_TO_IP_HEADER, 0, 0, 0) if is_ipv4 else (_SET_X, 0, 0, 40),
+        (_LOAD_HALF_AT_X, 0, 0, 2),  # the destination port
+        (_JUMP_IF_AT_LEAST, 0, 2, ports.start),
+        (_JUMP_IF_AT_LEAST, 1, 0, ports.stop),
+        (_RETURN, 0, 0, _HEADERS_SIZE),
+        (_RETURN, 0, 0, 0),
+    )
+    tap = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK, socket.htons(_ETHER_TYPES[family]))
+    attach_filter(tap, steps)
+    return tap

@@ -1,0 +1,88 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the clients that a failed or removed server leaves behind. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from socket import IPPROTO_TCP, IPPROTO_UDP
+from typing import TYPE_CHECKING, NamedTuple
+
+from ..ipvs import sync, transfer
+from ..ipvs.table import Destination, Forward, ServiceKey
+from ..plan.checks import destination_in
+
+if TYPE_CHECKING:
+    from ..ipvs.connections import Connection
+    from ..ipvs.table import Entry
+    from ..plan.checks import Service
+    from ..pool.state import State
+
+Removals = Mapping[ServiceKey, Sequence[Destination]]
+"""The destinations that are about to leave the kernel's table."""
+_ALL_PORTS = range(1, 65536)
+_OPEN_STATES = ("ESTABLISHED", "FIN_WAIT", "CLOSE_WAIT")
+
+
+class Endpoint(NamedTuple):
+    """Where the clients of a kernel service connect."""
+
+    key: ServiceKey
+    protocol: str
+    address: str
+    ports: range
+
+    def includes(self, connection: Connection) -> bool:
+        """Return whether a connection is one of these. A persistence template is not."""
+        if not connection.client_port or connection.protocol != self.protocol:
+            return False
+        return connection.virtual == self.address and connection.virtual_port in self.ports
+
+
+def list_endpoints(service: Service) -> Iterator[Endpoint]:
+    """A firewall mark has none without `ports`, because the kernel lists connections without their marks."""
+    block = service.block
+    for place in service.services:
+        key = place.key
+        if key.protocol in (IPPROTO_TCP, IPPROTO_UDP) and key.address:
+            yield Endpoint(key, key.kind, key.address, range(key.port, key.port + 1) if key.port else _ALL_PORTS)
+        elif block.ports_address:
+            for first, last in block.list_port_ranges():
+                yield Endpoint(key, block.ports_protocol or "TCP", block.ports_address, range(first, last + 1))
+
+
+def is_open_at(connection: Connection, servers: Iterable[Destination]) -> bool:
+    """Return whether the client of a TCP connection may be waiting for one of these servers."""
+    return connection.state in _OPEN_STATES and any(_leads_to(connection, server) for server in servers)
+
+
+def redirect_flow(flow: Connection, entry: Entry) -> sync.Record | None:
+    """Return the sync record that replaces a UDP flow whose server has left the service; None if there is no need.
+
+    It expires after a second, so a backup then takes the master's choice. On a master, the next datagram renews it.
+    """
+    serving = [server for server in entry.destinations if server.weight]
+    if not serving or any(_leads_to(flow, server) for server in entry.destinations):
+        return None
+    server = serving[flow.client_port % len(serving)]
+    if (":" in server.address) != (":" in flow.client):  # a record has one family
+        return None
+    moved = flow._replace(destination=server.address, destination_port=server.port or flow.virtual_port, expires=0)
+    return next(transfer.records([moved], transfer.Ways({entry.service.key: entry})), None)
+
+
+def drop_failed_servers(service: Service, state: State, entry: Entry) -> Entry:
+    """Return a UDP service without its inhibited servers, if another one can take their clients."""
+    if not any(destination.weight for destination in entry.destinations):
+        return entry
+    failed = set()
+    for name, server_state in state.server_states.items():
+        if not server_state.up:
+            failed.add(destination_in(service, entry.service.key, str(name)).key)
+    kept = tuple(each for each in entry.destinations if each.weight or each.key not in failed)
+    return entry._replace(destinations=kept)
+
+
+def _leads_to(connection: Connection, server: Destination) -> bool:
+    has_port = server.forward is not Forward.MASQ or server.port in (0, connection.destination_port)
+    return has_port and connection.destination == server.address

@@ -1,0 +1,38 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A service that fails open goes on doing so in a new process, and the status says so."""
+
+import pytest
+
+from . import linked_site
+from .directors import files
+from .directors.files import R1, R2
+
+
+def list_serving(director):
+    (servers,) = director.kernel.destinations.values()
+    return sorted(server.address for server in servers.values() if server.weight)
+
+
+@pytest.mark.parametrize("disturb", [linked_site.restart, linked_site.kill_checker])
+def test_all_serve_until_one_recovers(disturb):
+    with linked_site.start(rest=files.service(80, [R1, R2], files.own("fail_open"))) as site:
+        master = site.directors[0]
+        site.dead_servers.add(R1)
+        site.run_until(lambda: list_serving(master) == [R2])
+        site.dead_servers.add(R2)
+        site.run_until(lambda: list_serving(master) == [R1, R2])
+        disturb(master)
+        for _step in range(50):
+            site.run(0.1)
+            assert list_serving(master) == [R1, R2]
+        assert any("fails open" in problem["text"] for problem in master.read_status()["problems"])
+        site.dead_servers.remove(R1)
+        site.run_until(lambda: list_serving(master) == [R1])
+
+
+def test_a_master_that_has_lost_its_servers_still_yields():
+    with linked_site.start(rest=files.service(80, [R1, R2], files.own("fail_open"))) as site:
+        linked_site.cut_back_end(site.directors[0])
+        site.run(linked_site.BOUND)
+        assert site.list_holders() == [site.directors[1]]
