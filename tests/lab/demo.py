@@ -30,7 +30,7 @@ from netns import Poller, get, wait  # noqa: E402
 from screen import Screen  # noqa: E402
 
 FOLDER = ROOT / ".cache" / "demo"
-VIP = "192.168.140.140"
+VIP, CLIENT = "192.168.140.140", "192.168.140.10"
 REAL = {"r1": "192.168.140.137", "r2": "192.168.140.139"}
 RECAP = re.compile(r"^(\w+)\s+: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 TTL = 1500  # s
@@ -148,7 +148,9 @@ def add_persistence(demo: Demo) -> None:
     screen.line("play with persistence", f"{changes(counts)} in {took:.1f} s", good and only)
     wait(lambda: "persistent" in demo.on("d1", "ipvsadm -Ln"), SETTLE_LIMIT, 0.2)
     answers = demo.ask()
-    is_sticky = len(answers) == 1 and set(answers) < set(REAL)
+    # The hash of the client's address alone would choose one server too, so the kernel must have bound the client.
+    has_template = f"{CLIENT}:0 " in demo.on("d1", "ipvsadm -Lnc")
+    is_sticky = has_template and len(answers) == 1 and set(answers) < set(REAL)
     screen.line(f"{REQUESTS} requests, persistence 50 s", spread(answers), is_sticky)
 
 
@@ -197,8 +199,8 @@ def lose_director(demo: Demo) -> None:
     cost = f"{poller.failed(start)} of {asked} requests failed, longest pause {blackout:.2f} s"
     held = not poller.failed(start) if demo.engine == "agent" else blackout < TAKEOVER_LIMIT
     screen.line("what its return cost", cost, held)
-    answers = demo.ask()  # wlc may give all to one server, until it has as many recent connections as the other
-    screen.line(f"{REQUESTS} requests through d1", spread(answers), "nobody" not in answers and demo.serving("d1") == 2)
+    answers = demo.ask()
+    screen.line(f"{REQUESTS} requests through d1", spread(answers), set(answers) == set(REAL))
 
 
 def run(screen: Screen, engine: str) -> None:

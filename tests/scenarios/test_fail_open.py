@@ -36,3 +36,16 @@ def test_a_master_that_has_lost_its_servers_still_yields():
         linked_site.cut_back_end(site.directors[0])
         site.run(linked_site.BOUND)
         assert site.list_holders() == [site.directors[1]]
+
+
+@pytest.mark.parametrize(("keyword", "limited"), [(files.own("sloppy_tcp"), {R1}), ("", set())])
+def test_a_hashed_service_avoids_a_silent_server_before_it_is_down(keyword, limited):
+    service = files.service(80, [R1, R2], "mh-fallback", "inhibit_on_failure", keyword)
+    with linked_site.start(rest=service.replace("wrr", "mh").replace("retry 1", "retry 3")) as site:
+        (servers,) = site.directors[0].kernel.destinations.values()
+        site.dead_servers.add(R1)
+        site.run(5)
+        assert list_serving(site.directors[0]) == [R1, R2]
+        assert {server.address for server in servers.values() if server.upper} == limited
+        site.dead_servers.clear()
+        site.run_until(lambda: not any(server.upper for server in servers.values()), timeout=5)

@@ -49,8 +49,9 @@ from .lvs_timeouts import LvsTimeouts
 from .method_changes_io import MethodChanges
 from .notices import CheckChange, Notices, default_user
 from .packets_io import count_packets
-from .records import Recorder, parse_pool
+from .records import Recorder, list_checks, parse_pool
 from .route_watch_io import RouteWatch
+from .stall_watch import StallWatch
 from .stranded import drop_failed_servers
 from .sync_daemons import FLUSH_TIME, SyncDaemons
 
@@ -106,6 +107,7 @@ class Checker:
         self.plan = plan_checks.plan(document, default_user(document), planned)
         self.states: dict[str, pool_state.State] = {}
         self.runner = Runner(loop, self._on_result, host.random, merge=True)
+        self._stalls = StallWatch(loop, self.runner.context, self._sync_services)
         self.notices = Notices(host.scripts.start)
         self.notices.configure_services(self.plan.services.values())
         self.send_event: Callable[[StateEvent], None] | None = None
@@ -136,9 +138,8 @@ class Checker:
         """Virtual servers with a slow start in progress."""
         self.weights_time = 0.0
         """The time for which slow-start weights were last computed."""
-        self.sync = SyncDaemons()
+        self.sync, self.timeouts = SyncDaemons(), LvsTimeouts()
         self.local_node = LocalNode(host.local_node)
-        self.timeouts = LvsTimeouts()
         self.presence: Presence | None = None
         self._tracked: frozenset[str] = frozenset()
         """Only with ha_suspend: the virtual servers that quorum_of names."""
@@ -238,6 +239,7 @@ class Checker:
         """Run the plan's checks. continues: servers have clients already, so new checks get all their retries."""
         self._configure_presence()
         self.runner.load(self.plan.checks, adoption.verdicts.get, reloaded=continues)
+        self._stalls.configure(self.plan.services.values())
         if adoption.edited:
             self.runner.repeat_failed(adoption.edited)
 
@@ -449,6 +451,7 @@ class Checker:
         for name, service in self.plan.services.items():
             self._memory.keep(name, self._recorder.record_pool(service, self.states[name])._replace(stopped=True))
         self._memory.save()
+        self._stalls.configure(())
         self.runner.stop()
         self.dns.close()
         if self.presence is not None:
@@ -670,6 +673,9 @@ class Checker:
                 servers = [str(verdict.server) for verdict in verdicts]
                 drained = self.drains.find_drained(service)
                 self.history.record_states(name, self.states[name], servers, drained, self.loop.now())
+            if service.block.fail_open:  # the first server to recover should not get all clients for long
+                for server in set(before.held).difference(self.states[name].held):
+                    self.runner.repeat_failed(list_checks(service.pool.by_key[server]))
             self._report(service, effects)
             self.notices.mail_check_changes(service, changes.get(name, ()), self.states[name], effects)
             if effects and name not in changed:
@@ -776,7 +782,7 @@ class Checker:
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
 
     def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
-        entries = self._client_entries(service)
+        entries = (self._stalls.limit_servers(service, entry) for entry in self._client_entries(service))
         if effective.has_udp_flows(service.block) and self.table.expires_connections():
             entries = (drop_failed_servers(service, self.states[service.name], entry) for entry in entries)
         yield from self.local_node.pin_entries(service, entries)

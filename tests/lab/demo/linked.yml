@@ -18,15 +18,20 @@ all:
         - address: 192.168.140.140
           port: 80
           protocol: TCP
-          lvs_sched: wlc
+          lvs_sched: mh
+          mh_port: "{{ not persistence_timeout | int }}"
+          mh_fallback: true
+          sloppy_tcp: true
           lvs_method: DR
           persistence_timeout: {by_director: {others: "{{ persistence_timeout | int or none }}"}}
           real_servers: real_servers
           delay_loop: 1
+          delay_before_retry: 0.2
           TCP_CHECK: {connect_timeout: 1}
           HTTP_GET: {url: [{path: /}]}
           inhibit_on_failure: true
           redispatch: true
+          fail_open: true
   children:
     directors:
       hosts:

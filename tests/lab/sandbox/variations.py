@@ -13,7 +13,7 @@ def add_other_services(project):
     project.cluster["vrrp_instances"].append(router)
     project.cluster["vrrp_instances"][0]["virtual_ipaddress"].append("192.168.140.150/24")
     shared = {**project.cluster["virtual_servers"][0], "delay_loop": 2, "connect_timeout": 2}
-    del shared["HTTP_GET"]
+    del shared["HTTP_GET"], shared["TCP_CHECK"]
     datagrams = {word: value for word, value in shared.items() if word not in ("inhibit_on_failure", "redispatch")}
     page = {"url": [{"path": "/health", "status_code": 202, "regex": "fine"}]}
     project.cluster["virtual_servers"] = [
@@ -33,7 +33,8 @@ def keep_an_old_vip_on_a_server(project):
 
 
 def check_the_wrong_server(project):
-    project.cluster["virtual_servers"][0]["HTTP_GET"]["connect_ip"] = "192.168.140.139"
+    for check in ("TCP_CHECK", "HTTP_GET"):
+        project.cluster["virtual_servers"][0][check]["connect_ip"] = "192.168.140.139"
 
 
 def forbid_forwarding_on_the_backup(project):

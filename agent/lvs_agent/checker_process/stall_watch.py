@@ -1,0 +1,83 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps new clients from the stalled servers of services with sloppy_tcp and mh. pool/stalls.py finds these servers.
+
+Such a server is limited to one connection, so that mh's fallback chooses another. Unlike a weight of 0, that moves no
+persistent client, and no other program takes it for a failure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import TYPE_CHECKING, Callable
+
+from ..plan.checks import destination_in
+from ..plan.services import hashes_idle_servers
+from ..pool.stalls import Progress, Stalls, find_stalls
+from .records import list_checks
+
+if TYPE_CHECKING:
+    from ..checks.context_io import Context
+    from ..ipvs.table import Entry
+    from ..loop import Loop
+    from ..plan.checks import Service
+    from ..pool.state import Server
+
+INTERVAL, MAX_INTERVAL = 0.25, 2.0
+"""Seconds between two looks."""
+REST_FACTOR = 50
+"""With thousands of checks, the next look waits so many times the duration of the last."""
+
+
+class StallWatch:
+    """`on_changed` gets the virtual servers whose limits have changed."""
+
+    def __init__(self, loop: Loop, context: Context, on_changed: Callable[[list[str]], None]) -> None:
+        self._loop, self._tasks, self._on_changed = loop, context.tasks, on_changed
+        self._services: list[Service] = []
+        self._stalls: dict[str, Stalls] = {}
+
+    def configure(self, services: Iterable[Service]) -> None:
+        """Take the services of a plan whose checks run."""
+        self._services = [each for each in services if each.block.sloppy_tcp and hashes_idle_servers(each.block)]
+        self._stalls = {each.name: self._stalls.get(each.name, Stalls()) for each in self._services}
+        self._loop.wake(self, self._loop.now() + INTERVAL if self._services else None, self._examine)
+
+    def limit_servers(self, service: Service, entry: Entry) -> Entry:
+        """Return the entry with its stalled servers limited, if the others have at least half of the weight."""
+        stalls = self._stalls.get(service.name)
+        if stalls is None or not stalls.stalled:
+            return entry
+        names = stalls.stalled & service.destinations.keys()
+        keys = {destination_in(service, entry.service.key, name).key for name in names}
+        spare = sum(each.weight for each in entry.destinations if each.key not in keys and not each.upper)
+        if 2 * spare < sum(each.weight for each in entry.destinations):
+            return entry
+        limited = (replace(each, upper=1, lower=0) if each.key in keys else each for each in entry.destinations)
+        return entry._replace(destinations=tuple(limited))
+
+    def _examine(self, _now: float) -> None:
+        began, changed = self._loop.now(), []
+        for service in self._services:
+            servers = {str(each.key): checks for each in service.pool.servers if (checks := self._read_checks(each))}
+            before = self._stalls[service.name]
+            self._stalls[service.name] = find_stalls(before, servers, began)
+            if self._stalls[service.name].stalled != before.stalled:
+                changed.append(service.name)
+        rest = min(MAX_INTERVAL, max(INTERVAL, REST_FACTOR * (self._loop.now() - began)))
+        self._loop.wake(self, self._loop.now() + rest, self._examine)
+        if changed:
+            self._on_changed(changed)
+
+    def _read_checks(self, server: Server) -> list[Progress]:
+        """Return nothing for a server that is down."""
+        checks = []
+        for key in list_checks(server):
+            task = self._tasks[key]
+            if not task.state.up:
+                return []
+            if task.last is not None:
+                outcome, ended, duration = task.last
+                checks.append(Progress(task.started, ended - duration, duration, outcome.ok))
+        return checks

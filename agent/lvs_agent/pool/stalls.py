@@ -1,0 +1,60 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the servers that have just stopped responding, long before their checks time out. Pure.
+
+wlc avoids such a server by itself, because its connections pile up. A hash would give it its full share.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+MARGIN = 0.25
+"""An attempt is overdue after these seconds and twice the time of the last one. So a slow server is not stalled."""
+
+
+class Progress(NamedTuple):
+    """One check, in monotonic seconds."""
+
+    started: float | None
+    """When the running attempt began."""
+    last_started: float
+    last_duration: float
+    has_passed: bool
+    """Whether the last attempt did."""
+
+    def find_silence(self, now: float) -> float | None:
+        """Return since when the server owes a good response; None if it is in time."""
+        if not self.has_passed:
+            return self.last_started
+        if self.started is not None and now - self.started > MARGIN + 2 * self.last_duration:
+            return self.started
+        return None
+
+
+class Stalls(NamedTuple):
+    """The result of one look at a pool."""
+
+    stalled: frozenset[str] = frozenset()
+    overdue: frozenset[str] = frozenset()
+    """A server stalls only at the second look: after a pause of this host, its response may be waiting."""
+    is_general: bool = False
+    """Most servers have been overdue together, and some still are. Then the fault is not theirs."""
+
+
+def find_stalls(before: Stalls, servers: Mapping[str, Sequence[Progress]], now: float) -> Stalls:
+    """Take the checks of the servers that get clients."""
+    silent_since: dict[str, float] = {}
+    last_response = float("-inf")
+    for name, checks in servers.items():
+        silences = [since for check in checks if (since := check.find_silence(now)) is not None]
+        if silences:
+            silent_since[name] = min(silences)
+        else:
+            last_response = max([last_response, *(check.last_started for check in checks)])
+    if 2 * len(silent_since) > len(servers) or (silent_since and before.is_general):
+        return Stalls(is_general=True)
+    # A later response of another server shows that this director has not lost its network.
+    stalled = {name for name, since in silent_since.items() if since < last_response or name in before.stalled}
+    return Stalls(before.overdue & stalled, frozenset(silent_since))

@@ -1,0 +1,24 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+breaking_changes:
+  - >-
+    If you copied an example of version 1.2, remove ``connect_timeout: 1`` from its ``HTTP_GET`` or its virtual server, and add
+    ``TCP_CHECK: {connect_timeout: 1}`` and ``fail_open: true``. With the short timeout, pages that take over a second put every
+    server out of service. The page "Common services" has the recommended settings for each kind of service.
+minor_changes:
+  - With ``sloppy_tcp`` in a virtual server with ``mh`` or ``fo``, a crash of the master breaks no connection by DR or TUN.
+  - With ``reset_connections`` in a virtual server, the clients of a failed server or a former primary get a reset at once.
+  - With ``fail_open`` in a virtual server, a service whose checks all fail goes on serving from all servers that can be reached.
+  - The command ``lvs-agent doctor`` counts the connections that clients still have open to a failed server.
+bugfixes:
+  - >-
+    A failover broke old connections with few packets, such as those of a database pool. Wherever there is a sync daemon, the role
+    sets ``net.ipv4.vs.sync_threshold`` and ``net.ipv4.vs.sync_refresh_period`` so that the backup keeps them.
+  - >-
+    UDP clients that keep their port stayed with a removed server if only one was left, behind routers, with a firewall mark, and after
+    a failover; and with a failed one under ``inhibit_on_failure``. The role sets ``net.ipv4.vs.expire_nodest_conn`` for each such service.
+    On the same director, a failed server of a TCP service without ``inhibit_on_failure`` then loses its connections, which stalled before.
+  - >-
+    The packet filter of linked directors delayed resets while the other director was stopped, and stalled connections that are only
+    routed to a NAT server.
+  - A sysctl of several words in ``director_sysctls`` was reported as changed by every play.
