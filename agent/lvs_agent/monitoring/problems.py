@@ -199,7 +199,8 @@ def _of_service(service: Service) -> Iterator[Finding]:
         text = f"{title}: the backup servers serve; {sum(primaries)} of {len(primaries)} primary servers are up"
         yield make_finding("backup-pool-serves", name, text)
     elif kept and len(kept) == sum(bool(server["weight"]) for server in service["servers"]):
-        text = f"{title}: every server is down or drained; {len(kept)} still get clients, as the service fails open"
+        up = sum(server["alive"] and not server.get("held") for server in service["servers"])
+        text = f"{title}: {up} of {len(service['servers'])} up; it fails open, so servers that are down get its clients"
         yield make_finding("all-servers-down", name, text)
     elif primaries and not any(primaries):
         text = (

@@ -16,7 +16,14 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.director_needs
 )
 
 INHIBIT, REDISPATCH, SORRY = "inhibit_on_failure", "@lvs_agent redispatch", "sorry_server 10.1.0.9 80"
-CODES = ("requests-stay", "redispatch-obstacle", "udp-clients-stay", "sloppy-tcp-off", "quiet-connections")
+CODES = (
+    "requests-stay",
+    "redispatch-obstacle",
+    "udp-clients-stay",
+    "sloppy-tcp-off",
+    "sloppy-tcp-obstacle",
+    "quiet-connections",
+)
 RESET, SLOPPY, MH = "@lvs_agent reset_connections", "@lvs_agent sloppy_tcp", "lvs_sched mh"
 SYNC = "global_defs {\nlvs_sync_daemon eth0\n}\n"
 CHECK = "TCP_CHECK {\n}"
@@ -139,7 +146,7 @@ def test_a_director_is_told_what_to_set(text, value, findings):
 def test_sloppy_tcp_needs_every_service_to_choose_alike_on_all_directors(other, is_set):
     text = service(80, SLOPPY, MH, "mh-port") + other
     assert (SLOPPY_SYSCTL in read_sysctls(text)) is is_set
-    assert list_findings(text) == ([] if is_set else ["warning sloppy-tcp-off"])
+    assert list_findings(text) == ([] if is_set else ["warning sloppy-tcp-obstacle"])
 
 
 def test_mh_alone_is_not_made_sloppy():

@@ -228,10 +228,24 @@ does no harm. reset_connections ends them, so the clients of a database connect 
 + }
 
 @ sloppy-tcp-off
+sloppy_tcp needs net.ipv4.vs.sloppy_tcp=1. The role director sets that. On other hosts, put it into /etc/sysctl.d and
+ip_vs into /etc/modules-load.d, or take the keyword away.
+- virtual_server 10.0.0.1 80 {
+-     protocol TCP
+-     @lvs_agent sloppy_tcp
+-     real_server 10.1.0.1 80 {
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     protocol TCP
++     real_server 10.1.0.1 80 {
++     }
++ }
+
+@ sloppy-tcp-obstacle
 The sync daemon tells a backup of a new connection after up to three seconds. With net.ipv4.vs.sloppy_tcp=1, a new
 master schedules a connection that it does not know, and with mh or fo it chooses the same server again. The sysctl
-holds for all services, so the role director sets it only if every TCP service has one of these schedulers. On other
-hosts, put it into /etc/sysctl.d and ip_vs into /etc/modules-load.d; the keyword alone does nothing.
+holds for all services, so the role director sets it only if every TCP service has one of these schedulers.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP
 -     lvs_sched wlc

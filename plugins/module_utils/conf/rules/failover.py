@@ -52,7 +52,7 @@ def unknown_connections_can_continue(context: RuleContext) -> None:
     message = "a crash of the master breaks the connections of its last seconds"
     if obstacle is not None:
         message = f"sloppy_tcp has no effect, so {message}: {obstacle.harm}"
-        context.warning("sloppy-tcp-off", message, asking, "sloppy_tcp", help_text=obstacle.remedy)
+        context.warning("sloppy-tcp-obstacle", message, asking, "sloppy_tcp", help_text=obstacle.remedy)
     elif context.read_ipvs_sysctl("sloppy_tcp") == "0":
         context.warning("sloppy-tcp-off", message, asking, "sloppy_tcp", help_text="sysctl net.ipv4.vs.sloppy_tcp=1")
 
