@@ -3,17 +3,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The only file that uses parts of Ansible beyond the documented interface of action plugins.
 
-Such a part may change with any release, and Mitogen replaces several. Each function says what it does then. An
-AnsibleError, such as a lost connection, is always passed on.
+Such a part may change with any release, and Mitogen replaces several. Each function then has a fallback, which it
+describes, or fails with an error that has the remedy. An AnsibleError, such as a lost connection, is always passed on.
 """
 
 from __future__ import annotations
 
-import pathlib
-from collections.abc import Iterable, Mapping
+import contextlib
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
+from ansible.plugins import loader as loaders
+from ansible.release import __version__ as ansible_version
 from ansible.vars.hostvars import HostVarsVars
 
 try:
@@ -37,6 +39,20 @@ class Position(NamedTuple):
     file: str
     line: int
     column: int
+
+
+_USE_TESTED = "use a version that lvs.cluster supports, without plugins such as Mitogen, or update the collection"
+_USE_PLAIN_VALUES = "write ansible_connection, ansible_become and ansible_become_method without templates"
+
+
+@contextlib.contextmanager
+def _explain_failure(purpose: str, remedy: str = _USE_TESTED) -> Iterator[None]:
+    """Turn a missing attribute or a changed signature into an error that a user can act on."""
+    try:
+        yield
+    except (AttributeError, TypeError) as error:
+        message = f"lvs.cluster cannot {purpose} with ansible-core {ansible_version} ({error}): {remedy}"
+        raise AnsibleError(message) from error
 
 
 def run_module(action: Any, args: Mapping[str, object], variables: object, name: str | None = None) -> dict[str, Any]:
@@ -72,6 +88,7 @@ def run_command(action: Any, command: str, variables: object = None, *, become: 
         return Output(result.get("stdout", ""), result.get("stderr") or result.get("msg", ""))
 
 
+@_explain_failure("send a file")
 def send_file(action: Any, data: bytes, name: str) -> str:
     """Write a file in the host's temporary directory for this task, which Ansible removes. Returns its path.
 
@@ -86,6 +103,7 @@ def send_file(action: Any, data: bytes, name: str) -> str:
     return path
 
 
+@_explain_failure("read the connection of a delegated task")
 def list_connection_plugins(action: Any) -> list[tuple[str, str, Any]]:
     """Return the type, name and instance of each plugin by which the task reaches its host."""
     connection = action._connection
@@ -93,9 +111,10 @@ def list_connection_plugins(action: Any) -> list[tuple[str, str, Any]]:
     return [(kind, plugin._load_name, plugin) for kind, plugin in plugins.items() if hasattr(plugin, "_load_name")]
 
 
+@_explain_failure("choose the connection of a delegated task", _USE_PLAIN_VALUES)
 def load_connection_plugins(action: Any, connection: str | None, become: str | None) -> None:
     """Give the action these plugins, with no options from variables. connection: None keeps its type."""
-    loaders, context = action._shared_loader_obj, action._play_context
+    context = action._play_context
     if connection and not action._connection.matches_name([connection]):
         action._connection = _load_plugin(loaders.connection_loader, connection, context, None)
     action._connection.set_become_plugin(_load_plugin(loaders.become_loader, become) if become else None)
@@ -111,13 +130,15 @@ def _load_plugin(loader: Any, name: str, *arguments: object) -> Any:
     return plugin
 
 
+@_explain_failure("read the keywords of a delegated task")
 def read_keywords(action: Any) -> dict[str, Any]:
     """Return the task's keywords for the plugins of its connection, where `timeout` and `retries` mean other things."""
     keywords = {**action._task.dump_attrs(), "timeout": action._play_context.timeout}
-    del keywords["retries"]
+    keywords.pop("retries", None)
     return keywords
 
 
+@_explain_failure("read the variables of a delegated task")
 def evaluate_variables(action: Any, variables: Mapping[str, object], names: Iterable[str]) -> dict[str, Any]:
     """Return the values of those names that are set and not `omit`. Raises AnsibleError if one is undefined."""
     templar = action._templar.copy_with_new_env(available_variables=variables)
@@ -126,9 +147,10 @@ def evaluate_variables(action: Any, variables: Mapping[str, object], names: Iter
     return {name: value for name, value in values.items() if value not in (None, omitted)}
 
 
+@_explain_failure("run a delegated module")
 def run_builtin(action: Any, name: str, args: Mapping[str, object], variables: object) -> dict[str, Any]:
     """Run one of Ansible's modules over the task's connection, with its action plugin, as `package` does."""
-    name, loader = f"ansible.legacy.{name}", action._shared_loader_obj.action_loader
+    name, loader = f"ansible.legacy.{name}", loaders.action_loader
     if not loader.has_plugin(name):
         result = run_module(action, args, variables, name)
         if "ansible_facts" in result:
@@ -143,21 +165,9 @@ def run_builtin(action: Any, name: str, args: Mapping[str, object], variables: o
         play_context=action._play_context,
         loader=action._loader,
         templar=action._templar,
-        shared_loader_obj=action._shared_loader_obj,
+        shared_loader_obj=loaders,
     )
     return dict(builtin.run(task_vars=variables))
-
-
-def find_file(action: Any, name: str, variables: Mapping[str, Any]) -> pathlib.Path:
-    """Find a file on the controller like `copy`, or else along `ansible_search_path`. Raises AnsibleError."""
-    try:
-        return pathlib.Path(action._find_needle("files", name))
-    except (AttributeError, TypeError):
-        for directory in variables.get("ansible_search_path") or ["."]:
-            for path in (pathlib.Path(directory, "files", name), pathlib.Path(directory, name)):
-                if path.is_file():
-                    return path
-        raise AnsibleError(f"Could not find or access '{name}'") from None
 
 
 def find_position(value: object) -> Position | None:

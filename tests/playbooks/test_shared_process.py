@@ -42,13 +42,19 @@ def test_one_file_uses_private_parts_of_ansible():
     assert users == {"ansible_private.py"}
 
 
-def test_a_script_is_found_without_the_private_method(tmp_path):
-    (tmp_path / "files").mkdir()
-    (tmp_path / "files/check.sh").touch()
-    variables = {"ansible_search_path": [str(tmp_path)]}
-    assert ansible_private.find_file(SimpleNamespace(), "check.sh", variables) == tmp_path / "files/check.sh"
-    with pytest.raises(AnsibleError, match="other"):
-        ansible_private.find_file(SimpleNamespace(), "other", variables)
+@pytest.mark.parametrize(
+    ("function", "arguments", "remedy"),
+    [
+        (ansible_private.send_file, (b"", "name"), "use a version"),
+        (ansible_private.list_connection_plugins, (), "use a version"),
+        (ansible_private.load_connection_plugins, ("ssh", None), "without templates"),
+        (ansible_private.read_keywords, (), "use a version"),
+        (ansible_private.evaluate_variables, ({}, ()), "use a version"),
+    ],
+)
+def test_a_missing_private_part_gives_an_error_with_the_remedy(function, arguments, remedy):
+    with pytest.raises(AnsibleError, match=f"cannot .* with ansible-core 2.*{remedy}"):
+        function(SimpleNamespace(), *arguments)
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,6 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_scripts
 
 if TYPE_CHECKING:
@@ -39,7 +38,8 @@ def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any])
 def _find(action: ActionBase, src: str, variables: Mapping[str, Any]) -> pathlib.Path:
     """Search like `copy`, then beside the inventory: the collection's playbooks are not in the user's folder."""
     try:
-        return ansible_private.find_file(action, src, variables)
+        task, loader = action._task, action._loader  # noqa: SLF001 - documented for action plugins
+        return pathlib.Path(loader.path_dwim_relative_stack(task.get_search_path(), "files", src))
     except AnsibleError as error:
         inventory_dir = variables.get("inventory_dir")
         if not inventory_dir:
