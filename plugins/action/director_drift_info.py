@@ -88,5 +88,5 @@ def _find_wanted_pools(variables: dict[str, Any]) -> set[tuple[object, ...]]:
 def _derive_running(preview: Preview, args: dict[str, Any], variables: dict[str, Any]) -> object:
     """Return what director_info would return as `expected`, without running it."""
     text = preview.loaded or preview.before
-    document = guard.document(text, configuration.get_path(args), configuration.get_config_id(variables))
+    document = guard.read_document(text, configuration.get_path(args), configuration.get_config_id(variables))
     return expectations.derive(document) if document else None

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import TURN_RESULTS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import REMOVAL_RESULTS, TURN_RESULTS
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stages import PLAYS, Play
 
 ROOT = Path(__file__).parents[2]
@@ -54,3 +54,8 @@ def test_a_stage_ends_with_the_plan_for_the_next(play):
 def test_a_playbook_forgets_the_outcomes_of_the_one_before():
     forgotten = read_task("playbooks/tasks/begin.yml")["ansible.builtin.set_fact"]
     assert {*TURN_RESULTS, "lvs_outcomes", "lvs_plan"} <= forgotten.keys()
+
+
+def test_the_summary_of_an_uninstall_reads_every_task():
+    tasks = yaml.safe_load((ROOT / "roles/director/tasks/absent.yml").read_text())
+    assert [task["register"] for task in tasks] == list(REMOVAL_RESULTS.values())

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import losses, progress, real_servers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome, Stage
@@ -16,6 +16,18 @@ if TYPE_CHECKING:
 
 CLUSTERS = "lvs_clusters"
 """The variable that names the clusters to change."""
+ALL_CLUSTERS = ""
+"""Stands for a cluster's name in a refusal of the whole play."""
+
+
+class Decision(NamedTuple):
+    """The clusters that may change, and the reason for each that may not, by name.
+
+    A cluster that the play is not meant for has no refusal.
+    """
+
+    admitted: dict[str, Cluster]
+    refusals: dict[str, str]
 
 
 def parse_names(value: object) -> list[str]:
@@ -24,29 +36,38 @@ def parse_names(value: object) -> list[str]:
     return [str(name).strip() for name in names if str(name).strip()]
 
 
-def list_plannable(change: Change) -> tuple[dict[str, Cluster], dict[str, str]]:
-    """Return the clusters whose turns can be planned, whatever their servers have, and the refusal of each other one.
+def decide(change: Change, *, is_prepared: bool = True) -> Decision:
+    """Decide which clusters the play changes.
 
-    A cluster that the play is not meant for has no refusal.
+    is_prepared: the play has prepared the real servers that it can. Before that, only the others refuse a cluster.
     """
-    plannable, refusals = {}, {}
+    candidates, refusals = decide_without_servers(change)
+    admitted = {}
+    for name, cluster in candidates.items():
+        unprepared = real_servers.list_unpreparable(change, cluster)
+        if is_prepared and not unprepared:
+            unprepared = real_servers.list_doubtful(change, cluster)
+        if unprepared:
+            refusals[name] = _describe_unprepared(change, unprepared)
+        else:
+            admitted[name] = cluster
+    return Decision(admitted, refusals)
+
+
+def decide_without_servers(change: Change) -> Decision:
+    """Decide which clusters could change if their real servers were prepared."""
+    admitted, refusals = {}, {}
     for name, cluster in change.clusters.items():
         if cluster.is_excluded:
             continue
-        try:
-            if cluster.refusal:
-                raise RefusalError(cluster.refusal)
-            progress.plan_turns(cluster)
-            if cluster.is_protected and (refusal := _describe_refused_losses(change, cluster)):
-                raise RefusalError(refusal)
-        except RefusalError as error:
-            if cluster.is_selected:
-                refusals[name] = str(error)
-        else:
-            plannable[name] = cluster
+        refusal = _find_refusal(change, cluster)
+        if not refusal:
+            admitted[name] = cluster
+        elif cluster.is_selected:
+            refusals[name] = refusal
     if change.kind is Kind.ROLLBACK:
-        return _select_rollback(change, plannable, refusals)
-    return plannable, refusals
+        return _select_rollback(change, Decision(admitted, refusals))
+    return Decision(admitted, refusals)
 
 
 def describe_losses(change: Change, cluster: Cluster) -> str:
@@ -57,15 +78,27 @@ def describe_losses(change: Change, cluster: Cluster) -> str:
     return "\n".join(filter(None, [lost, _describe_interruption(cluster)]))
 
 
-def _describe_refused_losses(change: Change, cluster: Cluster) -> str:
-    """A short interruption is no reason to refuse the rollback that ends an outage."""
+def _find_refusal(change: Change, cluster: Cluster) -> str:
+    """Return why the directors of a cluster may not change, or ''."""
+    if cluster.refusal:
+        return cluster.refusal
+    try:
+        progress.plan_turns(cluster)
+    except RefusalError as error:
+        return str(error)
+    if not cluster.is_protected:
+        return ""
+    # A short interruption is no reason to refuse the rollback that ends an outage.
     if cluster.is_rollback and any(director.was_failing for director in cluster.directors.values()):
         cluster = replace(cluster, force=True)
     return describe_losses(change, cluster)
 
 
 def _describe_interruption(cluster: Cluster) -> str:
-    """The master of a joint change keeps its VIPs, but an engine that stops empties the IPVS table."""
+    """Say that clients will fail if the holder of a joint change also changes its engine, or return ''.
+
+    The holder keeps its VIPs, but an engine that stops empties the IPVS table.
+    """
     if cluster.force:
         return ""
     steps = progress.plan_turns(cluster)
@@ -85,50 +118,30 @@ def _describe_interruption(cluster: Cluster) -> str:
     return ""
 
 
-def _select_rollback(
-    change: Change, plannable: dict[str, Cluster], refusals: dict[str, str]
-) -> tuple[dict[str, Cluster], dict[str, str]]:
-    """Every cluster has a previous revision, but the operator means the one that a play has just changed."""
-    candidates = {name: cluster for name, cluster in plannable.items() if progress.plan_turns(cluster)}
+def _select_rollback(change: Change, decision: Decision) -> Decision:
+    """Narrow a rollback to the cluster that the operator means, and refuse it if that could be any of several."""
+    with_turns = {name: cluster for name, cluster in decision.admitted.items() if progress.plan_turns(cluster)}
     selected = [name for name, cluster in change.clusters.items() if cluster.is_selected]
     if change.names_clusters or len(selected) < 2:
-        return candidates, refusals
-    with_history = [name for name in selected if _may_have_changed(change.clusters[name])]
-    if len(with_history) == 1:
-        return candidates, {name: refusal for name, refusal in refusals.items() if name in with_history}
-    if not with_history:
-        return {}, refusals
+        return Decision(with_turns, decision.refusals)
+    meant = [name for name in selected if _may_have_earlier_revision(change.clusters[name])]
+    if not meant:
+        return Decision({}, decision.refusals)
+    if len(meant) == 1:  # that the others have nothing to go back to is no error
+        return Decision(with_turns, {name: text for name, text in decision.refusals.items() if name in meant})
     refusal = (
-        f"the clusters {', '.join(with_history)} could each be meant. Name the one to roll back, for example"
-        f" -e {CLUSTERS}={with_history[0]}, or several with commas"
+        f"the clusters {', '.join(meant)} could each be meant. Name the one to roll back, for example"
+        f" -e {CLUSTERS}={meant[0]}, or several with commas"
     )
-    return {}, {"": refusal}
+    return Decision({}, {ALL_CLUSTERS: refusal})
 
 
-def _may_have_changed(cluster: Cluster) -> bool:
+def _may_have_earlier_revision(cluster: Cluster) -> bool:
     try:
         progress.find_rollback_entries(cluster)
     except RefusalError:
         return False
     return True  # also if no director was reached
-
-
-def list_admitted(change: Change, *, is_prepared: bool = True) -> tuple[dict[str, Cluster], dict[str, str]]:
-    """Return the clusters that the play changes, and the refusal of each other one that it is meant for.
-
-    is_prepared: the play has prepared the servers that it can. Before that, only the others are a reason.
-    """
-    plannable, refusals = list_plannable(change)
-    admitted = {}
-    for name, cluster in plannable.items():
-        doubtful = real_servers.list_doubtful(change, cluster)
-        hopeless = [host for host in doubtful if not change.servers[host].is_changeable or change.servers[host].leaves]
-        unprepared = hopeless or (doubtful if is_prepared else [])
-        if unprepared:
-            refusals[name] = _describe_unprepared(change, unprepared)
-        else:
-            admitted[name] = cluster
-    return admitted, refusals
 
 
 def _describe_unprepared(change: Change, hosts: list[str]) -> str:

@@ -22,10 +22,11 @@ if TYPE_CHECKING:
     from lvs_agent.ipvs.table import Table
 
 
-def model_diff(old: model.Document | None, new: model.Document) -> dict[str, str]:
+def compare_documents(old: model.Document | None, new: model.Document) -> dict[str, str]:
     """The difference between two documents for --diff, with one line for each value and its path. Secrets are
     masked."""
-    before, after = ([] if one is None else lines(mapping.to_mapping(one, mask=True)) for one in (old, new))
+    before = [] if old is None else _format_values(mapping.to_mapping(old, mask=True))
+    after = _format_values(mapping.to_mapping(new, mask=True))
     return {
         "before_header": "what the file means",
         "after_header": "what the file means",
@@ -37,7 +38,7 @@ def model_diff(old: model.Document | None, new: model.Document) -> dict[str, str
 NAMES = ("name", "address", "group", "fwmark", "port")
 
 
-def lines(value: object) -> list[str]:
+def _format_values(value: object) -> list[str]:
     """One line for each value, such as `virtual_servers[192.0.2.1 80].lvs_sched = wrr`.
 
     Blocks in a list are shown by their name or address, not by their position.
@@ -46,6 +47,7 @@ def lines(value: object) -> list[str]:
 
 
 def _list_values(value: object, path: str = "", names: Sequence[str] = NAMES) -> list[tuple[str, str]]:
+    """Flatten a nested value into pairs of path and text. names: the keys that identify a block in a list."""
     values = []
     if isinstance(value, dict):
         for key, part in value.items():
@@ -53,16 +55,19 @@ def _list_values(value: object, path: str = "", names: Sequence[str] = NAMES) ->
         return values or [(path, "{}")]
     if isinstance(value, list):
         for number, part in enumerate(value):
-            values += _list_values(part, f"{path}[{_block_name(part, number, names)}]", names)
+            values += _list_values(part, f"{path}[{_name_block(part, number, names)}]", names)
         return values
     return [(path, str(value))]
 
 
-def _block_name(part: object, number: int, names: Sequence[str]) -> str:
-    if not isinstance(part, dict):
-        return str(number)
-    words = [str(part[name]) for name in names if name in part]
-    return " ".join(words) or (next(iter(part)) if len(part) == 1 else str(number))
+def _name_block(part: object, number: int, names: Sequence[str]) -> str:
+    """Name an item of a list by the values of its keys `names`, else by its only key, else by its position."""
+    if isinstance(part, dict):
+        if identity := " ".join(str(part[name]) for name in names if name in part):
+            return identity
+        if len(part) == 1:
+            return str(next(iter(part)))
+    return str(number)
 
 
 class TableChange(NamedTuple):
@@ -78,7 +83,7 @@ class TableChange(NamedTuple):
         return self.change.describe()
 
 
-def kernel_diff(
+def list_table_changes(
     old: model.Document | None,
     new: model.Document,
     saved: str,
@@ -102,15 +107,19 @@ def kernel_diff(
 
 
 def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]) -> bool:
-    """Whether a server has active connections and gets no clients under `new`. counts: as for `kernel_diff`."""
+    """Whether a server has active connections and gets no clients under `new`. counts: as for `list_table_changes`."""
     busy = {name for name, (active, _inactive) in counts.items() if active}
-    if busy and any(server.backup_real_servers or server.dns_pool for server in new.virtual_servers):
+    if not busy:
+        return False
+    if any(server.backup_real_servers or server.dns_pool for server in new.virtual_servers):
         return True  # which of two pools gets clients follows from the table
-    servers = build_expected_state(new, "").servers if busy else {}
-    return bool(busy - {format_destination(key, server) for key, names in servers.items() for server in names})
+    remaining: set[str] = set()
+    for service, servers in build_expected_state(new, "").servers.items():
+        remaining.update(format_destination(service, server) for server in servers)
+    return not busy.issubset(remaining)
 
 
-def cut_connection_warnings(changes: Iterable[TableChange]) -> list[str]:
+def describe_cut_connections(changes: Iterable[TableChange]) -> list[str]:
     """Warn of each removed real server that still has connections."""
     warnings = []
     for change, active, _inactive in changes:
@@ -142,11 +151,10 @@ def _count_connections(change: Change, table: Table, counts: Mapping[str, Sequen
 
 def list_edited_values(old: model.Document, new: model.Document) -> list[str]:
     """List the values that only `new` has, and then those that it no longer has. Secrets are masked."""
-    documents = [mapping.to_mapping(document, mask=True) for document in (old, new)]
+    before, after = mapping.to_mapping(old, mask=True), mapping.to_mapping(new, mask=True)
+    by_name = _compare_values(dict(_list_values(before)), dict(_list_values(after)))
     # A block is named by its address and port. If one of these is edited, all of its values would count as new.
-    by_name, by_position = (
-        _compare_values(*(dict(_list_values(document, names=names)) for document in documents)) for names in (NAMES, ())
-    )
+    by_position = _compare_values(dict(_list_values(before, names=())), dict(_list_values(after, names=())))
     return min(by_name, by_position, key=len)
 
 

@@ -32,8 +32,8 @@ MIN_WATCH_TIME_FOR_SERVICES = 1.0
 """The same for a change that concerns only virtual servers."""
 
 
-def document(text: str, file: str, config_id: str) -> model.Document | None:
-    """The document of the file that the director has now. None if there is no file, or if it has errors."""
+def read_document(text: str, file: str, config_id: str) -> model.Document | None:
+    """Parse a director's file. Returns None if it is empty or has errors."""
     reading = conf.read(text, file, config_id=config_id)
     return None if reading.errors or not text else reading.document
 
@@ -73,7 +73,7 @@ def _list_vips(document: model.Document) -> list[str]:
 
 
 def _list_addresses_without_router(document: model.Document) -> list[str]:
-    """Such an address of a service is set up by other means, or was removed from its instance by mistake."""
+    """Return the addresses of services that are no VIP: set up by other means, or removed by mistake."""
     vips = set(_list_vips(document))
     addresses = dict.fromkeys(server.find_address() for server in document.virtual_servers)
     return [address for address in addresses if address and address not in vips]
@@ -94,6 +94,7 @@ def _list_tcp_services(plan: Plan) -> tuple[list[ServiceKey], list[ServiceKey]]:
 
 
 def _add_servers(expected: ExpectedState, plan: Plan) -> ExpectedState:
+    """Add, for each service, the servers that should get clients, and whether DNS or a backup pool can replace them."""
     servers, pools, from_dns = {}, {}, {}
     for service in plan.services.values():
         for key in (place.key for place in service.services):
@@ -149,11 +150,13 @@ def may_start_down(server: model.VirtualServer) -> bool:
     return bool(server.ha_suspend or server.dns_pool) or any(getattr(block, "alpha", False) for block in blocks)
 
 
-def has_checks_to_try(old: model.Document | None, new: model.Document, *, others: bool) -> bool:
-    """Return whether the guard may find new or changed checks. others: scripts or settings change too."""
+def has_checks_to_try(old: model.Document | None, new: model.Document, *, changes_host: bool) -> bool:
+    """Return whether the guard may find new or changed checks. changes_host: scripts or settings change too."""
     if old is None:
         return False
-    return bool(bridge.changed_checks.select(_plan_with_samples(old), _plan_with_samples(new), has_new_scripts=others))
+    return bool(
+        bridge.changed_checks.select(_plan_with_samples(old), _plan_with_samples(new), has_new_scripts=changes_host)
+    )
 
 
 def changes_only_services(old: model.Document | None, new: model.Document) -> bool:
@@ -163,24 +166,24 @@ def changes_only_services(old: model.Document | None, new: model.Document) -> bo
     return {one.address for one in old.virtual_servers} == {one.address for one in new.virtual_servers}
 
 
-def watch_time(
-    old: model.Document | None, new: model.Document, *, restarts: bool, limit: float, others: bool = False
+def choose_watch_time(
+    old: model.Document | None, new: model.Document, *, restarts: bool, limit: float, changes_host: bool = False
 ) -> tuple[float, str]:
     """The time in seconds to watch the change, and a warning or ''.
 
     The time is long enough for every new check to run once, but at most `limit`. restarts: the engine is restarted, so
-    every check is new. Checks of a new service do not count, because no client uses that service yet. others:
+    every check is new. Checks of a new service do not count, because no client uses that service yet. changes_host:
     scripts or settings of the host change too, so tracked scripts and checks get the time to fail.
     A changed check that the guard tries by itself needs no warning. Any other gets the time for its retries.
     """
-    renews_all = restarts or others
+    renews_all = restarts or changes_host
     needed, useful = MIN_WATCH_TIME, 0.0
     if not renews_all and changes_only_services(old, new):
         needed = MIN_WATCH_TIME_FOR_SERVICES
     elif new.vrrp_instances:
         needed = max(needed, 3 * _find_longest_advert_int(new) + 2)  # a deaf backup has taken over by then
     if old is not None:
-        for_checks, useful = _estimate_check_times(old, new, restarts=restarts, others=others)
+        for_checks, useful = _estimate_check_times(old, new, restarts=restarts, changes_host=changes_host)
         needed = max(needed, for_checks, _estimate_tracking_time(old, new, renews_all=renews_all))
         if _has_new_dns_pool(old, new):
             needed = max(needed, bridge.LOOKUP_TIMEOUT + MIN_WATCH_TIME)
@@ -204,40 +207,40 @@ def _estimate_tracking_time(old: model.Document, new: model.Document, *, renews_
     old_checks = track_check.list_tracked_checks(old)
     for block in track_check.list_tracked_checks(new):
         if renews_all or block not in old_checks:
-            seconds = max(seconds, _failure_time(block) + 1.0)
+            seconds = max(seconds, _estimate_failure_time(block) + 1.0)
     return seconds
 
 
 def _estimate_check_times(
-    old: model.Document, new: model.Document, *, restarts: bool, others: bool
+    old: model.Document, new: model.Document, *, restarts: bool, changes_host: bool
 ) -> tuple[float, float]:
     """Return the seconds for the new checks that only the engine runs, and for those that the guard tries too."""
     before = _plan_with_samples(old)
     needed = useful = 0.0
     for key, (schedule, check) in _plan_with_samples(new).checks.items():
-        may_have_new_script = others and isinstance(check, bridge.MiscCheck)
+        may_have_new_script = changes_host and isinstance(check, bridge.MiscCheck)
         is_new = restarts or may_have_new_script or before.checks.get(key) != (schedule, check)
         if not is_new or key.service not in before.services:
             continue
-        first_attempt = schedule.warmup + _attempt_time(check) + 1.0
+        first_attempt = schedule.warmup + _estimate_attempt_time(check) + 1.0
         if key in before.checks:
             needed = max(needed, first_attempt)
         elif bridge.changed_checks.can_try(check):
             useful = max(useful, first_attempt)
         else:
-            retries = schedule.retry * (schedule.delay_before_retry + _attempt_time(check))
+            retries = schedule.retry * (schedule.delay_before_retry + _estimate_attempt_time(check))
             needed = max(needed, first_attempt + retries)
     return needed, useful
 
 
-def _failure_time(block: model.VrrpTrackCheck) -> float:
+def _estimate_failure_time(block: model.VrrpTrackCheck) -> float:
     """The longest time in seconds until a vrrp_track_check that never succeeds counts as failed."""
     timeouts = [getattr(check, "connect_timeout", None) or 0.0 for check in block.checks]
     shorter, longer = sorted((track_check.interval(block), max([track_check.timeout(block), *timeouts])))
     return (block.fall or 1) * longer + shorter
 
 
-def _attempt_time(check: object) -> float:
+def _estimate_attempt_time(check: object) -> float:
     """The longest time in seconds that one attempt of a check can take."""
     endpoint = getattr(check, "endpoint", None)
     return float(endpoint.timeout if endpoint is not None else getattr(check, "timeout", 0.0))

@@ -72,7 +72,7 @@ def list_losses(cluster: Cluster) -> list[Loss]:
 
 
 def _count_connections(cluster: Cluster, offer: Offer) -> int:
-    """Backups have copies of the master's connections, or stale ones of their own."""
+    """Return the open connections on the master. Backups have copies of these, or stale ones of their own."""
     directors = list(cluster.directors.values())
     masters = [one for one in directors if one.initial and offer.address in one.initial.holds]
     return max(director.working.get(offer, 0) for director in masters or directors)
@@ -91,6 +91,7 @@ def _list_unheld(cluster: Cluster) -> set[str]:
 
 
 def _list_successors(lost: Offer, new: Collection[Offer]) -> list[Offer]:
+    """Return the new offers that look like a replacement: of the same kind, with the same address or ports."""
     similar = [offer for offer in sorted(new) if offer.is_vip == lost.is_vip]
     return [offer for offer in similar if offer.address == lost.address or offer.ports == lost.ports]
 

@@ -8,7 +8,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, renewal, report, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
+    admission,
+    examination,
+    renewal,
+    report,
+    stages,
+    summary,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import Run
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests import CommitRequest, Request
@@ -62,7 +69,7 @@ def dump_plan(
         if plan.row.stage is Stage.RENEW:
             values.update(wanted=run.describe_wanted(renewal.list_clusters(change)), examined=change.live_hosts)
         elif plan.row.stage is Stage.TURN and change.kind is Kind.ROLLBACK:
-            values.update(wanted=run.describe_wanted(admission.list_admitted(change)[0]))
+            values.update(wanted=run.describe_wanted(admission.decide(change).admitted))
     return dict(inventory.plain(values))
 
 
@@ -84,24 +91,29 @@ def _dump_request(change: Change, request: Request) -> dict[str, object]:
 
 
 def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
+    """Return the keys of lvs_plan that only this stage has: its texts, and whose reports it judges."""
     if stage is Stage.SHOW_ORDER:
         return {"text": report.format_order(change), "warnings": report.list_warnings(change)}
     if stage is Stage.TURN:
         return {"serial": "100%" if report.may_change_together(change) else "1"}
     if stage is Stage.JUDGE:
-        return {"changed": stages.list_changed(change), "kept": stages.list_kept_reports(change)}
+        return {"changed": examination.list_changed(change), "kept": examination.list_kept_reports(change)}
     if stage is Stage.REPORT:
-        return {"failure": report.format_failure(change), "notes": report.list_notes(change), "hosts": []}
+        return {
+            "failure": report.format_failure(change),
+            "notes": summary.summarize(change) + report.list_notes(change),
+            "hosts": [],
+        }
     if stage is Stage.VERDICT:
         servers = [host for host, server in change.servers.items() if server.is_examined]
         others = [host for host in (*servers, *change.probe_hosts) if host not in change.directors]
         return {
             "failure": report.format_failure(change),
-            "notes": report.list_notes(change),
+            "notes": summary.summarize(change) + report.list_notes(change),
             "advice": report.list_advice(change),
-            "hosts": list(dict.fromkeys([*stages.list_judged_directors(change), *others])),
-            "has_changed": stages.has_changed(change),
-            "reports": "health_probed" if stages.has_changed(change) else "health_first",
-            "kept": stages.list_kept_reports(change),
+            "hosts": list(dict.fromkeys([*examination.list_judged_directors(change), *others])),
+            "has_changed": examination.has_changed(change),
+            "reports": "health_probed" if examination.has_changed(change) else "health_first",
+            "kept": examination.list_kept_reports(change),
         }
     return {}

@@ -35,12 +35,16 @@ class Step:
 
 def list_pending(cluster: Cluster) -> list[str]:
     """Return the directors that end an earlier play's change next. Held ones come last: they follow their holder."""
-    pending = {
-        host: director.initial
-        for host, director in cluster.directors.items()
-        if director.initial and director.initial.pending and Stage.END_PENDING not in director.outcomes
-    }
-    return [host for host, standing in pending.items() if not standing.hold] or list(pending)
+    held, others = [], []
+    for host, director in cluster.directors.items():
+        standing = director.initial
+        if not standing or not standing.pending or Stage.END_PENDING in director.outcomes:
+            continue
+        if standing.hold:
+            held.append(host)
+        else:
+            others.append(host)
+    return others or held
 
 
 def may_release(cluster: Cluster, host: str) -> bool:
@@ -99,12 +103,20 @@ def find_rollback_entries(cluster: Cluster) -> dict[str, Entry]:
     standings = {host: director.initial for host, director in cluster.directors.items() if director.initial}
     if not standings:
         return {}
-    is_for_one = sum(director.is_selected for director in cluster.directors.values()) == 1 < len(cluster.directors)
-    revision = transaction.choose_rollback(standings, with_edits=is_for_one)
-    return {host: entry for host, standing in standings.items() for entry in standing.history if entry.id == revision}
+    # `rollback --limit HOST` is the way back to a file that was edited on that host.
+    selected = [host for host, director in cluster.directors.items() if director.is_selected]
+    is_limited_to_one = len(selected) == 1 and len(cluster.directors) > 1
+    revision = transaction.choose_rollback(standings, with_edits=is_limited_to_one)
+    entries = {}
+    for host, standing in standings.items():
+        for entry in standing.history:
+            if entry.id == revision:
+                entries[host] = entry
+    return entries
 
 
 def _plan_rollback(cluster: Cluster) -> dict[str, Step]:
+    """Return the steps of the directors that do not run the revision of the rollback, or have an edited file."""
     standings = {host: director.initial for host, director in cluster.directors.items()}
     entries = {}
     for host, entry in find_rollback_entries(cluster).items():
@@ -112,7 +124,7 @@ def _plan_rollback(cluster: Cluster) -> dict[str, Step]:
         if standing and (standing.revision != entry.id or standing.edit):
             entries[host] = entry
     failing = [host for host, director in cluster.directors.items() if director.was_failing]
-    return _restore(standings, entries, failing, force=cluster.force, discard=False)
+    return _order_restores(standings, entries, failing, force=cluster.force, discard=False)
 
 
 def list_changed(cluster: Cluster) -> list[str]:
@@ -127,17 +139,25 @@ def list_unsettled(cluster: Cluster) -> list[str]:
     """Return the directors to settle next after the turns: after a rejection, a hold, or a split brain."""
     directors = cluster.directors.values()
     has_failed = any(director.turn_rejection for director in directors)
-    addresses = [address for director in directors if director.initial for address in director.initial.holds]
-    had_split_brain = len(set(addresses)) < len(addresses) and any(director.has_finished for director in directors)
-    if has_failed or had_split_brain or _has_hold(cluster, Stage.TURN):
-        return _list_next_wave(cluster, Stage.SETTLE, Stage.TURN, held_first=not has_failed)
+    has_any_finished = any(director.has_finished for director in directors)
+    if has_failed or _has_hold(cluster, Stage.TURN) or (has_any_finished and _had_split_brain(cluster)):
+        return _list_next_wave(cluster, Stage.SETTLE, after=Stage.TURN, held_first=not has_failed)
     return []
+
+
+def _had_split_brain(cluster: Cluster) -> bool:
+    """Return whether two directors had the same VIP before the turns."""
+    addresses: list[str] = []
+    for director in cluster.directors.values():
+        if director.initial:
+            addresses += director.initial.holds
+    return len(set(addresses)) < len(addresses)
 
 
 def list_regressed(cluster: Cluster) -> list[str]:
     """Return the directors whose standing is read again, because the change has cut clients off."""
     if any(director.regression for director in cluster.directors.values()):
-        return _list_next_wave(cluster, Stage.REREAD, Stage.SETTLE, held_first=False)
+        return _list_next_wave(cluster, Stage.REREAD, after=Stage.SETTLE, held_first=False)
     return []
 
 
@@ -145,23 +165,34 @@ def list_unsettled_after_reverts(cluster: Cluster) -> list[str]:
     """Return the directors to settle next after the reverts."""
     has_reverts = any(Stage.REVERT in director.outcomes for director in cluster.directors.values())
     if has_reverts or _has_hold(cluster, Stage.REVERT):
-        return _list_next_wave(cluster, Stage.SETTLE_REVERTS, Stage.REVERT, held_first=False)
+        return _list_next_wave(cluster, Stage.SETTLE_REVERTS, after=Stage.REVERT, held_first=False)
     return []
 
 
 def _has_hold(cluster: Cluster, stage: Stage) -> bool:
+    """Return whether any director was held at the end of a stage."""
     standings = (director.find_standing(stage) for director in cluster.directors.values())
     return any(standing and standing.hold for standing in standings)
 
 
-def _list_next_wave(cluster: Cluster, stage: Stage, previous: Stage, *, held_first: bool) -> list[str]:
-    """Held directors are released at once. After a rejection they come last, because they follow their holder."""
-    is_held = {}
+def _list_next_wave(cluster: Cluster, stage: Stage, after: Stage, *, held_first: bool) -> list[str]:
+    """Return either the held directors or the others, whichever group is next to run a stage.
+
+    after: the stage at whose end a director counts as held.
+    held_first: true after a success, to release them at once. After a rejection they must follow their holder.
+    """
+    held, others = [], []
     for host, director in cluster.directors.items():
-        standing = director.find_standing(previous)
-        if standing and stage not in director.outcomes:
-            is_held[host] = bool(standing.hold)
-    return [host for host in is_held if is_held[host] == held_first] or list(is_held)
+        standing = director.find_standing(after)
+        if not standing or stage in director.outcomes:
+            continue
+        if standing.hold:
+            held.append(host)
+        else:
+            others.append(host)
+    if held_first:
+        return held or others
+    return others or held
 
 
 def plan_reverts(cluster: Cluster) -> dict[str, Step]:
@@ -176,10 +207,10 @@ def plan_reverts(cluster: Cluster) -> dict[str, Step]:
     changed = [host for host, director in directors.items() if Stage.TURN in director.outcomes]
     entries = transaction.find_reverts(before, now, changed, next(iter(rejections)))
     failing = [host for host, director in directors.items() if director.regression]
-    return _restore(now, entries, failing, force=True, discard=not cluster.is_rollback)
+    return _order_restores(now, entries, failing, force=True, discard=not cluster.is_rollback)
 
 
-def _restore(
+def _order_restores(
     standings: transaction.Standings,
     entries: Mapping[str, Entry],
     failing: Sequence[str],
@@ -187,6 +218,10 @@ def _restore(
     force: bool,
     discard: bool,
 ) -> dict[str, Step]:
+    """Return the steps that take directors to stored revisions, in a safe order.
+
+    entries: the revision for each. failing: those whose clients fail. discard: they forget their present revision.
+    """
     targets = {host: entry.routers for host, entry in entries.items()}
     engines = {host: standing.engine for host, standing in standings.items() if standing}
     switching = [host for host, entry in entries.items() if entry.engine not in ("", engines.get(host))]
@@ -195,14 +230,21 @@ def _restore(
 
 
 def _check_new_behind_routers(directors: Mapping[str, Director]) -> None:
-    """Behind routers, a new director takes over connections that it has not seen. It finds their real servers by the
-    list of all real servers, so that list must not change at the same time."""
-    reached = {host: (one, one.initial.engine) for host, one in directors.items() if one.initial and not one.leaves}
-    changing = [host for host, (one, engine) in reached.items() if engine and one.has_new_file]
-    for host, (director, engine) in reached.items():
-        if director.is_behind_routers and not engine and changing:
-            raise RefusalError(
-                f"{host} is a new director, and the configuration of {', '.join(changing)} changes too. If real servers"
-                " are among the changes, connections break. Run the play for the present directors first"
-                f" (--limit '!{host}'), and again without the limit some minutes later."
-            )
+    """Raise RefusalError if a director joins a cluster behind routers while the files of the others change.
+
+    It takes over connections that it has not seen, and finds their real servers by the list of all real servers.
+    """
+    new, changing = [], []
+    for host, director in directors.items():
+        if not director.initial or director.leaves:
+            continue
+        if director.initial.engine and director.has_new_file:
+            changing.append(host)
+        if not director.initial.engine and director.is_behind_routers:
+            new.append(host)
+    if new and changing:
+        raise RefusalError(
+            f"{new[0]} is a new director, and the configuration of {', '.join(changing)} changes too. If real servers"
+            " are among the changes, connections break. Run the play for the present directors first"
+            f" (--limit '!{new[0]}'), and again without the limit some minutes later."
+        )

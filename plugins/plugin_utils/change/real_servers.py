@@ -51,14 +51,30 @@ def list_needs(memberships: Iterable[Membership]) -> set[Need]:
 def find_target(cluster: Cluster) -> Settings | None:
     """Return the settings of the revision that the turns lead to; None if they were not stored. Raises RefusalError."""
     if cluster.is_rollback:
-        stored = (entry.real_servers for entry in progress.find_rollback_entries(cluster).values())
-        return next((settings for settings in stored if settings is not None), None)
-    return {} if all(director.leaves for director in cluster.directors.values()) else cluster.settings
+        for entry in progress.find_rollback_entries(cluster).values():
+            if entry.real_servers is not None:
+                return entry.real_servers
+        return None
+    if all(director.leaves for director in cluster.directors.values()):
+        return {}
+    return cluster.settings
 
 
 def list_doubtful(change: Change, cluster: Cluster) -> list[str]:
     """Return the servers that get new traffic from the turns, and that are not known to be prepared for it."""
     return [host for host in _list_unconfirmed(change, cluster) if host not in cluster.pooled]
+
+
+def list_unpreparable(change: Change, cluster: Cluster) -> list[str]:
+    """Return the doubtful servers that this play will not prepare: they are left out, dead, failed or leaving."""
+    doubtful = list_doubtful(change, cluster)
+    return [host for host in doubtful if not change.servers[host].is_changeable or change.servers[host].leaves]
+
+
+def add_former_names(clusters: Iterable[str], memberships: Iterable[Membership]) -> list[str]:
+    """Return the names of clusters, and those in their memberships: a stored revision may be older than a renaming."""
+    stored_names = [membership["name"] for membership in memberships]
+    return list(dict.fromkeys([*clusters, *stored_names]))
 
 
 def select_stored(change: Change, cluster: Cluster) -> Settings:
@@ -68,6 +84,7 @@ def select_stored(change: Change, cluster: Cluster) -> Settings:
 
 
 def _list_unconfirmed(change: Change, cluster: Cluster) -> list[str]:
+    """Return the servers that need a setting which neither this play nor a confirmed revision has given them."""
     turns = progress.plan_turns(cluster)
     if cluster.force or not change.changes_directors or all(cluster.directors[host].leaves for host in turns):
         return []
@@ -79,7 +96,10 @@ def _list_unconfirmed(change: Change, cluster: Cluster) -> list[str]:
         server = change.servers.get(host)
         if server is None or _is_prepared(server, memberships):
             continue
-        if list_needs(memberships) - list_needs(one for settings in confirmed for one in settings.get(host, ())):
+        new_needs = list_needs(memberships)
+        for settings in confirmed:
+            new_needs -= list_needs(settings.get(host, ()))
+        if new_needs:
             doubtful.append(host)
     return doubtful
 
@@ -106,6 +126,7 @@ def _list_confirmed(cluster: Cluster) -> list[Settings] | None:
 
 
 def _is_prepared(server: Server, memberships: Sequence[Membership]) -> bool:
+    """Return whether this play has given a server these memberships, or has found that it has them."""
     names = {membership["name"] for membership in memberships}
     for stage in (Stage.PREPARE, Stage.ASK_SERVERS):
         outcome = server.outcomes.get(stage)
@@ -115,7 +136,7 @@ def _is_prepared(server: Server, memberships: Sequence[Membership]) -> bool:
 
 
 def find_final(cluster: Cluster) -> Settings | Obstacle:
-    """Return all that the directors of a cluster use at the end of the play, if that is certain."""
+    """Return the settings that a cluster's directors need of real servers after the play, or why that is unknown."""
     missing = [host for host, director in cluster.directors.items() if director.latest is None]
     if missing:
         return Obstacle(f"the play has not reached {', '.join(missing)}", is_unknown=True)
@@ -123,15 +144,7 @@ def find_final(cluster: Cluster) -> Settings | Obstacle:
     if obstacle:
         return obstacle
     if cluster.is_rollback or cluster.list_rejections():
-        if not all(director.is_guarded for director in cluster.directors.values()):
-            return Obstacle("a director has no service manager, so the play does not know what it runs")
-        used = [_find_used(director.latest) for director in cluster.directors.values() if director.latest]
-        if None in used:
-            return Obstacle("a director runs a file that no play has confirmed")
-        running = [settings for settings in used if settings]
-        if any(settings != running[0] for settings in running):
-            return Obstacle("the directors run different revisions")
-        return running[0] if running else {}
+        return _find_restored(cluster)
     behind = [host for host in progress.plan_turns(cluster) if not cluster.directors[host].has_finished]
     if behind:
         return Obstacle(f"the play has not changed {', '.join(behind)}")
@@ -140,7 +153,23 @@ def find_final(cluster: Cluster) -> Settings | Obstacle:
     return find_target(cluster) or {}
 
 
-def find_user(cluster: Cluster, host: str) -> Obstacle | None:
+def _find_restored(cluster: Cluster) -> Settings | Obstacle:
+    """Return the settings of the stored revision that the directors run after a revert or a rollback."""
+    if not all(director.is_guarded for director in cluster.directors.values()):
+        return Obstacle("a director has no service manager, so the play does not know what it runs")
+    variants = []
+    for director in cluster.directors.values():
+        used = _find_used(director.latest) if director.latest else None
+        if used is None:
+            return Obstacle("a director runs a file that no play has confirmed")
+        if used and used not in variants:
+            variants.append(used)
+    if len(variants) > 1:
+        return Obstacle("the directors run different revisions")
+    return variants[0] if variants else {}
+
+
+def find_remaining_use(cluster: Cluster, host: str) -> Obstacle | None:
     """Return why a server that leaves may still get clients from a cluster that the play has not finished."""
     if cluster.force:
         return None
@@ -152,8 +181,9 @@ def find_user(cluster: Cluster, host: str) -> Obstacle | None:
         used = _find_used(standing)
         if used is None:
             return Obstacle(f"{name} runs a file that no play has confirmed")
-        is_unlisted = bool(used) and host not in used  # it was not managed when the revision was made
-        if cluster.settings.get(host) if is_unlisted else used.get(host):
+        if used and host not in used:  # it was not managed when the revision was made
+            used = cluster.settings
+        if used.get(host):
             users.append(name)
     if users:
         return describe_use(users)
@@ -184,7 +214,10 @@ def _find_used(standing: Standing) -> Settings | None:
 
 
 def _find_unknown_master(cluster: Cluster) -> Obstacle | None:
-    """A VIP that none of the directors has may be on one that the inventory lacks, with an older revision."""
+    """Return an obstacle if a VIP responds that no director has.
+
+    Its master may be a director that the inventory lacks, which still runs an older revision.
+    """
     configured: list[str] = []
     held = set(cluster.silent)
     for host, director in cluster.directors.items():

@@ -1,6 +1,24 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a play knows during a change: one record for each director, real server and cluster; pure."""
+"""What a play knows during a change: one record for each director, real server and cluster; pure.
+
+The words of this directory:
+
+| word | meaning |
+|---|---|
+| revision | all that decides what a cluster's directors do, under one id |
+| standing | where a director stands: its revision, its engine, the VIPs that it holds, and its stored revisions |
+| turn | the change of one director |
+| guard | the process on a director that watches a turn, and reverts it unless the play confirms it |
+| pending | applied and not yet confirmed. To settle a director is to confirm or revert what is pending |
+| joint change | one after which a director does not understand the adverts of those that lack it |
+| holder | the director that keeps the VIPs during a joint change |
+| held | kept from becoming master until the holder has the joint change too, and then released |
+| witness | a host that sends clients' requests during the turn of a master |
+| refusal | the reason why a cluster gets no turn |
+| rejection | the reason why a turn has failed, after which the cluster is reverted |
+| to leave | to be uninstalled, by director_state or real_server_state |
+"""
 
 from __future__ import annotations
 
@@ -92,6 +110,7 @@ class Director:
     needs_change, revision, target: whether it differs from the cluster configuration, and that one's id and routers.
     is_master: its priority makes it master when all directors run.
     leaves: it has director_state=absent.
+    parts: what its turn changes, by the names in `differs` of director_drift_info, or in results.REMOVAL_RESULTS.
     is_guarded: it has a service manager, without which no change is watched or reverted.
     is_idle: it has no engine, no VIP and no IPVS service, not even another tool's.
     lacks_version: it needs the agent's files.
@@ -117,6 +136,7 @@ class Director:
     target: tuple[Router, ...] = ()
     is_master: bool = False
     leaves: bool = False
+    parts: tuple[str, ...] = ()
     is_behind_routers: bool = False
     has_new_file: bool = False
     is_guarded: bool = True
@@ -168,7 +188,7 @@ class Director:
 
     @property
     def joint_keywords(self) -> list[str]:
-        """Those of its change that the directors must change together."""
+        """The keywords of its change that all directors must change together."""
         routers = self.initial.routers if self.initial else ()
         changes = compare_routers(routers, self.target, changes_engine=self.changes_engine)
         return sorted({word for words in changes.values() for word in words})
@@ -300,6 +320,13 @@ class Change:
     def directors(self) -> dict[str, Director]:
         """The directors of all clusters."""
         return {host: director for cluster in self.clusters.values() for host, director in cluster.directors.items()}
+
+    @property
+    def reached_hosts(self) -> list[str]:
+        """The hosts that can run a stage: inspected directors first, then examined real servers, then probe hosts."""
+        hosts = [host for host, director in self.directors.items() if director.inspected]
+        hosts += [host for host, server in self.servers.items() if server.is_examined]
+        return list(dict.fromkeys([*hosts, *self.probe_hosts]))
 
     def list_outcomes(self) -> list[tuple[str, Stage, Outcome]]:
         """Return each outcome so far, with its host and stage."""

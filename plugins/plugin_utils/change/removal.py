@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, real_servers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.real_servers import Obstacle
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Stage
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests import Requests, ServerRequest
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
@@ -40,9 +41,15 @@ class Removal:
     has_work: bool = False
 
 
+def plan_requests(change: Change) -> Requests:
+    """Have the real servers remove the settings that no director needs any more."""
+    removals = plan_removals(change)
+    return {host: ServerRequest(plan.memberships, plan.only) for host, plan in removals.items() if plan.has_work}
+
+
 def plan_removals(change: Change) -> dict[str, Removal]:
     """Return a plan for each server that the play has prepared."""
-    admitted = admission.list_admitted(change)[0]
+    admitted = admission.decide(change).admitted
     finals = {
         name: real_servers.find_final(cluster) if name in admitted else _NOT_CHANGED
         for name, cluster in change.clusters.items()
@@ -60,46 +67,60 @@ def plan_removals(change: Change) -> dict[str, Removal]:
 
 
 def _plan_surplus(change: Change, host: str, prepared: Outcome, finals: Mapping[str, Settings | Obstacle]) -> Removal:
+    """Plan for a server that stays: it keeps what the directors need in the end, and all of a cluster in doubt.
+
+    prepared: the outcome of its preparation. finals: the result of `find_final` for each cluster.
+    """
     memberships: list[Membership] = []
-    finished, obstacles = [], {}
-    is_reverted = False
+    certain = []
+    obstacles = {}
+    has_rejected_settings = False
     for name, final in finals.items():
         cluster = change.clusters[name]
-        is_stored = cluster.is_rollback or cluster.list_rejections()
-        if (
-            is_stored
-            and not isinstance(final, Obstacle)
-            and final
-            and host not in final
-            and name not in prepared.joined
-        ):
-            final = _UNLISTED  # noqa: PLW2901
+        had_settings = name not in prepared.joined
         if isinstance(final, Obstacle):
             if name in prepared.outdated and final is not _NOT_CHANGED:
                 obstacles[name] = final
-        elif not _is_rejected_first_install(cluster) or name in prepared.joined or not cluster.settings.get(host):
-            finished.append(name)
-            memberships += final.get(host, ())
-            if cluster.list_rejections():
-                target = real_servers.find_target(cluster) or {}
-                is_reverted = is_reverted or list(target.get(host, ())) != list(final.get(host, ()))
-    if len(finished) == len(finals):
-        return Removal(memberships, None, has_work=is_reverted or bool(prepared.outdated))
-    # A stored revision has the name that its cluster had then.
-    only = list(dict.fromkeys([*finished, *(membership["name"] for membership in memberships)]))
-    return Removal(memberships, only, obstacles, has_work=is_reverted or not set(only).isdisjoint(prepared.outdated))
+            continue
+        if had_settings and _is_unknown_to_restored_revision(cluster, final, host):
+            if name in prepared.outdated:
+                obstacles[name] = _UNLISTED
+            continue
+        if had_settings and cluster.settings.get(host) and _is_rejected_first_install(cluster):
+            continue  # what an earlier play has prepared may serve the directors of another tool
+        certain.append(name)
+        needed = list(final.get(host, ()))
+        memberships += needed
+        if cluster.list_rejections():
+            rejected = real_servers.find_target(cluster) or {}
+            has_rejected_settings |= list(rejected.get(host, ())) != needed
+
+    if len(certain) == len(finals):
+        return Removal(memberships, only=None, has_work=has_rejected_settings or bool(prepared.outdated))
+    only = real_servers.add_former_names(certain, memberships)
+    has_outdated = any(name in prepared.outdated for name in only)
+    return Removal(memberships, only, obstacles, has_work=has_rejected_settings or has_outdated)
+
+
+def _is_unknown_to_restored_revision(cluster: Cluster, final: Settings, host: str) -> bool:
+    """Return whether the directors are back on a revision from before this server was managed."""
+    is_restored = cluster.is_rollback or bool(cluster.list_rejections())
+    return is_restored and bool(final) and host not in final
 
 
 def _is_rejected_first_install(cluster: Cluster) -> bool:
-    """What an earlier play has prepared for such a cluster may serve the directors of another tool."""
-    standings = [
-        standing for director in cluster.directors.values() for standing in (director.initial, director.latest)
-    ]
-    has_engine = any(standing and standing.engine for standing in standings)
-    return not cluster.is_rollback and bool(cluster.list_rejections()) and not has_engine
+    """Return whether the change was rejected, and no director has run an engine before or after it."""
+    if cluster.is_rollback or not cluster.list_rejections():
+        return False
+    for director in cluster.directors.values():
+        for standing in (director.initial, director.latest):
+            if standing and standing.engine:
+                return False
+    return True
 
 
 def _plan_leave(change: Change, host: str, prepared: Outcome, finals: Mapping[str, Settings | Obstacle]) -> Removal:
+    """Plan for a server with real_server_state=absent: it loses the settings of each cluster that does not use it."""
     # Settings under a name that the inventory lacks may be those of any cluster before it was renamed.
     has_other_name = not set(prepared.outdated) <= set(change.clusters)
     obstacles = {}
@@ -108,7 +129,7 @@ def _plan_leave(change: Change, host: str, prepared: Outcome, finals: Mapping[st
             continue
         final = finals[name]
         if isinstance(final, Obstacle) or cluster.list_rejections():
-            obstacle = real_servers.find_user(cluster, host)
+            obstacle = real_servers.find_remaining_use(cluster, host)
         elif final.get(host) and not cluster.force:
             obstacle = real_servers.describe_use(name for name, one in cluster.directors.items() if not one.leaves)
         else:

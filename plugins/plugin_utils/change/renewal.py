@@ -17,7 +17,7 @@ def list_clusters(change: Change) -> dict[str, Cluster]:
     """Return the clusters that need a new baseline, and new witnesses."""
     if change.is_check_mode or not change.changes_directors:
         return {}
-    plannable = admission.list_plannable(change)[0]
+    plannable = admission.decide_without_servers(change).admitted
     return {name: cluster for name, cluster in plannable.items() if _is_needed(change, cluster)}
 
 
@@ -27,6 +27,7 @@ def list_senders(change: Change) -> list[str]:
 
 
 def _is_needed(change: Change, cluster: Cluster) -> bool:
+    """Return whether the baseline or the witnesses from the preflight are unfit for the turns of a cluster."""
     changing = [cluster.directors[host] for host in progress.plan_turns(cluster)]
     if not cluster.senders or all(director.leaves for director in changing):
         return False

@@ -32,7 +32,7 @@ _FAILED_AT = {
 
 def format_order(change: Change) -> str:
     """Return the order of the turns, one line for each cluster that has any."""
-    admitted, refusals = admission.list_admitted(change)
+    admitted, refusals = admission.decide(change)
     lines = []
     for name, cluster in admitted.items():
         turns = []
@@ -48,7 +48,7 @@ def format_order(change: Change) -> str:
 def list_warnings(change: Change) -> list[str]:
     """Return, before the turns, what clusters without protection will lose."""
     warnings = []
-    for name, cluster in admission.list_admitted(change)[0].items():
+    for name, cluster in admission.decide(change).admitted.items():
         if text := admission.describe_losses(change, cluster):
             warnings.append(_label(change, name) + text)
     return warnings
@@ -56,16 +56,16 @@ def list_warnings(change: Change) -> list[str]:
 
 def may_change_together(change: Change) -> bool:
     """Return whether all turns can be taken at the same time, because none of their clusters serves anything yet."""
-    clusters = admission.list_admitted(change)[0].values()
+    clusters = admission.decide(change).admitted.values()
     return all(progress.serves_nothing(cluster) for cluster in clusters if progress.plan_turns(cluster))
 
 
 def list_failed_clusters(change: Change) -> list[str]:
     """Return the names of the clusters that were refused, or that have rejected the change."""
-    refusals = admission.list_admitted(change)[1]
-    return [
-        name for name, cluster in change.clusters.items() if {name, ""} & set(refusals) or cluster.list_rejections()
-    ]
+    refusals = admission.decide(change).refusals
+    if admission.ALL_CLUSTERS in refusals:
+        return list(change.clusters)
+    return [name for name, cluster in change.clusters.items() if name in refusals or cluster.list_rejections()]
 
 
 def list_culprits(change: Change) -> list[str]:
@@ -84,7 +84,7 @@ def format_failure(change: Change) -> str:
         if cluster.list_rejections():
             lines += _describe_rejection(cluster)
     is_untouched = not any(outcome.is_changed for _host, _stage, outcome in change.list_outcomes())
-    for name, refusal in admission.list_admitted(change)[1].items():
+    for name, refusal in admission.decide(change).refusals.items():
         lines.append(f"{_label(change, name)}{'Nothing' if is_untouched else 'No director'} was changed: {refusal}")
     lines += _describe_kept_servers(change)
     for host, stage, outcome in change.list_outcomes():
@@ -98,7 +98,7 @@ def format_failure(change: Change) -> str:
 def list_notes(change: Change) -> list[str]:
     """Return what the play has taken away, and what it has left undone without failing."""
     notes = []
-    for name, cluster in admission.list_admitted(change)[0].items():
+    for name, cluster in admission.decide(change).admitted.items():
         if change.changes_directors and not cluster.list_rejections():
             notes += [f"{_label(change, name)}{loss}" for loss in losses.list_losses(cluster)]
     for name, cluster in change.clusters.items():
@@ -124,10 +124,12 @@ def list_advice(change: Change) -> dict[str, str]:
 
 
 def _label(change: Change, name: str) -> str:
+    """Return the prefix that names a cluster in a message. The only cluster of an inventory needs none."""
     return f"cluster {name}: " if name and len(change.clusters) > 1 else ""
 
 
 def _describe_rejection(cluster: Cluster) -> list[str]:
+    """Say who has rejected the change and why, and then where each director and the real servers stand."""
     lines = [f"{host} rejected the change: {reason}" for host, reason in cluster.list_rejections().items()]
     lines += [f"{host}: {_describe_director(director)}" for host, director in cluster.directors.items()]
     is_restored = not isinstance(real_servers.find_final(cluster), real_servers.Obstacle)
@@ -138,6 +140,7 @@ def _describe_rejection(cluster: Cluster) -> list[str]:
 
 
 def _describe_director(director: Director) -> str:
+    """Say what a director runs after a rejection, and whether that is what it ran before."""
     now, before = director.latest, director.initial
     if before is None:
         return "not reached, and not changed"
@@ -158,6 +161,7 @@ def _describe_director(director: Director) -> str:
 
 
 def _describe_kept_servers(change: Change) -> list[str]:
+    """Say for which servers real_server_state=absent is refused, and why."""
     servers: dict[str, list[str]] = {}
     for host, plan in removal.plan_removals(change).items():
         if change.servers[host].leaves and plan.obstacles:

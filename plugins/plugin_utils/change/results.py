@@ -28,6 +28,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptan
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import offers, progress
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS, parse_names
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.outcomes import Variables, dump_outcomes, load_outcome
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
     Change,
     Cluster,
@@ -45,39 +46,20 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.real_server_pl
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
-Variables = Mapping[str, Any]
 TURN_RESULTS = ("director_committed", "director_written", "lvs_left")
 """What a turn registers: with systemd, without it, and after the removal of the director."""
-_OUTCOME_KEYS = ("rejection", "standing", "outdated", "joined", "unprepared")
-
-
-def dump_outcomes(result: Variables, stage: str, host: str) -> list[dict[str, Any]]:
-    """Return the entries of lvs_outcomes for a task's result. A loop has asked the hosts that are its items."""
-    if "results" in result:
-        return [entry for asked in result["results"] for entry in dump_outcomes(asked, stage, asked["item"])]
-    entry = {key: plain(result[key]) for key in _OUTCOME_KEYS if result.get(key)}
-    entry["leaves"] = result.get("state") == "absent"
-    entry["is_changed"] = bool(result.get("changed") or result.get("was_changed"))
-    entry["is_lost"] = bool(result.get("unreachable") or result.get("lost"))
-    if result.get("failed") and "rejection" in (result.get("diff") or ()):  # see ending.defer_rejection
-        entry["rejection"] = str(result["diff"]["rejection"])
-    elif result.get("failed") or entry["is_lost"]:
-        entry["error"] = str(result.get("msg") or "the task has failed").strip()
-    return [{"host": host, "stage": stage, "outcome": entry}]
-
-
-def _load_outcome(entry: Variables) -> Outcome:
-    return Outcome(
-        error=str(entry.get("error", "")),
-        is_lost=bool(entry.get("is_lost")),
-        is_changed=bool(entry.get("is_changed")),
-        rejection=str(entry.get("rejection", "")),
-        standing=Standing.load(plain(entry["standing"])) if entry.get("standing") else None,
-        outdated=tuple(entry.get("outdated", ())),
-        joined=tuple(entry.get("joined", ())),
-        unprepared=tuple(entry.get("unprepared", ())),
-        leaves=bool(entry.get("leaves")),
-    )
+REMOVAL_RESULTS = {
+    "engine": "director_absent_engine",
+    "announce": "director_absent_announce",
+    "history": "director_absent_history",
+    "agent": "director_absent_agent",
+    "file": "director_absent_file",
+    "scripts": "director_absent_scripts",
+    "firewall": "director_absent_firewall",
+    "kernel": "director_absent_kernel",
+    "keepalived": "director_absent_keepalived",
+}
+"""What the tasks that remove a director register, by the part that each changes."""
 
 
 class Run:
@@ -104,13 +86,13 @@ class Run:
         self._broken = {**self._check.get("left_out", {}), **self._preflight.get("broken", {})}
 
     def _is_left_out_by_tags(self) -> bool:
-        """The plays have the tag `always`. They must contact no host if --tags selects only other plays."""
+        """Return whether --tags selects only other plays. Ours have the tag `always`, and must contact no host then."""
         if self.kind is Kind.ROLLBACK:
             return not (self._read_shared("lvs_changes_directors") or self._read_shared("lvs_changes_servers"))
         return bool(self._check.get("is_left_out"))
 
     def _list_probe_hosts(self) -> list[str]:
-        """cluster_check and cluster_health_info report an invalid variable."""
+        """Return the probe hosts of all clusters. cluster_check and cluster_health_info report an invalid variable."""
         hosts: list[str] = []
         for directors in self._inventory.clusters().values():
             with contextlib.suppress(ValueError):
@@ -118,6 +100,7 @@ class Run:
         return hosts
 
     def _read(self, host: str, name: str) -> Any:
+        """Return a variable that this change has set for a host, or {}."""
         return self._selected.get(host, {}).get(name) or {}
 
     def _read_shared(self, name: str) -> Any:
@@ -173,6 +156,7 @@ class Run:
         return [host for host in hosts if not self._find_refusal(self._inventory.cluster_name(host))]
 
     def _read_outcomes(self) -> dict[str, dict[Stage, Outcome]]:
+        """Return the outcomes so far, by the host that they are about. Another host may have asked it."""
         outcomes: dict[str, dict[Stage, Outcome]] = {}
         for host in self._selected:
             entries = []
@@ -183,7 +167,7 @@ class Run:
                 is_still_there = variable == "lvs_left" and self._begun.get("is_check_mode")
                 entries += dump_outcomes({} if is_still_there else result, Stage.TURN.value, host)
             for entry in (*entries, *self._read(host, "lvs_outcomes")):
-                outcomes.setdefault(str(entry["host"]), {})[Stage(entry["stage"])] = _load_outcome(entry["outcome"])
+                outcomes.setdefault(str(entry["host"]), {})[Stage(entry["stage"])] = load_outcome(entry["outcome"])
         return outcomes
 
     def read_change(self) -> Change:
@@ -194,21 +178,11 @@ class Run:
             members.setdefault(self._inventory.cluster_name(host), []).append(host)
         settings = plain(self._check.get("real_servers", {}))
         clusters = {name: self._read_cluster(name, hosts, settings, outcomes) for name, hosts in members.items()}
-        changes_servers = bool(self._read_shared("lvs_changes_servers")) or "real_servers" in self._check.get(
-            "tags", ()
-        )
+        changes_servers = self._do_tags_allow("real_servers", "lvs_changes_servers")
         servers = {
             host: self._read_server(host, outcomes.get(host, {}), is_allowed=changes_servers)
             for host in self._list_servers(clusters, settings)
         }
-        errors = [str(text) for host, text in self._broken.items() if self._read(host, "health_first").get("report")]
-        for host in self._selected:
-            probed = self._read(host, "health_probed")
-            if _has_failed(probed):
-                errors.append(f"{host} could not be examined after the change: {probed.get('msg', '')}")
-        for name in self._named:
-            if name not in members:
-                errors.append(f"{CLUSTERS}: the inventory has no cluster {name!r}; it has {', '.join(members)}")
         first_reports = {host: self._read(host, "health_first") for host in self._selected}
         return Change(
             self.kind,
@@ -217,12 +191,27 @@ class Run:
             live_hosts=tuple(host for host, first in first_reports.items() if not first or not _has_failed(first)),
             probe_hosts=tuple(host for host in self._probe_hosts if "measurements" in first_reports.get(host, ())),
             names_clusters=bool(self._named),
-            changes_directors=bool(self._read_shared("lvs_changes_directors"))
-            or "directors" in self._check.get("tags", ()),
+            changes_directors=self._do_tags_allow("directors", "lvs_changes_directors"),
             changes_servers=changes_servers,
             is_check_mode=bool(self._begun.get("is_check_mode")),
-            errors=tuple(errors),
+            errors=self._list_errors(list(clusters)),
         )
+
+    def _do_tags_allow(self, tag: str, variable: str) -> bool:
+        """Return whether --tags and --skip-tags select a tag. variable: says so in a rollback, which has no check."""
+        return tag in self._check.get("tags", ()) or bool(self._read_shared(variable))
+
+    def _list_errors(self, clusters: Sequence[str]) -> tuple[str, ...]:
+        """Return the faults that belong to no cluster: hosts that cannot be examined, and mistyped names."""
+        errors = [str(text) for host, text in self._broken.items() if self._read(host, "health_first").get("report")]
+        for host in self._selected:
+            probed = self._read(host, "health_probed")
+            if _has_failed(probed):
+                errors.append(f"{host} could not be examined after the change: {probed.get('msg', '')}")
+        for name in self._named:
+            if name not in clusters:
+                errors.append(f"{CLUSTERS}: the inventory has no cluster {name!r}; it has {', '.join(clusters)}")
+        return tuple(errors)
 
     def _read_cluster(
         self, name: str, hosts: Sequence[str], settings: Variables, outcomes: Mapping[str, Mapping[Stage, Outcome]]
@@ -248,13 +237,14 @@ class Run:
         return self._add_protection(cluster)
 
     def _list_senders(self, directors: Sequence[str]) -> tuple[str, ...]:
-        """There are none without the probe, or if the configuration is in `vars` of the play."""
+        """Return the hosts that can send requests: none without the probe, or with a configuration in play `vars`."""
         if not any("measurements" in self._read(host, "health_first") for host in directors):
             return ()
         hosts = (*directors, *self._inventory.list_probe_hosts(directors[0]))
         return tuple(host for host in hosts if not _has_failed(self._read(host, "health_first")))
 
     def _list_pooled(self, name: str, directors: Sequence[str]) -> tuple[str, ...]:
+        """Return the managed servers that no service names, and so only a DNS pool can, if the pools do not change."""
         if not any(self._read(host, "director_inspection").get("keeps_pools") for host in directors):
             return ()
         named: set[str] = set()
@@ -265,6 +255,7 @@ class Run:
         )
 
     def _add_offers(self, cluster: str, directors: Mapping[str, Director]) -> dict[str, Director]:
+        """Add to each director the VIPs and services that work now, and those that it will have. See losses.py."""
         configured = self._check.get("expected", {}).get(cluster, {}).get("directors", {})
         measurements = []
         for host in (*directors, *self._probe_hosts):
@@ -292,7 +283,7 @@ class Run:
         return completed
 
     def _add_protection(self, cluster: Cluster) -> Cluster:
-        """The setting of any director counts for its cluster. A mistyped one must not turn the protection off."""
+        """Add lvs_protect_services and lvs_accept_regressions. The setting of any director counts for its cluster."""
         accepted: list[str] = []
         for host in cluster.directors:
             names = plain(self._inventory.variables(host).get(acceptance.VARIABLE) or [])
@@ -300,7 +291,7 @@ class Run:
                 accepted += names
         try:
             is_protected = any(map(self._inventory.protects_services, cluster.directors))
-        except ValueError as error:
+        except ValueError as error:  # a mistyped value must not turn the protection off
             return replace(cluster, refusal=cluster.refusal or str(error))
         # `vars` of import_playbook are not in the inventory.
         of_play = self._begun.get("accepted") or []
@@ -310,7 +301,7 @@ class Run:
         return replace(cluster, is_protected=is_protected, accepted=tuple(dict.fromkeys(accepted)))
 
     def _read_director(self, host: str, outcomes: Mapping[Stage, Outcome], regression: str, key: str) -> Director:
-        """key: the fingerprint of the cluster's key of the peer link."""
+        """Return a director's record. key: the fingerprint of the cluster's key of the peer link."""
         inspection = self._read(host, "director_inspection")
         if not inspection.get("standing"):
             leaves = self._inventory.variables(host).get("director_state") == "absent"
@@ -332,6 +323,7 @@ class Run:
             target=load_routers(checked["routers"]) if inspection.get("revision") and checked else standing.routers,
             is_master=host in self._check.get("masters", ()),
             leaves=bool(inspection.get("leaves")),
+            parts=self._list_parts(host, inspection),
             is_behind_routers=checked.get("needs", {}).get("announce") is not None,
             has_new_file="file" in inspection.get("differs", ()),
             is_guarded=bool(inspection.get("is_guarded", True)),
@@ -349,6 +341,12 @@ class Run:
             outcomes=outcomes,
         )
 
+    def _list_parts(self, host: str, inspection: Variables) -> tuple[str, ...]:
+        """Return what differs on a director, or what its removal has changed."""
+        if inspection.get("leaves"):
+            return tuple(part for part, name in REMOVAL_RESULTS.items() if self._read(host, name).get("changed"))
+        return tuple(inspection.get("differs", ()))
+
     def _list_servers(self, clusters: Mapping[str, Cluster], settings: Variables) -> list[str]:
         """The group of the real servers, and the other hosts that are, were or may become one."""
         hosts = list(self._servers)
@@ -363,10 +361,11 @@ class Run:
         return list(dict.fromkeys(hosts))
 
     def _read_server(self, host: str, outcomes: Mapping[Stage, Outcome], *, is_allowed: bool) -> Server:
+        """Return a real server's record. is_allowed: the tags allow to change real servers."""
         variables, first = self._inventory.variables(host), self._read(host, "health_first")
         if "unchanged" in first:  # the preflight has found that this stage would change nothing
             leaves = first["unchanged"]["options"]["state"] == "absent"
-            outcomes = {Stage.PREPARE: _load_outcome({**first["unchanged"]["result"], "leaves": leaves}), **outcomes}
+            outcomes = {Stage.PREPARE: load_outcome({**first["unchanged"]["result"], "leaves": leaves}), **outcomes}
         is_examined = self._is_examined(host)
         return Server(
             is_selected=is_allowed and self.kind is not Kind.UPGRADE and bool(first),

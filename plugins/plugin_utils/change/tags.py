@@ -15,8 +15,13 @@ def select_tags(inherited: Collection[str], run: Collection[str], skipped: Colle
     selected = []
     for tag in TAGS:
         own = {tag, *inherited}
-        running = own if "never" in own else own | {"all", "tagged"}
-        skipping = own | {"tagged"} if "always" in own else own | {"all", "tagged"}
-        if ("always" in own or running.intersection(run)) and not skipping.intersection(skipped):
+        run_by = set(own)
+        if "never" not in own:
+            run_by |= {"all", "tagged"}
+        skipped_by = own | {"tagged"}
+        if "always" not in own:
+            skipped_by.add("all")
+        is_run = "always" in own or run_by.intersection(run)
+        if is_run and not skipped_by.intersection(skipped):
             selected.append(tag)
     return selected

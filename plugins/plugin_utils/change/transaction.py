@@ -104,6 +104,7 @@ def plan_turns(
 def _find_joint_change(
     known: Mapping[str, Standing], targets: Mapping[str, Sequence[Router]], switching: Collection[str]
 ) -> _JointChange:
+    """Compare the adverts that each running director sends with those that it will send."""
     joint = _JointChange()
     for host, routers in targets.items():
         if not known[host].engine:
@@ -133,6 +134,7 @@ def _choose_holder(known: Mapping[str, Standing], joint: _JointChange) -> str:
 
 
 def _check_reached(standings: Standings, words: Sequence[str]) -> None:
+    """Raise RefusalError if a director would miss the joint change of these keywords."""
     missing = [host for host, standing in standings.items() if standing is None]
     if missing:
         raise RefusalError(
@@ -143,6 +145,7 @@ def _check_reached(standings: Standings, words: Sequence[str]) -> None:
 
 
 def _check_holder(holder: str, own: Sequence[Router], held: Sequence[Router]) -> None:
+    """Raise RefusalError if a virtual router is held on the other directors, and the holder does not have it."""
     for router in held:
         if not any(router.matches(one) for one in own):
             raise RefusalError(
@@ -169,8 +172,8 @@ def find_reverts(before: Standings, now: Standings, changed: Collection[str], re
     before: at the start of the play. changed: those that have confirmed a change in it. A director that got the
     revision in an interrupted play returns too. If a holder had it already, the rejecter only failed to catch up.
     """
-    stays = before[rejecter]
-    holders = {standing.revision for standing in before.values() if standing and standing.holds}
+    of_rejecter = before[rejecter]
+    serving_revisions = {standing.revision for standing in before.values() if standing and standing.holds}
     reverts = {}
     for host, standing in now.items():
         earlier = before[host]
@@ -182,10 +185,13 @@ def find_reverts(before: Standings, now: Standings, changed: Collection[str], re
             if host in changed and not standing.engine and previous.id == earlier.revision:
                 reverts[host] = previous
             continue
-        is_ahead = stays is not None and previous.id == stays.revision and standing.revision not in holders
-        # The revision alone also differs if the guard's revert has restored a lost file.
-        has_advanced = standing.revision != earlier.revision and standing.history != earlier.history
-        if (host in changed and has_advanced) or (host not in changed and is_ahead):
+        if host in changed:
+            # The revision alone also differs if the guard's revert has restored a lost file.
+            is_ahead = standing.revision != earlier.revision and standing.history != earlier.history
+        else:
+            is_one_after_rejecter = of_rejecter is not None and previous.id == of_rejecter.revision
+            is_ahead = is_one_after_rejecter and standing.revision not in serving_revisions
+        if is_ahead:
             reverts[host] = previous
     return reverts
 
@@ -198,23 +204,39 @@ def choose_rollback(standings: Standings, *, with_edits: bool = False) -> str:
 
     with_edits: it may be an edit that has never run.
     """
-    known = {host: standing for host, standing in standings.items() if standing and standing.history}
-    histories = [{entry.id: entry for entry in one.history if entry.runs} for one in known.values()]
-    common = [name for name in (histories[0] if histories else ()) if all(name in other for other in histories)]
+    histories: dict[str, dict[str, Entry]] = {}
+    present = set()
+    for host, standing in standings.items():
+        if standing and standing.history:
+            histories[host] = {entry.id: entry for entry in standing.history if entry.runs}
+            present.add(standing.on_disk)
+    common = _list_common_ids(list(histories.values()))
     if not with_edits:
         common = [name for name in common if UNLOADED not in name]
-    running = {one.on_disk for one in known.values()}
-    if all(is_same_revision(one, other) for one in running for other in running):
-        common = [name for name in common if not any(is_same_revision(name, one) for one in running)]
-    elif running & set(common):
-        return min(running & set(common), key=lambda name: (max(one[name].created for one in histories), name))
+
+    def find_creation_time(name: str) -> float:
+        return max(history[name].created for history in histories.values())
+
+    do_directors_agree = all(is_same_revision(one, other) for one in present for other in present)
+    if do_directors_agree:
+        for own in present:
+            common = [name for name in common if not is_same_revision(name, own)]
+    elif still_in_use := sorted(present.intersection(common)):
+        return min(still_in_use, key=find_creation_time)
     if not common:
-        kept = "; ".join(f"{host} has {_describe_ids(names)}" for host, names in zip(known, histories))
+        kept = "; ".join(f"{host} has {_describe_ids(history)}" for host, history in histories.items())
         raise RefusalError(
             f"the directors have no other confirmed revision in common ({kept or 'none has any'}). Restore the earlier"
             " configuration and run lvs.cluster.site"
         )
     return common[0]
+
+
+def _list_common_ids(histories: Sequence[Collection[str]]) -> list[str]:
+    """Return the ids that are in all histories, the most recently used first."""
+    if not histories:
+        return []
+    return [name for name in histories[0] if all(name in history for history in histories)]
 
 
 def _describe_ids(ids: Collection[str]) -> str:

@@ -65,9 +65,9 @@ class Turn:
         """Parse both files. Raises TurnError."""
         after = preview.stored if text is None else text
         # Both are masked, so that the secrets do not count as a difference.
-        old = guard.document(preview.loaded or preview.before, path, config_id)
-        wanted = guard.document(output.masked(after, output.READS), path, config_id)
-        wanted = wanted or guard.document(after, path, config_id)  # a mask may stand where it is no valid value
+        old = guard.read_document(preview.loaded or preview.before, path, config_id)
+        wanted = guard.read_document(output.masked(after, output.READS), path, config_id)
+        wanted = wanted or guard.read_document(after, path, config_id)  # a mask may stand where it is no valid value
         if wanted is None and text is not None:
             raise TurnError(f"{path} is empty: there is nothing to serve")
         return cls(preview, path, config_id, text, old, wanted)
@@ -112,7 +112,7 @@ class Turn:
             after = preview.stored if self.text is None else self.text
             shown.append(output.diff(self.path, preview.before, after, differ=True))
             if self.old and self.wanted:  # all of a first file is new
-                shown.append(diffs.model_diff(self.old, self.wanted))
+                shown.append(diffs.compare_documents(self.old, self.wanted))
         return [*shown, *preview.diffs, {"prepared": "".join(f"systemctl {order}\n" for order in preview.orders)}]
 
     def needs_table(self, *, shows_diff: bool) -> bool:
@@ -130,11 +130,11 @@ class Turn:
         if table.saved is None:
             text = "the kernel's IPVS table cannot be read in full: no lvs-agent and no ipvsadm there\n"
             return [{"prepared": text}], []
-        changes = diffs.kernel_diff(self.old, self.wanted, table.saved, connections, table.weights)
+        changes = diffs.list_table_changes(self.old, self.wanted, table.saved, connections, table.weights)
         if not changes:
             return [], []
         lines = "".join(f"{change}\n" for change in changes)
-        return [{"prepared": f"the kernel's IPVS table:\n{lines}"}], diffs.cut_connection_warnings(changes)
+        return [{"prepared": f"the kernel's IPVS table:\n{lines}"}], diffs.describe_cut_connections(changes)
 
     def plan_watch(self, limit: int, accepted: Sequence[str], *, is_revert: bool) -> tuple[WatchPlan, str]:
         """Return what the guard watches and for how long, and a warning or ''.
@@ -146,10 +146,12 @@ class Turn:
         preview, old, wanted = self.preview, self.old, self.wanted
         if wanted is None:
             return WatchPlan(1, ExpectedState(preview.engine)), ""
-        others = bool(preview.diffs) or old == wanted
-        seconds, warning = guard.watch_time(old, wanted, restarts=preview.starts_engine, limit=limit, others=others)
+        changes_host = bool(preview.diffs) or old == wanted
+        seconds, warning = guard.choose_watch_time(
+            old, wanted, restarts=preview.starts_engine, limit=limit, changes_host=changes_host
+        )
         expected = guard.build_expected_state(wanted, preview.engine)
-        if not preview.starts_engine and not others and guard.changes_only_services(old, wanted):
+        if not preview.starts_engine and not changes_host and guard.changes_only_services(old, wanted):
             expected = replace(expected, routers=())
         previous = guard.build_expected_state(old, preview.engine) if old else ExpectedState()
         removed = guard.list_removed_servers(previous, expected)
@@ -176,8 +178,10 @@ class Turn:
         if self.text is None:
             return False
         # With its secrets, so that a check counts as new if its password may have changed.
-        unmasked = guard.document(self.text, self.path, self.config_id)
-        return unmasked is not None and guard.has_checks_to_try(self.old, unmasked, others=bool(self.preview.diffs))
+        unmasked = guard.read_document(self.text, self.path, self.config_id)
+        return unmasked is not None and guard.has_checks_to_try(
+            self.old, unmasked, changes_host=bool(self.preview.diffs)
+        )
 
     def describe_hand_edit(self, host: str) -> str:
         """Return the warning about an edit on the director that the change replaces, or ''."""
@@ -185,8 +189,8 @@ class Turn:
         if edit is None:
             return ""
         warning = f"{host}: this play replaces an edit by hand of {', '.join(edit.paths)}"
-        confirmed = guard.document(edit.confirmed, self.path, self.config_id)
-        edited = guard.document(self.preview.before, self.path, self.config_id)
+        confirmed = guard.read_document(edit.confirmed, self.path, self.config_id)
+        edited = guard.read_document(self.preview.before, self.path, self.config_id)
         values = diffs.list_edited_values(confirmed, edited) if confirmed and edited else []
         if len(values) > MAX_EDITS:
             values = [*values[:MAX_EDITS], f"and {len(values) - MAX_EDITS} more"]

@@ -109,6 +109,8 @@ def test_check_mode_on_bare_hosts_changes_nothing(cluster, before):
     assert play.good, play.output
     assert all(play.changes.values())
     assert "+    virtual_router_id 51" in play.output
+    assert re.search(r"d1, d2: revision \w+ \(changes: configuration file", play.output), play.output
+    assert "r1, r2: new real server settings added" in play.output
     assert "1111" not in play.output
     assert differences(cluster, before) == {}
 
@@ -243,8 +245,11 @@ def test_absent_puts_every_host_back(cluster, before):
     assert play.good, play.output
     assert all(play.changes.values())
     assert differences(cluster, before) == {}
+    assert "director removed (engine stopped, revisions deleted" in play.output, play.output
+    assert "r1, r2: real server settings removed" in play.output
     again = Play(cluster, "--limit", "d2:r2", director_state="absent", real_server_state="absent")
     assert again.changes == {"d2": 0, "r2": 0}, again.output
+    assert "d2, r2: no change" in again.output
 
 
 @pytest.fixture(scope="module")

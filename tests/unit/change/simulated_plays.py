@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, push
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Hold, Router, Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.original_state import File
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import report, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, report, stages
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
     Change,
     Cluster,
@@ -301,7 +301,7 @@ class Playbook:
     reread = settle_reverts = settle
 
     def judge(self, _name, _request, _stage):
-        changed = stages.list_changed(self.read_change())
+        changed = examination.list_changed(self.read_change())
         for name in self.command.harmed:
             if self.world.holders[name] in changed:
                 self.regressions[self.world.holders[name]] = "its clients fail"

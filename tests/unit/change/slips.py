@@ -22,7 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Outcome as Response
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import offers, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, offers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import regressions, witnesses
@@ -205,7 +205,7 @@ class Change(Playbook):
 
     def judge(self, _name, _request, _stage):
         verdict = judge_cluster(self.network.survey(self.new.expected), after_change=True)
-        found = regressions.find_regressions(self.baseline, verdict, stages.list_changed(self.read_change()))
+        found = regressions.find_regressions(self.baseline, verdict, examination.list_changed(self.read_change()))
         self.regressions = regressions.format_rejections(
             found, self.protection.get("accepted", ()), is_protected=self.protection["is_protected"]
         )

@@ -55,4 +55,4 @@ def test_a_replacement_is_compared_with_the_service_that_it_replaces(new, was, n
 
 
 def test_the_checks_of_a_replacement_are_tried():
-    assert guard.has_checks_to_try(read(VIP, 80), read(VIP, 81), others=False)
+    assert guard.has_checks_to_try(read(VIP, 80), read(VIP, 81), changes_host=False)

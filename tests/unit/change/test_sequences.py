@@ -13,7 +13,13 @@ from collections import Counter
 from dataclasses import replace
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, real_servers, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
+    admission,
+    commits,
+    preparation,
+    real_servers,
+    stages,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind
 from simulated_plays import SERVERS, Command, InterruptError, Playbook, World, list_addresses, make_revision
 
@@ -216,12 +222,12 @@ def test_every_sequence_keeps_the_invariants(first, end):
     assert [name for name in SITUATIONS if not seen[name]] == []
 
 
-def prepare_no_server_unless_all_clusters_are_known(change, plan=stages._plan_preparation):
+def prepare_no_server_unless_all_clusters_are_known(change, plan=preparation.plan_new_settings):
     return {host: request for host, request in plan(change).items() if request.only is None}
 
 
 def stop_all_clusters_at_a_rejection(change):
-    return {} if any(one.list_rejections() for one in change.clusters.values()) else stages._plan_turns(change)
+    return {} if any(one.list_rejections() for one in change.clusters.values()) else commits.plan_turns(change)
 
 
 def replace_stage(monkeypatch, play, old, new):
@@ -235,7 +241,7 @@ FAULTS = {
         "a real server lacks the address",
     ),
     "a server in use is restored": (
-        lambda patch: patch.setattr(real_servers, "find_user", lambda *_arguments: None),
+        lambda patch: patch.setattr(real_servers, "find_remaining_use", lambda *_arguments: None),
         "a real server lacks the address",
     ),
     "an unknown master loses its servers": (
@@ -243,17 +249,17 @@ FAULTS = {
         "a real server lacks the address",
     ),
     "a rollback takes every cluster": (
-        lambda patch: patch.setattr(admission, "_select_rollback", lambda _change, *plans: plans),
+        lambda patch: patch.setattr(admission, "_select_rollback", lambda _change, decision: decision),
         "has not said which cluster",
     ),
     "servers wait for all clusters": (
         lambda patch: replace_stage(
-            patch, stages.Play.PREPARE, stages._plan_preparation, prepare_no_server_unless_all_clusters_are_known
+            patch, stages.Play.PREPARE, preparation.plan_new_settings, prepare_no_server_unless_all_clusters_are_known
         ),
         "a change was blocked|no rollback|half-finished",
     ),
     "a rejection stops the other cluster": (
-        lambda patch: replace_stage(patch, stages.Play.TURNS, stages._plan_turns, stop_all_clusters_at_a_rejection),
+        lambda patch: replace_stage(patch, stages.Play.TURNS, commits.plan_turns, stop_all_clusters_at_a_rejection),
         "a change was blocked",
     ),
 }

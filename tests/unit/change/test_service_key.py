@@ -34,7 +34,7 @@ def test_the_guard_watches_each_family_of_a_mark(method, servers):
         f"virtual_server fwmark 7 {{\nip_family {family}\nlvs_method {method}\nreal_server {address} {{\n}}\n}}\n"
         for family, address in servers.items()
     )
-    expected = judge.ExpectedState.of(guard.build_expected_state(guard.document(text, "f", "d1"), "").as_json())
+    expected = judge.ExpectedState.of(guard.build_expected_state(guard.read_document(text, "f", "d1"), "").as_json())
 
     def observe(emptied=None):
         lines = []

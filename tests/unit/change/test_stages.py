@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Hold, Standing, digest_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import report, running, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, report, running, stages
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
     Change,
     Cluster,
@@ -258,7 +258,7 @@ def test_a_rejected_first_install_removes_only_what_this_play_gave_a_real_server
 def test_a_regression_reverts_the_failing_master_first_unless_the_change_is_joint(routers, order):
     play = Play(target=routers)
     play.finish_turns(replace(NEW, routers=routers))
-    assert (stages.list_changed(play.change), play.ask(Stage.REVERT)) == (["d1", "d2"], {})
+    assert (examination.list_changed(play.change), play.ask(Stage.REVERT)) == (["d1", "d2"], {})
     play.set("d1", regression="it fails now")
     assert list(play.ask(Stage.REVERT)) == order
     assert play.failure.startswith("d1 rejected the change: it fails now")
@@ -421,11 +421,11 @@ def test_only_a_real_server_that_has_changed_is_examined_again():
     play = Play()
     play.record("r1", Stage.PREPARE, is_changed=True)
     play.finish_turns()
-    assert stages.list_kept_reports(play.change) == ["r2"]
+    assert examination.list_kept_reports(play.change) == ["r2"]
     assert stages.list_hosts(play.change, stages.Play.JUDGE) == ["d1", "d2", "r1"]
-    assert stages.list_kept_reports(replace(play.change, probe_hosts=("r2",))) == []
+    assert examination.list_kept_reports(replace(play.change, probe_hosts=("r2",))) == []
     play.record("r2", Stage.REMOVE, is_changed=True)
-    assert stages.list_kept_reports(play.change) == []
+    assert examination.list_kept_reports(play.change) == []
 
 
 def change_engine(target, **cluster):

@@ -158,5 +158,5 @@ PASSWORD = "vrrp_instance V {\n interface eth0\n virtual_router_id 51\n authenti
     ],
 )
 def test_the_guard_can_read_a_file_whose_key_of_the_link_is_masked(text):
-    assert guard.document(text, "keepalived.conf", "d1") is not None
-    assert guard.document(masked(text, READS), "keepalived.conf", "d1") is not None
+    assert guard.read_document(text, "keepalived.conf", "d1") is not None
+    assert guard.read_document(masked(text, READS), "keepalived.conf", "d1") is not None

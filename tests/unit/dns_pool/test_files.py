@@ -127,8 +127,8 @@ def test_the_guard_lets_servers_come_and_go_but_not_fail(after, failing, codes):
 
 
 def test_the_guard_waits_for_the_lookup_of_another_name_and_rejects_its_failure():
-    assert guard.watch_time(read(), read(name="typo.example"), restarts=False, limit=60)[0] > 5
-    assert guard.has_checks_to_try(read(), read(NETWORK, "TCP_CHECK {\nconnect_port 81\n}"), others=False)
+    assert guard.choose_watch_time(read(), read(name="typo.example"), restarts=False, limit=60)[0] > 5
+    assert guard.has_checks_to_try(read(), read(NETWORK, "TCP_CHECK {\nconnect_port 81\n}"), changes_host=False)
     after = judge.View("agent", problems=(make_finding("dns-failed", "web", "NXDOMAIN"),))
     assert judge.complaints(judge.View("agent", problems=()), after, after, judge.ExpectedState("agent"))
     assert not judge.complaints(after, after, after, judge.ExpectedState("agent"))

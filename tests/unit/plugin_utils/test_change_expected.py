@@ -53,7 +53,7 @@ COUNTS = {"TCP 192.0.2.80:80 -> 192.0.2.11:80": (12, 3), "TCP 192.0.2.80:80 -> 1
 
 
 def document(text=TEXT):
-    config = guard.document(text, "keepalived.conf", "d1")
+    config = guard.read_document(text, "keepalived.conf", "d1")
     assert config is not None
     return config
 
@@ -90,8 +90,8 @@ def test_cut_connections_are_reported_for_every_kind_of_service(head, option, co
     text = f"virtual_server {head}\nlvs_sched rr\nlvs_method NAT\nreal_server {address} 80 {{\n}}\n}}\n"
     saved = f"-A {option} -s rr\n-a {option} -r {server}:80 -m -w 1\n"
     wanted = document(text.replace(address, address[:-1] + "2"))
-    lines = diffs.kernel_diff(document(text), wanted, saved, {f"{counted} -> {server}:80": (7, 0)})
-    (warning,) = diffs.cut_connection_warnings(lines)
+    lines = diffs.list_table_changes(document(text), wanted, saved, {f"{counted} -> {server}:80": (7, 0)})
+    (warning,) = diffs.describe_cut_connections(lines)
     assert warning.startswith(f"{server}:80 leaves {service} with 7 active connections")
     assert warning.endswith(f"drain_server={address})")
     for new, active, expected in ((wanted, 7, True), (wanted, 0, False), (document(text), 7, False)):
@@ -112,8 +112,8 @@ def test_behind_routers_every_director_has_the_address():
 
 
 def test_a_file_that_is_not_there_or_wrong_has_no_document():
-    assert guard.document("", "keepalived.conf", "d1") is None
-    assert guard.document("nonsense {", "keepalived.conf", "d1") is None
+    assert guard.read_document("", "keepalived.conf", "d1") is None
+    assert guard.read_document("nonsense {", "keepalived.conf", "d1") is None
 
 
 @pytest.mark.parametrize(
@@ -133,7 +133,7 @@ def test_a_file_that_is_not_there_or_wrong_has_no_document():
 )
 def test_how_long_it_is_watched(old, new, anew, limit, seconds, odd):
     before = None if old is None else document(old)
-    duration, warning = guard.watch_time(before, document(new), restarts=anew, limit=limit)
+    duration, warning = guard.choose_watch_time(before, document(new), restarts=anew, limit=limit)
     assert duration == seconds
     assert odd in warning
     assert bool(odd) == bool(warning)
@@ -160,19 +160,21 @@ def for_agent(text):
 )
 def test_a_changed_track_check_is_watched_until_it_can_have_failed(lines, seconds):
     old, new = tracking(lines), tracking(lines, port=81)
-    assert guard.watch_time(old, new, restarts=False, limit=20) == (seconds, "")
-    assert guard.watch_time(old, old, restarts=True, limit=20) == (seconds, "")
-    assert guard.watch_time(old, old, restarts=False, limit=20, others=True) == (seconds, "")
-    assert guard.watch_time(old, old, restarts=False, limit=20) == (1, "")
+    assert guard.choose_watch_time(old, new, restarts=False, limit=20) == (seconds, "")
+    assert guard.choose_watch_time(old, old, restarts=True, limit=20) == (seconds, "")
+    assert guard.choose_watch_time(old, old, restarts=False, limit=20, changes_host=True) == (seconds, "")
+    assert guard.choose_watch_time(old, old, restarts=False, limit=20) == (1, "")
 
 
 def test_a_track_check_that_is_slower_than_the_watch_gets_a_warning():
     old, new = tracking("interval 10\nfall 3"), tracking("interval 10\nfall 3", port=81)
-    assert "may take 41 s to fail" in guard.watch_time(old, new, restarts=False, limit=20)[1]
+    assert "may take 41 s to fail" in guard.choose_watch_time(old, new, restarts=False, limit=20)[1]
 
 
 def test_the_diff_of_what_the_file_means():
-    diff = diffs.model_diff(document(), document(TEXT.replace("lb_algo wrr", "lb_algo rr").replace("geheim", "anders")))
+    diff = diffs.compare_documents(
+        document(), document(TEXT.replace("lb_algo wrr", "lb_algo rr").replace("geheim", "anders"))
+    )
     lines = list(difflib.ndiff(diff["before"].splitlines(), diff["after"].splitlines()))
     assert [line for line in lines if line[0] in "+-"] == [
         "- virtual_servers[192.0.2.80 80].lvs_sched = wrr",
@@ -199,13 +201,13 @@ def test_the_diff_of_what_the_file_means():
     ],
 )  # fmt: skip
 def test_what_changes_in_the_kernel_and_the_connections_it_touches(new, lines):
-    assert list(map(str, diffs.kernel_diff(document(), document(new), SAVED, COUNTS))) == lines
+    assert list(map(str, diffs.list_table_changes(document(), document(new), SAVED, COUNTS))) == lines
 
 
 def test_a_served_address_that_no_instance_has_any_more_is_watched():
     """A typo in virtual_ipaddress: whoever held the served address lets it go, and that is worse than before."""
     typo = TEXT.replace("192.0.2.80/24", "192.0.2.81/24")
-    expected = guard.build_expected_state(guard.document(typo, "f", "d1"), "agent")
+    expected = guard.build_expected_state(guard.read_document(typo, "f", "d1"), "agent")
     assert expected.addresses == ("192.0.2.81", "192.0.2.80")
     held, nobody = ({"192.0.2.80 eth0": who} for who in (frozenset({judge.SELF}), judge.NOBODY))
     before, after = (judge.View("agent", holders=holders) for holders in (held, nobody))
@@ -215,14 +217,14 @@ def test_a_served_address_that_no_instance_has_any_more_is_watched():
 
 
 def test_connections_that_a_removed_server_still_has():
-    gone = diffs.kernel_diff(document(), document(TEXT.replace("192.0.2.11", "192.0.2.13")), SAVED, COUNTS)
-    (warning,) = diffs.cut_connection_warnings(gone)
+    gone = diffs.list_table_changes(document(), document(TEXT.replace("192.0.2.11", "192.0.2.13")), SAVED, COUNTS)
+    (warning,) = diffs.describe_cut_connections(gone)
     assert warning.startswith("192.0.2.11:80 leaves 192.0.2.80:80 with 12 active connections")
     assert "-e drain_server=192.0.2.11" in warning
-    assert diffs.cut_connection_warnings([change._replace(active=0) for change in gone]) == []
+    assert diffs.describe_cut_connections([change._replace(active=0) for change in gone]) == []
 
 
 def test_the_diff_does_not_announce_the_end_of_a_drain():
     drained = re.sub(r"-w \d+", "-w 0", SAVED, count=1)
     assert drained != SAVED
-    assert diffs.kernel_diff(document(), document(), drained, COUNTS) == []
+    assert diffs.list_table_changes(document(), document(), drained, COUNTS) == []

@@ -1,0 +1,122 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Says at the end of --check what would change on each host, and after an uninstall what has changed; pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, report
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome, Stage
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Director, Server
+
+_CHANGED_PARTS = {
+    "change": "the pending change of an interrupted play",
+    "file": "configuration file",
+    "scripts": "scripts",
+    "kernel": "kernel settings",
+    "firewall": "firewall rules",
+    "announce": "announcements to the routers",
+    "agent": "the engine's program",
+    "service": "running engine",
+    "peer_key": "key of the peer link",
+}
+_REMOVED_PARTS = {
+    "engine": "engine stopped",
+    "announce": "announcements ended",
+    "history": "revisions deleted",
+    "agent": "agent deleted",
+    "file": "configuration file restored",
+    "scripts": "scripts restored",
+    "firewall": "firewall restored",
+    "kernel": "kernel settings restored",
+    "keepalived": "earlier keepalived service restored",
+}
+_UNCHANGED = "no change"
+
+
+def summarize(change: Change) -> list[str]:
+    """Return a heading, and a line for each group of hosts that fare alike. Other plays have only their verdict."""
+    if not change.is_check_mode and not _is_uninstall(change):
+        return []
+    hosts_by_text: dict[str, list[str]] = {}
+    for host, texts in _describe_hosts(change).items():
+        text = "; ".join(texts) or _UNCHANGED
+        hosts_by_text.setdefault(text, []).append(host)
+    if not hosts_by_text:
+        return []
+    if not change.is_check_mode:
+        heading = "Summary of the uninstall:"
+    elif list(hosts_by_text) == [_UNCHANGED]:
+        heading = "Check mode: the play would change nothing."
+    else:
+        heading = "Check mode: nothing was changed. The play would have this result:"
+    return [heading, *(f"{', '.join(hosts)}: {text}" for text, hosts in hosts_by_text.items())]
+
+
+def _is_uninstall(change: Change) -> bool:
+    if change.kind is Kind.ROLLBACK:
+        return False
+    if any(director.leaves and director.is_selected for director in change.directors.values()):
+        return True
+    return any(server.leaves and server.is_selected for server in change.servers.values())
+
+
+def _describe_hosts(change: Change) -> dict[str, list[str]]:
+    """Return what happens to each host that the play is meant for. A host can be a director and a real server."""
+    texts: dict[str, list[str]] = {}
+    failed = report.list_failed_clusters(change)
+    for name, cluster in change.clusters.items():
+        if cluster.is_excluded or not change.changes_directors:
+            continue
+        for host, director in cluster.directors.items():
+            if director.is_selected:
+                texts[host] = _describe_director(cluster, host, has_cluster_failed=name in failed)
+    for host, server in change.servers.items():
+        if server.is_selected:
+            texts.setdefault(host, []).extend(_describe_server(server))
+    return texts
+
+
+def _describe_director(cluster: Cluster, host: str, *, has_cluster_failed: bool) -> list[str]:
+    director = cluster.directors[host]
+    if director.leaves and director.has_finished:  # no revert brings it back
+        removed = ", ".join(_REMOVED_PARTS[part] for part in director.parts)
+        return [f"director removed ({removed})"] if removed else []
+    if has_cluster_failed:
+        return ["the change of its cluster fails, see above"]
+    if director.initial is None:
+        return ["director skipped, because it is unreachable or broken"]
+    if not director.has_finished:
+        return []
+    if cluster.is_rollback:
+        return [f"back to revision {progress.find_rollback_entries(cluster)[host].id}"]
+    return _describe_turn(director)
+
+
+def _describe_turn(director: Director) -> list[str]:
+    if not director.revision:  # the inspection did not know its configuration, so only the turn has compared
+        return ["new revision"] if director.outcomes[Stage.TURN].is_changed else []
+    parts = [text for part, text in _CHANGED_PARTS.items() if part in director.parts]
+    if director.lacks_key and "peer_key" not in director.parts:
+        parts.append(_CHANGED_PARTS["peer_key"])
+    return [f"revision {director.revision} (changes: {', '.join(parts) or 'only the id'})"]
+
+
+def _describe_server(server: Server) -> list[str]:
+    if not server.is_examined:
+        return ["real server skipped, because it is unreachable or broken"]
+    added = server.outcomes.get(Stage.PREPARE, Outcome())
+    removed = server.outcomes.get(Stage.REMOVE, Outcome())
+    if added.error or removed.error:
+        return ["real server fails, see above"]
+    if server.leaves:
+        return ["real server settings removed"] if removed.is_changed else []
+    texts = []
+    if added.is_changed:
+        texts.append("new real server settings added")
+    if removed.is_changed:
+        texts.append("old real server settings removed")
+    return texts
