@@ -97,6 +97,14 @@
             tasks_from: commit
           when: change_request.method == 'reload'
 
+        - name: Confirm the new file of a master if clients are served
+          ansible.builtin.include_role:
+            name: lvs.cluster.director
+            tasks_from: witness
+          when:
+            - change_request.method == 'reload'
+            - change_request.change.witnesses | length > 0
+
         - name: Set up the director, or remove it
           ansible.builtin.include_tasks: ../tasks/stages/set_up.yml
           when: change_request.method == 'set_up'
@@ -104,14 +112,6 @@
         - name: Roll the director back
           ansible.builtin.include_tasks: ../tasks/stages/restore.yml
           when: change_request.method == 'restore'
-
-        - name: Confirm the change of a master if clients are served
-          ansible.builtin.include_role:
-            name: lvs.cluster.director
-            tasks_from: witness
-          when:
-            - change_request.method != 'set_up' # the role has done it
-            - change_request.change.witnesses | length > 0
       rescue:
         - name: Stop the change of this cluster
           ansible.builtin.set_fact:

@@ -158,7 +158,7 @@ def run_builtin(action: Any, name: str, args: Mapping[str, object], variables: o
         return result
     task = action._task.copy()
     task.action, task.args = name, dict(args)
-    builtin = loader.get(
+    builtin = loader.get(  # type: ignore[no-untyped-call]
         name,
         task=task,
         connection=action._connection,

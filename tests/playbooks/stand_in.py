@@ -3,7 +3,7 @@
 """An action plugin that stands in for every module that needs a host, so that the real playbooks run in seconds.
 
 A host's state is a JSON file in `stand_in_folder`, and each call is a line in the file `calls` there. The host variable
-`stand_in_fault` is dead, broken, rejects, harms, fails-requests, is-needed or serves-again.
+`stand_in_fault` is dead, broken, breaks-when-settled, rejects, harms, fails-requests, is-needed or serves-again.
 """
 
 from __future__ import annotations
@@ -124,6 +124,8 @@ class ActionModule(ActionBase):
 
     def director_drift_info(self, args):
         standing = self.read_standing()
+        if self.fault == "breaks-when-settled" and not standing["pending"]:
+            return {"failed": True, "msg": "Python has crashed"}
         is_settled = standing["revision"] == args["revision"]
         result = {
             "standing": standing,

@@ -365,3 +365,18 @@ def test_requests_watch_the_master_under_a_limit_and_in_a_rollback(site, command
     site.set("a1", stand_in_fault="fails-requests")
     assert site.play(*command.split()) == 2
     assert "a1 rejected the change: its requests fail" in site.output
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_a_director_that_fails_its_second_inspection_stops_no_later_stage(site, installed, oldest):
+    """It is the only host of its stage, so nobody else could plan the next. Tags must reach included files."""
+    site.oldest = oldest
+    state = installed["a2"]
+    hold = {"instances": ["V"], "holder": "a1", "expects": "other adverts", "seconds": 150}
+    pending = {**state, "hold": hold, "history": [{**state["history"][0], "id": "pending"}, *state["history"]]}
+    (site.folder / "a2.json").write_text(json.dumps(pending))
+    site.set("a2", stand_in_fault="breaks-when-settled")
+    site.set("a", servers=["r1", "r2", "r3"])
+    assert site.play("site", "--tags", "directors,real_servers") == 2
+    assert site.list_vips()[2] == ["80", "90"]
+    assert ["a1", "director_commit", "confirmed"] in site.calls

@@ -8,3 +8,9 @@
     watch: "{{ director_watch | default(omit) }}"
     confirm_within: "{{ director_confirm_within | default(omit) }}"
   register: director_committed
+
+- name: Confirm the rollback of a master if clients are served
+  ansible.builtin.include_role:
+    name: lvs.cluster.director
+    tasks_from: witness
+  when: change_request.change.witnesses | length > 0

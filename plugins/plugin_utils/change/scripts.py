@@ -39,7 +39,7 @@ def _find(action: ActionBase, src: str, variables: Mapping[str, Any]) -> pathlib
     """Search like `copy`, then beside the inventory: the collection's playbooks are not in the user's folder."""
     try:
         task, loader = action._task, action._loader  # noqa: SLF001 - documented for action plugins
-        return pathlib.Path(loader.path_dwim_relative_stack(task.get_search_path(), "files", src))
+        return pathlib.Path(loader.path_dwim_relative_stack(task.get_search_path(), "files", src))  # type: ignore[no-untyped-call]
     except AnsibleError as error:
         inventory_dir = variables.get("inventory_dir")
         if not inventory_dir:
