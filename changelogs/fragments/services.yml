@@ -9,6 +9,7 @@ minor_changes:
   - With ``sloppy_tcp`` in a virtual server with ``mh`` or ``fo``, a crash of the master breaks no connection by DR or TUN.
   - With ``reset_connections`` in a virtual server, the clients of a failed server or a former primary get a reset at once.
   - With ``fail_open`` in a virtual server, a service whose checks all fail goes on serving from all servers that can be reached.
+  - With ``standby_status`` or ``no_row_is_standby`` in a virtual server, a healthy replica raises no alarm.
   - The command ``lvs-agent doctor`` counts the connections that clients still have open to a failed server.
 bugfixes:
   - >-

@@ -116,7 +116,7 @@ groups:
         annotations:
           summary: "{{ $labels.virtual_server }} has no quorum, as {{ $labels.instance }} sees it"
       - alert: LvsRealServerDown
-        expr: "lvs_agent_real_server_up == 0"
+        expr: "(lvs_agent_real_server_up == 0 unless lvs_agent_real_server_standby)"
         for: 5m
         labels:
           severity: warning

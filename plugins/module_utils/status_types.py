@@ -214,6 +214,8 @@ class Server(_Server, total=False):
     load: Load
     runtime_weight: int
     backup: bool
+    standby: bool
+    """It is not `alive` only because it is a healthy replica."""
     drained: bool
     traffic: dict[str, int]
 

@@ -19,6 +19,7 @@ from ..checks.protocols.track_file import FileCheck
 from ..control import events
 from ..ipvs.table import Forward
 from ..network import format_ports
+from ..plan.track_checks import list_standby_texts
 from ..pool import events as pool_events
 from ..pool import state as pool_state
 
@@ -61,7 +62,10 @@ def report(
     The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
     """
     checks: dict[tuple[str, Hashable], list[str]] = {}
+    failures: dict[tuple[str, Hashable], set[str]] = {}
     for key, state, last in results:
+        if not state.up:
+            failures.setdefault((key.service, key.server), set()).add(last.outcome.text if last else "")
         rise = 1 if state.up or not state.has_run else count_rise(key)
         checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now, rise))
     services = ",".join(
@@ -73,6 +77,7 @@ def report(
             loads,
             histories={key: _history(each, now) for key, each in histories.get(service.name, {}).items()},
             drained=find_drained(service),
+            standbys=_list_standbys(service, failures),
             is_suspended=service.name in suspended,
             dns_pool=dns_pools.get(service.name),
         )
@@ -84,6 +89,17 @@ def report(
 def list_weights(weights: Overrides) -> list[Weight]:
     """Return the rows of the run-time weights."""
     return [{"server": format_target(target), "weight": weight} for target, weight in weights.items()]
+
+
+def _list_standbys(service: Service, failures: Mapping[tuple[str, Hashable], set[str]]) -> set[str]:
+    """Return the servers that are down only by the response of a standby. failures: by service and server."""
+    standbys = set()
+    if service.block.standby_status or service.block.no_row_is_standby:
+        for name, block in service.real_servers.items():
+            texts = failures.get((service.name, name))
+            if texts and texts <= list_standby_texts(service.block, block.checks):
+                standbys.add(name)
+    return standbys
 
 
 def _json(value: object) -> str:
@@ -99,6 +115,7 @@ def _service(
     *,
     histories: Mapping[str, str],
     drained: Mapping[str, bool],
+    standbys: Collection[str],
     is_suspended: bool,
     dns_pool: DnsPool | None,
 ) -> str:
@@ -110,6 +127,7 @@ def _service(
         slow = key in state.slow_starts and now < state.slow_starts[key] + pool.slow_start
         override = "" if server.override is None else f'"runtime_weight":{server.override},'
         backup = '"backup":true,' if server.backup else ""
+        standby = '"standby":true,' if key in standbys else ""
         name = service.real_servers[str(key)].snmp_name
         label = f'"label":{_quoted(name)},' if name else ""
         drain = ""
@@ -123,7 +141,7 @@ def _service(
             f'{{"name":{_quoted(str(key))},"alive":{_JSON_BOOLEANS[state.server_states[key].up]},'
             f'"held":{_JSON_BOOLEANS[key in state.held]},"slow_start":{_JSON_BOOLEANS[slow]},'
             f'"configured_weight":{server.weight},"weight":{weights.get(key, "null")},'
-            f"{label}{backup}{drain}{override}{_load(service, str(key), loads)}{histories.get(str(key), '')}"
+            f"{label}{backup}{standby}{drain}{override}{_load(service, str(key), loads)}{histories.get(str(key), '')}"
             f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
         )
     head: Pool = {

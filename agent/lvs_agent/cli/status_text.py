@@ -274,6 +274,8 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
         else:
             waiting.append(f"{check['check']} not run yet")
     word = ("up", "good") if server["alive"] else ("down", "bad")
+    if server.get("standby"):
+        word = ("standby", "good")
     if is_drained(server, drained):
         word = ("drained", "doubt") if server["alive"] else ("down, drained", "bad")
     details = ["; ".join(notes + waiting) or "no check", describe_transitions(server), describe_last_failure(server)]

@@ -444,6 +444,13 @@ FAMILIES: tuple[Family, ...] = (
         _SERVER,
         _servers(lambda r: 1.0 if r.get("backup") else None),
     ),
+    Family(
+        "real_server_standby",
+        "gauge",
+        "1 for each server that gets no clients because it is a healthy replica.",
+        _SERVER,
+        _servers(lambda r: 1.0 if r.get("standby") else None),
+    ),
     Family("real_server_up", "gauge", "1 while its checks succeed.", _SERVER, _servers(lambda r: float(r["alive"]))),
     Family(
         "real_server_state_seconds",

@@ -29,10 +29,12 @@ def is_drained(server: Server, drains: Collection[str]) -> bool:
 
 def find_impairment(service: Service, server: Server, drains: Collection[str]) -> Impairment | None:
     """Return what is wrong with a server, or None. drains: the names of all drains."""
-    if server.get("held") or not server["alive"]:
+    if server.get("held") or not (server["alive"] or server.get("standby")):
         return _describe_down(server, drains)
     if is_drained(server, drains) or ("load" in server and server["load"]["drained"]):
         return Impairment("server-drained", "drained")
+    if server.get("standby"):
+        return None
     impairment = None
     for check in () if service.get("suspended") else server["checks"]:
         if check.get("ok") is False:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Union
 
@@ -78,16 +78,17 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             block.rise or 1,
             block.fall or 1,
             bool(block.init_fail),
-            _list_standby_texts(block),
+            list_standby_texts(block, block.checks),
         )
         for block in track_check.list_tracked_checks(document)
     }
 
 
-def _list_standby_texts(block: model.VrrpTrackCheck) -> frozenset[str]:
+def list_standby_texts(block: model.VrrpTrackCheck | model.VirtualServer, checks: Iterable[object]) -> frozenset[str]:
+    """Return the outcomes of these checks by which a server says that it is a healthy standby."""
     texts = {NO_ROW.text} if block.no_row_is_standby else set()
     if block.standby_status:
-        for check in block.checks:
+        for check in checks:
             for url in getattr(check, "urls", ()):
                 texts.add(describe_status(url.path or "/", block.standby_status))
     return frozenset(texts)

@@ -48,6 +48,7 @@ recommended:
     delay_before_retry: 0.2
     TCP_CHECK: {connect_timeout: 1}
     HTTP_GET: {connect_port: 8008, url: [{path: /primary}]}
+    standby_status: 503
     reset_connections: true
 
 # Without `warmup`, the first check comes at a random time within a minute, and until then a standby gets writes.

@@ -40,7 +40,7 @@ PUBLIC = {
     "Load": "weight share moving_to drained most_connections dry_run",
     "Failure": "check age",
     "Server": "name alive held slow_start configured_weight weight checks label since_seconds transitions "
-    "last_failure flapping load runtime_weight backup drained traffic",
+    "last_failure flapping load runtime_weight backup standby drained traffic",
     "DrainingServer": "name connections",
     "DnsPool": "name type error age servers kept draining",
     "Pool": "name quorum hysteresis quorum_up weight_sum sorry_server label method scheduler backup_pool "

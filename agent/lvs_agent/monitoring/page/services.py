@@ -88,6 +88,8 @@ def _judge_server(service: status_types.Service, server: status_types.Server, dr
     impairment = find_impairment(service, server, drained)
     if impairment:
         return State(impairment.word, BAD if impairment.code == "server-down" else DOUBT)
+    if server.get("standby"):
+        return State("standby", QUIET)
     if server.get("flapping"):
         return State("up, flapping", DOUBT)
     if not server["weight"]:

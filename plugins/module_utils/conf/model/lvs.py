@@ -221,6 +221,12 @@ class VirtualServer(Declared):
         default=0,
         agent=True,
     )
+    no_row_is_standby: bool | None = key(
+        Flag(), "a database whose query gives no row is a standby: it gets no clients, and raises no alarm", agent=True
+    )
+    standby_status: int | None = key(
+        Int(100, 599), "the same for a server that responds with this HTTP status", agent=True
+    )
     fail_open: bool | None = key(
         Flag(), "while no server passes its checks, all that can be reached get clients; not for a database", agent=True
     )

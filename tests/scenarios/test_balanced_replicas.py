@@ -1,0 +1,32 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A replica behind a balanced VIP gets no clients, and is a problem only if something else is wrong with it."""
+
+import pytest
+
+from lvs_agent.checks.outcome import Outcome
+from lvs_agent.plan.track_checks import describe_status
+
+from . import linked_site
+from .directors import files
+from .directors.files import R1, R2
+
+CHECK = files.block("HTTP_GET", files.block("url", "path /primary"))
+SERVICE = files.service(5432, [R1, R2], files.own("standby_status 503")).replace(files.CHECK, CHECK)
+
+
+@pytest.mark.parametrize(
+    ("statuses", "problems"),
+    [({R1: 200, R2: 503}, []), ({R1: 200, R2: 500}, ["server-down"]), ({R1: 503, R2: 503}, ["all-servers-down"])],
+)
+def test_only_a_healthy_replica_beside_a_primary_is_no_problem(statuses, problems):
+    def respond(check):
+        status = statuses[check.endpoint.address]
+        return 0.01, Outcome(status == 200, describe_status("/primary", status))
+
+    with linked_site.start(rest=SERVICE, priorities=(200,), link=None) as site:
+        (director,) = site.directors
+        director.run_check = respond
+        site.run(10)
+        assert sorted(director.list_problems()) == problems
+        assert all(server.address != R2 for each in director.kernel.destinations.values() for server in each.values())
