@@ -84,7 +84,7 @@ def measure(options: argparse.Namespace, method: str, fault_name: str, folder: P
     fault = fault._replace(seconds=options.seconds or fault.seconds)
     agent = (stage.installed("lvs-agent"),)
     conditions = Conditions(method, tuple(options.kinds), options.load, is_young=options.young, agent=agent)
-    contenders = {name: options.known[name] for name in options.contenders}
+    contenders = {name: options.known[name].shorten_timeout() for name in options.contenders}
     measured: results.Results = {}
     for number in range(1, options.rounds + 1):
         begin, guest = time.monotonic(), "no contender takes part"

@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
+import os
 import signal
 import socket
+import subprocess
 from pathlib import Path
 
 from netns import Host, plug
@@ -19,6 +21,8 @@ from .server import PORTS, UDP_KINDS
 SURVIVOR, VICTIM, SPARE = "r1", "r2", "r3"
 POOL = (SURVIVOR, VICTIM)
 """The victim begins as the database's primary. The database's servers are never added, drained or removed."""
+NICENESS = -10
+"""Of clients, servers and HAProxy, which would have processors of their own."""
 PROXY_HEAD = """global
     maxconn 450
     stats socket {socket} level admin
@@ -38,12 +42,9 @@ class Pair(Cluster):
         super().__init__(site, contender.engine, agent=agent)
         self.contender, self.kinds = contender, kinds
         self.master, self.backup = self.directors
-        self.problems = set() if self.engine == "agent" else None
-        self._write_files(POOL)
-        for director in self.directors:
-            self.start(director)
+        self.write_files(POOL)
 
-    def _write_files(self, servers: tuple[str, ...]) -> None:
+    def write_files(self, servers: tuple[str, ...]) -> None:
         pools = {}
         for kind in self.kinds:
             pools[kind] = [self.site.addresses[name] for name in (POOL if kind == "database" else servers)]
@@ -61,30 +62,34 @@ class Pair(Cluster):
         states = [director.status()["vrrp"] for director in self.directors]
         return all(state and not state["returning"] for state in states)
 
-    def note_problems(self, powerless: set[Host]) -> None:
+    def read_problems(self, powerless: set[Host]) -> set[tuple[str, str]]:
+        """The code and the subject of each."""
+        problems = set()
         for director in self.directors:
             if self.engine == "agent" and director not in powerless and director.program.poll() is None:
-                self.problems.update(problem["code"] for problem in director.status()["problems"])
+                problems.update((row["code"], row["subject"]) for row in director.status()["problems"])
+        return problems
 
-    def change_pool(self, servers: tuple[str, ...]) -> None:
-        self._write_files(servers)
+    def change_pool(self, _servers: tuple[str, ...]) -> None:
+        """The files have them already."""
         for director in (self.backup, self.master):
             director.program.send_signal(signal.SIGHUP)
 
     def drain(self, server: str) -> None:
         """Do what the playbook `drain` does."""
+        endpoints = {kind: f"{self.site.addresses[server]}:{PORTS[kind]}" for kind in self.kinds if kind != "database"}
+        method = {"DR": "-g", "NAT": "-m", "TUN": "-i"}[self.site.method]
+        rules = ""
+        for kind, endpoint in endpoints.items():
+            rules += f"-e {'-u' if kind in UDP_KINDS else '-t'} {self.vip}:{PORTS[kind]} -r {endpoint} {method} -w 0\n"
         for director in self.directors:
-            for kind in self.kinds:
-                if kind == "database":
-                    continue
-                endpoint = f"{self.site.addresses[server]}:{PORTS[kind]}"
-                if self.engine == "agent":
+            if self.engine == "agent":
+                for endpoint in endpoints.values():
                     response = unix.ask({"command": "drain", "server": endpoint}, f"{director.folder}/control.sock", 30)
                     assert response["ok"], response
-                else:
-                    service = ("-u" if kind in UDP_KINDS else "-t", f"{self.vip}:{PORTS[kind]}")
-                    method = {"DR": "-g", "NAT": "-m", "TUN": "-i"}[self.site.method]
-                    director.run("ipvsadm", "-e", *service, "-r", endpoint, method, "-w", "0")
+            else:
+                with director:
+                    subprocess.run(["ipvsadm", "--restore"], input=rules, text=True, check=True)
 
     def read_logs(self) -> str:
         logs = "".join(f"--- {director.name}\n{director.log()}" for director in self.directors)
@@ -96,7 +101,7 @@ class Pair(Cluster):
 
 
 class Proxy:
-    problems = None
+    engine = "haproxy"
 
     def __init__(self, site: Site, contender: Contender, kinds: list[str]) -> None:
         number = site.take_number()
@@ -115,7 +120,8 @@ class Proxy:
         file.write_text("\n".join(lines) + "\n")
         self.log.write_text("")
         self.socket.unlink(missing_ok=True)
-        self.host.start("haproxy", "-db", "-f", str(file), log=str(self.log))
+        program = self.host.start("haproxy", "-db", "-f", str(file), log=str(self.log))
+        os.setpriority(os.PRIO_PROCESS, program.pid, NICENESS)
 
     def is_ready(self) -> bool:
         knows_standby = "database" not in self.kinds or f"database/{SURVIVOR} is DOWN" in self.read_logs()

@@ -21,7 +21,7 @@ from .server import CHUNK_SECONDS, PORTS
 
 PATIENCE, UDP_PATIENCE = 10, 3
 """The silent seconds after which a client gives up."""
-LEAD = 3
+LEAD = 4
 """The seconds before the fault at which all but the old connections begin."""
 OLD = TCP_TIMEOUT + 3
 """The age at which a backup has forgotten a connection of which it was told once, up to 2 s late."""

@@ -24,6 +24,10 @@ class Contender(NamedTuple):
     engine: str
     settings: dict
 
+    def shorten_timeout(self) -> Contender:
+        overrides = {"cluster": {"global_defs": {"lvs_timeouts": {"tcp": TCP_TIMEOUT}}}}
+        return self._replace(settings=merge(self.settings, overrides))
+
     def describe(self, method: str, pools: dict[str, list[str]]) -> dict:
         """Its `lvs_cluster`. pools: the addresses of the real servers, by kind of service."""
         services = []
@@ -32,7 +36,6 @@ class Contender(NamedTuple):
             service = {"port": PORTS[kind], "protocol": protocol, "lvs_method": method, "real_servers": addresses}
             services.append({**service, **self.settings[kind]})
         description = {
-            "global_defs": {"lvs_timeouts": {"tcp": TCP_TIMEOUT}},
             "vrrp_instances": [{"name": "VI_1", "interface": "eth0", **self.settings.get("instance", {})}],
             "virtual_servers": services,
         }

@@ -50,6 +50,8 @@ def cut_server(trial: Trial) -> None:
 
 
 def change_pool(servers: tuple[str, ...], trial: Trial) -> None:
+    for pair in trial.pairs:
+        pair.write_files(servers)
     for balancer in trial.balancers.values():
         balancer.change_pool(servers)
 

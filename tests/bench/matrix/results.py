@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -15,6 +16,8 @@ NOTICEABLE = 0.5
 """Seconds. Shorter waits are not shown, and smaller differences do not count."""
 MAX_STALL = 0.3
 """Seconds. With advert_int 0.2, a stall of 0.4 s can cause a failover."""
+MAX_BUSY = 0.95
+"""Above this share of its time, a guest delays the checks."""
 
 
 @dataclass
@@ -64,6 +67,8 @@ class Round:
     """The most seconds by which the clients' own timer was late."""
     busy: float
     """The share of the time in which the guest was not idle."""
+    earlier_problems: Sequence[str] = ()
+    """The codes before the fault. `problems` has one of them only if it came for another subject."""
 
 
 class Key(NamedTuple):

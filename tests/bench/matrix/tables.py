@@ -10,7 +10,7 @@ from stage import table
 from .clients import WORKLOADS
 from .contenders import DEFAULTS, OURS, PROXY, SAME, TITLES
 from .faults import FAULTS
-from .results import MAX_STALL, NOTICEABLE, Cell, Key, Results, add_rounds
+from .results import MAX_BUSY, MAX_STALL, NOTICEABLE, Cell, Key, Results, Round, add_rounds
 
 KERNELS = {"debian": "Debian's kernel", "new": "newest kernel"}
 CONNECTIONS = ("requests", "downloads", "sticky", "heartbeats", "quiet")
@@ -32,6 +32,14 @@ def format_cell(cell: Cell | None) -> str:
     return ", ".join(parts)
 
 
+def format_problems(rounds: list[Round]) -> str:
+    if rounds[0].problems is None:
+        return ""
+    new = {f"`{code}`" for one in rounds for code in one.problems}
+    earlier = {f"`{code}`" for one in rounds for code in one.earlier_problems} - new
+    return ", ".join([*sorted(new), *(f"({code})" for code in sorted(earlier))]) or "no problem"
+
+
 def rank(key: Key) -> tuple:
     place = [*TITLES, key.contender].index(key.contender)
     return key.kernel, key.method, list(FAULTS).index(key.fault), place, key.contender
@@ -45,9 +53,9 @@ def format_matrix(corner: str, results: Results) -> str:
         title = FAULTS[key.fault].title + (f", {len(rounds)} times" if len(rounds) > 1 else "")
         if stalls := [one.stall for one in rounds if one.stall > MAX_STALL]:
             title += f" (**the guest stalled** for {max(stalls):.1f} s)"
-        status = ""
-        if rounds[0].problems is not None:
-            status = ", ".join(sorted({f"`{code}`" for one in rounds for code in one.problems})) or "no problem"
+        elif any(one.busy > MAX_BUSY for one in rounds):
+            title += " (**the guest was overloaded**)"
+        status = format_problems(rounds)
         figures = [format_cell(cells[key].get(name)) for name in workloads]
         rows.append(("" if title == previous else title, TITLES.get(key.contender, key.contender), *figures, status))
         previous = title

@@ -21,7 +21,7 @@ from netns import becomes, wait
 from quick_start import Site
 
 from . import clients, server
-from .balancers import SPARE, SURVIVOR, VICTIM, Pair, Proxy
+from .balancers import NICENESS, SPARE, SURVIVOR, VICTIM, Pair, Proxy
 from .results import Round
 
 if TYPE_CHECKING:
@@ -29,8 +29,6 @@ if TYPE_CHECKING:
     from .faults import Fault
 
 STATUS_PERIOD = 3
-NICENESS = -10
-"""Of clients and servers, which would have processors of their own."""
 
 
 class Conditions(NamedTuple):
@@ -52,6 +50,7 @@ class Trial:
     def __init__(self, site: Site, conditions: Conditions) -> None:
         self.site, self.conditions = site, conditions
         self.programs, self.balancers, self.powerless = {}, {}, set()
+        self.problems: dict[Pair, set[tuple[str, str]]] = {}
 
     @property
     def pairs(self) -> list[Pair]:
@@ -72,6 +71,9 @@ class Trial:
                 self.balancers[name] = Pair(self.site, contender, kinds, self.conditions.agent)
             elif not fault.of_director and set(kinds) & set(contender.settings):
                 self.balancers[name] = Proxy(self.site, contender, kinds)
+        for pair in self.pairs:
+            for director in pair.directors:
+                pair.start(director)
         for name, balancer in self.balancers.items():
             if wait(balancer.is_ready, 30, 0.3) is None:
                 raise RuntimeError(f"{name} does not get its VIP and its servers:\n{balancer.read_logs()}")
@@ -82,7 +84,7 @@ class Trial:
         while (left := end - time.monotonic()) > 0:
             time.sleep(min(left, STATUS_PERIOD))
             for pair in self.pairs:
-                pair.note_problems(self.powerless)
+                self.problems.setdefault(pair, set()).update(pair.read_problems(self.powerless))
 
     async def _run_clients(self, timeline: clients.Timeline, workloads: list[str]) -> list:
         os.nice(NICENESS)  # of this thread only
@@ -101,6 +103,8 @@ class Trial:
         with ThreadPoolExecutor(1) as thread:
             running = thread.submit(asyncio.run, self._run_clients(timeline, workloads))
             try:
+                time.sleep(max(0, timeline.lead - time.monotonic()))
+                before = {pair: pair.read_problems(self.powerless) for pair in self.pairs}
                 time.sleep(max(0, timeline.fault - time.monotonic()))
                 idle = read_idle_time()
                 fault.cause(self)
@@ -110,8 +114,10 @@ class Trial:
             busy = 1 - (read_idle_time() - idle) / (timeline.end - timeline.fault)
         rounds = {}
         for (name, balancer), cells in zip(self.balancers.items(), running.result()):
-            problems = None if balancer.problems is None else sorted(balancer.problems)
-            rounds[name] = Round(cells, problems, timeline.stall, busy)
+            rounds[name] = Round(cells, None, timeline.stall, busy)
+            if balancer.engine == "agent":
+                rounds[name].problems = sorted({code for code, _subject in self.problems[balancer] - before[balancer]})
+                rounds[name].earlier_problems = sorted({code for code, _subject in before[balancer]})
         return rounds
 
 

@@ -6,5 +6,6 @@ sections.py  which programs run, with which sizes
 runs.py      runs one, notes the machine and its load, and keeps the result
 figures.py   what a program prints for the page: tables, headlines, targets
 page.py      puts the figures into the text of ../page.md
+splice.py    renews single sections of the published page
 chart.py     draws the headlines
 """

@@ -14,9 +14,10 @@ from __future__ import annotations
 import argparse
 import signal
 import sys
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from . import chart, page, runs
+from . import chart, page, runs, splice
 from .figures import Headline, Target
 from .sections import SECTIONS, Section
 
@@ -36,7 +37,13 @@ def parse_options(words: list[str]) -> argparse.Namespace:
     parser.add_argument("--fresh", action="store_true", help="discard all kept results first")
     parser.add_argument("--quick", action="store_true", help="tiny sizes, to see that it works; never writes to docs")
     parser.add_argument("--write", action="store_true", help="measure nothing; write the page as it is, gaps named")
+    parser.add_argument("--update", action="store_true", help="renew only the named sections of the published page")
+    parser.add_argument("--stored", action="store_true", help="with --update: take fault_matrix.py's stored results")
     options = parser.parse_args(words)
+    if options.update and (not options.sections or options.quick or options.fresh):
+        parser.error("--update needs sections, and neither --quick nor --fresh")
+    if options.stored and not options.update:
+        parser.error("--stored needs --update")
     if unknown := [name for name in options.sections if name not in names]:
         parser.error(f"no section {', '.join(unknown)}; there are: {', '.join(names)}")
     if options.write and (options.fresh or options.sections):
@@ -69,10 +76,31 @@ def write_page(results: page.Results, folder: Path) -> None:
     print(f"written: {folder / 'benchmarks.md'}")
 
 
+def update_page(options: argparse.Namespace, setting: runs.Setting, folder: Path, docs: Path) -> int:
+    """A section that was measured on a busy machine says so."""
+    results = {}
+    for section in SECTIONS:
+        if section.name not in options.sections:
+            continue
+        result = measure(section, section.command + (" --stored" if options.stored else ""), setting, folder)
+        if result is None:
+            return 1
+        if options.stored:  # the present load says nothing about them, and their rows name the guest's stalls
+            result = replace(result, command=section.command, other_load=0.0)
+        results[section.name] = result
+    text = splice.splice((docs / "benchmarks.md").read_text(), (runs.BENCH / "page.md").read_text(), results)
+    (docs / "benchmarks.md").write_text(text)
+    (docs / page.CHART).write_text(chart.draw(splice.read_headlines(text)))
+    print(f"written: {docs / 'benchmarks.md'}")
+    return 0
+
+
 def main(words: list[str], root: Path = runs.ROOT) -> int:
     options, setting = parse_options(words), runs.read_setting()
     folder = root / ".cache" / "bench" / ("quick" if options.quick else "full")
     folder.mkdir(parents=True, exist_ok=True)
+    if options.update:
+        return update_page(options, setting, folder, root / "docs")
     for path in list(folder.glob("*.json")) if options.fresh else ():
         path.unlink()
     commands = {one.name: f"{one.command} {one.quick if options.quick else ''}".strip() for one in SECTIONS}

@@ -27,7 +27,7 @@ Results = Mapping[str, "Result | None"]
 
 
 def write(text: str, results: Results) -> str:
-    links = {place[1]: _link(_HEADING.findall(text, 0, place.start())[-1][1]) for place in PLACE.finditer(text)}
+    links = {place[1]: link(_HEADING.findall(text, 0, place.start())[-1][1]) for place in PLACE.finditer(text)}
     parts = {name: _write_section(result) for name, result in results.items()}
     parts["headlines"] = _write_headlines(results, links)
     parts["machine"] = _write_machine([result for result in results.values() if result])
@@ -40,7 +40,7 @@ def collect(kind: type, results: Results) -> list[tuple]:
     return [(name, one) for name, result in results.items() if result for one in figures.find(kind, result.output)]
 
 
-def _link(title: str) -> str:
+def link(title: str) -> str:
     return "#" + re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-")
 
 

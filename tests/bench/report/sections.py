@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-MAX_MINUTES = 35
+MAX_MINUTES = 65
 """For all together. What does not fit belongs in docs/long-tests.md."""
 
 
@@ -20,8 +20,23 @@ class Section(NamedTuple):
     quick: str
 
 
+_MATRIX = "fault_matrix.py --kernel new"
+_ONE_TRIAL = "--faults crash --rounds 1 --young --results .cache/bench/quick/matrix"
 SECTIONS = (
-    Section("client-view", 280, "fault_matrix.py --kernel new", "--faults crash --young"),
+    Section("matrix", 750, f"{_MATRIX} --method DR", _ONE_TRIAL),
+    Section(
+        "matrix-methods",
+        400,
+        f"{_MATRIX} --method NAT,TUN --faults power,switchover,crash,restart --contenders agent,defaults",
+        _ONE_TRIAL,
+    ),
+    Section(
+        "crashes",
+        550,
+        f"{_MATRIX} --faults crash --rounds 10 --load 2 --contenders agent,keepalived --results .cache/bench/crashes",
+        _ONE_TRIAL,
+    ),
+    Section("sync-cost", 60, "sync_cost.py", "--connections 100 --rounds 2"),
     Section("planned-stop", 140, "planned_stop.py --rounds 3", "--rounds 1 --rate 20"),
     Section("large-table", 280, "large_table.py --sizes 10000,100000", "--sizes 500 --rate 5"),
     Section(

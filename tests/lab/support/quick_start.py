@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import copy
 import subprocess
+from pathlib import Path
 
 import pages
 import yaml
@@ -122,7 +123,9 @@ class Cluster:
             document = conf.read(rendering.text, director.name).document
             director.priority = document.vrrp_instances[0].priority
             needs = director_needs.needs(document, self.engine)
-            director.run("modprobe", "-a", *needs.modules)
+            for module in needs.modules:
+                if not Path("/sys/module", module).exists():
+                    director.run("modprobe", module)
             self.sysctls = {**needs.sysctls, **(sysctls or {})}
             self._set_sysctls(director)
             (director.folder / "conf").write_text(rendering.text.replace(peer_link.MANAGED_KEY, "k" * 32))

@@ -123,6 +123,25 @@ def test_what_is_measured_again(bench, change, words, again):
     assert bench.run(*words) == (0, again)
 
 
+def test_an_update_renews_one_section_and_keeps_the_others(bench, tmp_path):
+    bench.run()
+    before = bench.page.read_text()
+    bench.setting = replace(bench.setting, sources="2")
+    (tmp_path / "program.py").write_text(PROGRAM.replace("| 3 |", "| 6 |").replace("3, 600", "6, 1200"))
+    assert bench.run("--update", "one") == (0, ["one"])
+    expected = before.replace("| one | 3 |", "| one | 6 |").replace("3 ms | 600 ms", "6 ms | 1,200 ms", 1)
+    assert bench.page.read_text() == expected
+    assert re.findall(r"keepalived (\S+) ms", (bench.page.parent / page.CHART).read_text()) == ["1,200", "600"]
+
+
+def test_a_failed_update_leaves_the_page(bench, tmp_path):
+    bench.run()
+    before = bench.page.read_text()
+    (tmp_path / "two.fails").touch()
+    assert bench.run("--update", "one", "two") == (1, ["one", "two"])
+    assert bench.page.read_text() == before
+
+
 def test_a_program_that_hangs_is_ended(bench, tmp_path):
     (tmp_path / "hangs.py").write_text("import time; time.sleep(600)")
     with pytest.raises(runs.SectionError, match="no end"):
