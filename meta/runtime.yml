@@ -11,6 +11,7 @@ action_groups:
     - cluster_findings
     - cluster_health_info
     - cluster_host_info
+    - cluster_variables_info
     - cluster_verdict
     - delegated
     - director_announce

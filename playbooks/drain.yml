@@ -12,12 +12,14 @@
   ansible.builtin.import_playbook: groups.yml
 
 - name: Drain a real server, or return it to service
-  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  hosts: "{{ lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     drain_known: "{{ hostvars[drain_server] | default({}) }}"
-    drain_addresses: "{{ drain_known.lvs_address | default(drain_known.ansible_host | default(drain_server)) }}"
+    drain_addresses: >-
+      {{ lvs_variables.imported[drain_server].lvs_address | default(drain_known.lvs_address)
+      | default(drain_known.ansible_host) | default(drain_server) }}
     drain_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'drain_seen') | list }}"
   tasks:
     - name: See who has it, and whether it may go

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The other playbooks import this one first. It fails if the inventory has no director, and contacts no host. The plays after
+# The other playbooks import this one first. It fails if the inventory has no director, and changes no host. The plays after
 # it can then use the groups that lvs_directors_group and lvs_real_servers_group name.
 - name: Find the directors in the inventory
   # A play without hosts would pass.
@@ -10,6 +10,11 @@
   any_errors_fatal: true
   tags: always
   tasks:
+    - name: Read the variables
+      ansible.builtin.import_tasks: tasks/variables.yml
+      vars:
+        variables_ignored: [lvs_cluster, director_config, director_scripts, lvs_real_server]
+
     - name: Check that there are directors
       ansible.builtin.assert:
         that: groups[groups_directors] | default([]) | length > 0

@@ -9,7 +9,7 @@
   ansible.builtin.import_playbook: groups.yml
 
 - name: Report what happened on the directors
-  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  hosts: "{{ lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:

@@ -22,7 +22,7 @@
 - name: Maintain the directors
   hosts: >-
     {{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'examine')
-    + ['&' ~ hostvars[groups['all'][0]].lvs_directors_group | default('directors')] }}
+    + ['&' ~ lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors')] }}
   gather_facts: false
   strategy: ansible.builtin.linear
   vars_files: [vars/health.yml, vars/maintain.yml]

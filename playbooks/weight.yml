@@ -10,12 +10,14 @@
   ansible.builtin.import_playbook: groups.yml
 
 - name: Set the weight of a real server, or reset it
-  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  hosts: "{{ lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     weight_known: "{{ hostvars[weight_server] | default({}) }}"
-    weight_addresses: "{{ weight_known.lvs_address | default(weight_known.ansible_host | default(weight_server)) }}"
+    weight_addresses: >-
+      {{ lvs_variables.imported[weight_server].lvs_address | default(weight_known.lvs_address)
+      | default(weight_known.ansible_host) | default(weight_server) }}
     weight_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'weight_seen') | list }}"
   tasks:
     - name: Check the variables

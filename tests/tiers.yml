@@ -209,7 +209,8 @@ tiers:
   tests/playbooks/test_delegation.py: {"*[oldest]": all}
   tests/playbooks/test_maintain.py: {"*": all, "test_failing_tasks_*[newest]": ci}
   tests/playbooks/test_peer_key.py: {"*[oldest]": all}
-  tests/playbooks/test_variable_places.py: {"*[oldest]": all}
+  tests/playbooks/test_repositories.py: {"*[oldest*": all}
+  tests/playbooks/test_variable_places.py: {"*[oldest*": all}
   tests/runner: ci
   tests/runner/test_jobs.py: quick
 

@@ -3,7 +3,7 @@
 # Sets lvs_running_clusters: the clusters as their directors run them.
 - name: Read the files of the directors
   lvs.cluster.director_info:
-  loop: "{{ groups[hostvars[groups['all'][0]].lvs_directors_group | default('directors')] | select('in', ansible_play_hosts) | list }}"
+  loop: "{{ groups[lvs_directors_group | default('directors')] | select('in', ansible_play_hosts) | list }}"
   delegate_to: "{{ item }}"
   register: lvs_running
   no_log: true # one unreachable host would make Ansible print the results of all

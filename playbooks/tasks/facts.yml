@@ -1,20 +1,35 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+# The tasks are delegated, because a configuration also needs the facts of hosts that --limit leaves out.
 - name: Gather the facts
   lvs.cluster.delegated:
     builtin: setup
     options:
-      gather_subset: [min, network]
-  loop: "{{ site_check.facts_of }}"
+      gather_subset: "{{ lvs_variables.subsets }}"
+  loop: "{{ lvs_variables.facts_of }}"
   delegate_to: "{{ item }}"
   delegate_facts: true
   register: lvs_gathered
   no_log: true # one unreachable host would make Ansible print the results of all
-  ignore_errors: true # the director is skipped and named
+  ignore_errors: true # the host is skipped and named
   ignore_unreachable: true
   run_once: true
 
-- name: Read the descriptions with the facts
-  ansible.builtin.include_tasks: >-
-    {{ ansible_search_path[0] }}/{{ 'some_facts.yml' if lvs_gathered.results | selectattr('msg', 'defined') | list else 'read.yml' }}
+# Ansible keeps no facts of a loop in which one item has failed.
+- name: Gather the facts of the hosts that respond
+  lvs.cluster.delegated:
+    builtin: setup
+    options:
+      gather_subset: "{{ lvs_variables.subsets }}"
+  loop: "{{ facts_responding if facts_responding != lvs_variables.facts_of else [] }}"
+  vars:
+    facts_responding: "{{ lvs_gathered.results | rejectattr('msg', 'defined') | map(attribute='item') | list }}"
+  delegate_to: "{{ item }}"
+  delegate_facts: true
+  run_once: true
+
+- name: Read the variables with the facts
+  lvs.cluster.cluster_variables_info:
+    ignore: "{{ variables_ignored | default([]) }}"
+  register: lvs_variables
   run_once: true

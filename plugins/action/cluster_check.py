@@ -12,7 +12,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, offline
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, facts, offline, project
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming, tags
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     inventory,
     real_server_plan,
     render,
+    settings,
     yaml_numbers_io,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
@@ -38,15 +39,6 @@ _SPEC = {
     "dest": {"type": "path"},
     "peers": {"type": "bool", "default": False},
 }
-_READ_BY_FILTERS = (
-    inventory.DIRECTORS_GROUP,
-    inventory.REAL_SERVERS_GROUP,
-    "lvs_cluster_name",
-    "lvs_address",
-    "lvs_real_server",
-    "lvs_probe_hosts",
-)
-"""They decide which hosts the later plays have, and a play's `hosts` sees only the inventory."""
 _NO_FACTS = "{}: its configuration uses facts, and they could not be gathered"
 
 
@@ -86,12 +78,11 @@ class ActionModule(ScopedAction):
             return {**result, "changed": False, "peers": known.directors(variables["inventory_hostname"])}
         if args["offline"]:
             return {**result, **self._check_offline(known, variables, args["dest"])}
-        if args["await_facts"]:
-            if not tags.select_tags(ansible_private.list_play_tags(self), variables["ansible_run_tags"], ()):
-                return {**result, "changed": False, "is_left_out": True}
-            self.scope.require_in_inventory(_READ_BY_FILTERS, "the playbook's other plays")
+        is_selected = tags.select_tags(ansible_private.list_play_tags(self), variables["ansible_run_tags"], ())
+        if not is_selected and (args["await_facts"] or self.scope.is_in_collection):
+            return {**result, "changed": False, "is_left_out": True}
         if args["facts"] or args["await_facts"]:
-            facts_of = [host for host in known.every_director() if offline.wants_facts(known, host)]
+            facts_of = facts.list_lacking_hosts(facts.find_use(self.scope, known))
             if facts_of or args["facts"]:
                 return {**result, "changed": False, "facts_of": facts_of}
         if args["directors"] is None:
@@ -109,25 +100,13 @@ class ActionModule(ScopedAction):
     def _check_offline(
         self, known: inventory.Inventory, variables: dict[str, Any], dest: str | None
     ) -> dict[str, object]:
-        for host in (*known.every_director(), *known.groups.get(known.real_servers_group, ())):
-            try:
-                self.scope.require_defined(host, "lvs_address")
-                known.addresses(host)
-            except AnsibleError as error:
-                remedy = "no host is asked for facts: write the address in the inventory, or use a fact cache"
-                return {"failed": True, "msg": f"{host}: lvs_address: {error}\n  help: {remedy}"}
-        assumptions = offline.assume_facts(self.scope, known)
-        for host in known.every_director():
-            name = "director_config" if "director_config" in known.variables(host) else "lvs_cluster"
-            try:
-                self.scope.require_defined(host, name)
-            except AnsibleError as error:
-                remedy = "define it in the inventory, or pass it with -e @FILE; facts must come from a fact cache"
-                return {"failed": True, "msg": f"{host}: {name}: {error}\n  help: {remedy}"}
+        unread = project.check_layout(variables)
+        stated = inventory.plain(variables.get(facts.STATED, {}))
+        assumptions = facts.warn_of_assumed_facts(facts.assume_facts(self.scope, known, stated))
         checked: dict[str, Any] = self._check_inventory(known, variables, [], is_partial=False)
         if checked.get("failed") or checked["left_out"]:
             errors = [checked["msg"]] if checked.get("failed") else checked["left_out"].values()
-            return {"failed": True, "msg": "\n".join([*errors, *assumptions])}
+            return {"failed": True, "msg": "\n".join([*errors, *unread, *assumptions])}
         lines = offline.summarize(checked["expected"])
         changed = False
         if dest:
@@ -136,8 +115,8 @@ class ActionModule(ScopedAction):
             except OSError as error:
                 return {"failed": True, "msg": f"{error.filename}: {error.strerror}; name another directory"}
             lines.append(f"the directors' files are in {dest}")
-        warnings = [*assumptions, *checked["warnings"]]
-        return {"changed": changed, "lines": lines, "warnings": warnings, "warned": list(warnings)}
+        warnings = [*unread, *checked["warnings"]]
+        return {"changed": changed, "lines": lines, "warnings": [*assumptions, *warnings], "warned": warnings}
 
     def _check_inventory(
         self, known: inventory.Inventory, variables: dict[str, Any], without_facts: list[str], *, is_partial: bool
@@ -146,13 +125,13 @@ class ActionModule(ScopedAction):
             known.all_directors()
         except ValueError as error:
             return {"failed": True, "msg": str(error)}
-        skipped = {host: _NO_FACTS.format(host) for host in known.every_director() if host in without_facts}
+        skipped = {host: _NO_FACTS.format(host) for host in known.list_members() if host in without_facts}
         clusters = {
             name: self._check_cluster(known, hosts, skipped, variables) for name, hosts in known.clusters().items()
         }
         for host in known.groups.get(known.real_servers_group, ()):
-            if check.is_derived(host, known) and not known.addresses(host):
-                skipped[host] = check.describe_unknown_address(host)
+            if host not in skipped and (errors := self._check_server(known, host)):
+                skipped[host] = "\n".join(errors)
         _add_collisions(known, clusters, variables)
         refused = {name: cluster.outcome.errors for name, cluster in clusters.items() if cluster.outcome.errors}
         if is_partial and len(refused) < len(clusters):
@@ -168,7 +147,9 @@ class ActionModule(ScopedAction):
         if not refused and total.documents:
             total.cluster_warnings.extend(check.warn_of_unused_hosts(total.documents, known))
         total.cluster_warnings.extend(yaml_numbers_io.find_in_inventory(known))
+        total.cluster_warnings.extend(self._warn_of_misspelt_names(known))
         if total.errors:
+            total.errors.extend(skipped.values())
             return _summarize(total, known)
         return {
             **_summarize(total, known),
@@ -183,6 +164,26 @@ class ActionModule(ScopedAction):
             ),
         }
 
+    def _warn_of_misspelt_names(self, known: inventory.Inventory) -> list[str]:
+        names = {name for host in known.list_members() for name in self.scope.read_raw(host)}
+        return list(settings.warn_of_misspelt_names(sorted(names - facts.find_use(self.scope, known).words)))
+
+    def _check_server(self, known: inventory.Inventory, host: str) -> list[str]:
+        if check.is_derived(host, known) and not known.addresses(host):
+            return self._find_undefined(host, ["lvs_address"]) or [check.describe_unknown_address(host)]
+        try:
+            return list(settings.find_invalid_choices(host, "real_server", known.variables(host)))
+        except AnsibleError as error:
+            return [f"{host}: {error}"]
+
+    def _find_undefined(self, host: str, names: list[str]) -> list[str]:
+        for name in names:
+            try:
+                self.scope.require_defined(host, name)
+            except AnsibleError as error:
+                return [f"{host}: {name}: {error}\n  help: {_advise_on_undefined(name, str(error))}"]
+        return []
+
     def _check_cluster(
         self, known: inventory.Inventory, hosts: list[str], skipped: Mapping[str, str], variables: dict[str, Any]
     ) -> _Checked:
@@ -192,6 +193,12 @@ class ActionModule(ScopedAction):
             out.errors.extend(skipped[host] for host in hosts)
             return checked
         try:
+            for host in hosts:
+                if host not in skipped:
+                    out.errors.extend(self._find_undefined(host, ["lvs_address", known.name_description(host)]))
+                    out.errors.extend(settings.find_invalid_choices(host, "director", known.variables(host)))
+            if out.errors:
+                return checked
             check.merge(out, check.check_cluster(hosts, known, skipped))
             if out.errors:
                 return checked
@@ -206,6 +213,14 @@ class ActionModule(ScopedAction):
         for director in checked.directors.values():
             director["revision"] = revision
         return checked
+
+
+def _advise_on_undefined(name: str, error: str) -> str:
+    if "lookup" in error:
+        return f"begin the path of a file with the variable inventory_dir or {project.DIRECTORY}"
+    if name == "lvs_address":
+        return "write the address in the inventory, or use a fact cache"
+    return "define it in the inventory, or pass it with -e @FILE"
 
 
 def _select_own_errors(known: inventory.Inventory, out: check.Outcome, errors: list[str]) -> list[str]:

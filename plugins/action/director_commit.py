@@ -108,7 +108,7 @@ class ActionModule(ScopedAction):
 
     def _install(self, variables: Values, earlier: Preview | None) -> Values:
         """Check the configuration, and commit it. earlier: a preview from before the turns."""
-        self.scope.require_known_to_directors()
+        self.scope.agree_with_directors()
         try:
             config = configuration.read_configuration(self._task.args, variables)
         except configuration.ConfigurationError as error:

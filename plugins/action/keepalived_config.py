@@ -24,7 +24,7 @@ class ActionModule(ScopedAction):
         args, variables = configuration.remove_texts(self._task.args), task_vars or {}
         text = ""
         if args.get("state", "present") == "present":
-            self.scope.require_known_to_directors()
+            self.scope.agree_with_directors()
             try:
                 config = configuration.read_configuration(self._task.args, variables)
             except configuration.ConfigurationError as error:

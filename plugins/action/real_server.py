@@ -18,7 +18,7 @@ class ActionModule(ScopedAction):
         """See the documentation of the module."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         result["state"] = self._task.args.get("state", "present")
-        self.scope.require_known_to_directors()
+        self.scope.agree_with_directors()
         try:
             args = real_server_options.complete(self._task.args, task_vars or {})
         except ValueError as error:

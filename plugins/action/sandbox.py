@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants, context
-from ansible_collections.lvs.cluster.plugins.plugin_utils import offline
+from ansible_collections.lvs.cluster.plugins.plugin_utils import facts
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox import blueprint, launch_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.report_io import Event
@@ -60,7 +60,7 @@ class ActionModule(ScopedAction):
 
     def _write_blueprint(self, path: str, variables: dict[str, Any]) -> None:
         known = inventory.of_task(variables)
-        needs_facts = bool(offline.assume_facts(self.scope, known))
+        needs_facts = bool(facts.assume_facts(self.scope, known, {}))
         for host in (*known.every_director(), *known.groups.get(known.real_servers_group, ())):
             for name in _OWN_VARIABLES:
                 if name in known.variables(host) and name not in variables[_SEEN]:

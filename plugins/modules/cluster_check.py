@@ -42,12 +42,12 @@ options:
     default: {}
   facts:
     description:
-      - Do not check anything. Return the directors whose configuration uses facts that are not known yet, such as
+      - Do not check anything. Return the hosts whose facts a setting uses and that are not known yet, such as
         C(ansible_default_ipv4.interface).
     type: bool
     default: false
   await_facts:
-    description: Act as with O(facts) if there are such directors, and check otherwise.
+    description: Act as with O(facts) if there are such hosts, and check otherwise.
     type: bool
     default: false
     version_added: 1.2.0
@@ -72,7 +72,7 @@ options:
     default: false
     version_added: 1.1.0
   without_facts:
-    description: The directors of RV(facts_of) whose facts could not be gathered. They are left out.
+    description: The hosts of RV(facts_of) whose facts could not be gathered. They are left out.
     type: list
     elements: str
     default: []
@@ -121,7 +121,7 @@ directors:
   type: dict
   returned: O(directors) is not set
 facts_of:
-  description: The directors whose facts are needed.
+  description: The hosts whose facts are needed.
   type: list
   elements: str
   returned: O(facts=true)

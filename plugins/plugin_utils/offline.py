@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a check without hosts needs besides the usual one: assumed facts, a summary, and the files for a review."""
+"""What a check without hosts needs besides the usual one: a summary, and the files for a review."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io, output
 from ansible_collections.lvs.cluster.plugins.module_utils.host import director
@@ -18,46 +17,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import K
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, check, director_needs, endpoints
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, check, director_needs
 
 if TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Description
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import Scope
-
-ASSUMED_INTERFACE = "eth0"
-
-
-def wants_facts(known: Inventory, host: str) -> bool:
-    """Return whether the description of this host uses facts that are not known yet.
-
-    Older versions of Ansible leave undefined variables in the text, newer ones raise an error.
-    """
-    if known.variables(host).get("ansible_facts"):
-        return False
-    try:
-        return "{{" in str(known.description(host))
-    except AnsibleError:
-        return True
-
-
-def assume_facts(scope: Scope, known: Inventory) -> list[str]:
-    """Give the usual facts to the directors that need some. Return the warning about it, if any does."""
-    hosts = [host for host in known.every_director() if wants_facts(known, host)]
-    for host in hosts:
-        facts: dict[str, object] = {"hostname": host.partition(".")[0], "fqdn": host, "nodename": host}
-        facts["default_ipv4"] = {"interface": ASSUMED_INTERFACE}
-        for address in known.addresses(host):
-            facts[f"default_ipv{endpoints.family_of(address)}"] = {"interface": ASSUMED_INTERFACE, "address": address}
-        scope.assume(host, facts)
-    if not hosts:
-        return []
-    warning = (
-        f"{', '.join(hosts)}: no facts are gathered. Name and default address are taken from the inventory, and the"
-        f" default interface is {ASSUMED_INTERFACE}. Other facts must come from a fact cache"
-    )
-    return [warning]
 
 
 def summarize(clusters: Mapping[str, Description]) -> list[str]:

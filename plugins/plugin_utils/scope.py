@@ -10,13 +10,15 @@ would ignore a setting there, and miss the vault that a cluster configuration re
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterable, Mapping
+from collections import ChainMap
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible.utils.display import Display
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, project
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, settings
 
 _OF_ONE_HOST = (
     "ansible_host",
@@ -29,7 +31,18 @@ _OF_ONE_HOST = (
     "real_server_virtual_ipaddress",
 )
 """A play that sets one of these says nothing about the hosts outside it."""
+_IDENTITY = ("lvs_address", "lvs_cluster_name", "lvs_real_server")
+"""All directors must see the same values of a host."""
+_WITH_SECRETS = ("lvs_cluster", "director_config", "director_scripts")
+_REGISTERED = "lvs_variables"
+"""The result of cluster_variables_info."""
 _UNKNOWN = object()
+
+
+class _AllHosts(dict[str, Any]):
+    """Takes the place of `hostvars`. Without the mark, Ansible before 2.19 would template all of it at each use."""
+
+    __UNSAFE__ = True
 
 
 class Scope:
@@ -37,52 +50,80 @@ class Scope:
 
     def __init__(self, action: ActionBase, task_vars: Mapping[str, Any]) -> None:
         self._action, self._task_vars = action, task_vars
+        self._raw: dict[str, dict[str, Any]] = {}
         self._by_host: dict[str, Mapping[str, Any]] = {}
+
+    @property
+    def is_in_collection(self) -> bool:
+        """Whether the play is one of the collection's."""
+        return project.is_in_collection(str(self._task_vars.get("playbook_dir", "/")))
 
     @functools.cached_property
     def play_hosts(self) -> frozenset[str]:
-        """The hosts to which the play's variables apply."""
+        """The hosts to which the play's variables apply. Those of an import apply to all, whichever has its turn."""
+        if self.is_in_collection:
+            return frozenset(self._task_vars["groups"]["all"])
         return frozenset(ansible_private.list_play_hosts(self._action, self._task_vars))
 
     def read(self, host: str) -> Mapping[str, Any]:
         """Return the variables of a host. Each is templated when it is used."""
         if host not in self._by_host:
-            self.assume(host, {})
+            templated = ansible_private.template_on_access(self._action, host, self.read_raw(host))
+            self._by_host[host] = templated or self._task_vars["hostvars"][host]
         return self._by_host[host]
 
-    def assume(self, host: str, facts: Mapping[str, object]) -> None:
-        """Give a host facts for this task only, so that they never enter a fact cache."""
-        variables = self._collect(host)
-        templated = None
-        if variables:
-            if facts:
-                variables = {**{f"ansible_{name}": facts[name] for name in facts}, **variables, "ansible_facts": facts}
-            templated = ansible_private.template_on_access(self._action, host, variables)
-        self._by_host[host] = templated or self._task_vars["hostvars"][host]
+    def read_raw(self, host: str) -> dict[str, Any]:
+        """Return the variables of a host with their templates."""
+        if host not in self._raw:
+            self._raw[host] = self._collect(host) or self._task_vars["hostvars"].raw_get(host)
+        return self._raw[host]
 
-    def require_in_inventory(self, names: Iterable[str], readers: str) -> None:
-        """Raise AnsibleError if the play gives the task's host another value than `readers` will find."""
-        host = self._task_vars["inventory_hostname"]
-        of_inventory = self._task_vars["hostvars"][host]
+    def read_imported(self, hosts: Iterable[str]) -> dict[str, dict[str, object]]:
+        """Return the settings that `hostvars` lacks because they are the play's, by host."""
+        own = self._task_vars["inventory_hostname"]
+        names = [name for name in settings.list_names().difference(_WITH_SECRETS) if name in self.read_raw(own)]
+        imported: dict[str, dict[str, object]] = {}
+        for host in dict.fromkeys([own, *hosts]):
+            of_inventory = self._task_vars["hostvars"].raw_get(host)
+            for name in names:
+                if self.read_raw(host).get(name) != of_inventory.get(name):
+                    value = _evaluate(self.read(host), name)
+                    if value is not _UNKNOWN:
+                        imported.setdefault(host, {})[name] = value
+        return imported
+
+    def assume(self, facts: Mapping[str, Mapping[str, object]]) -> None:
+        """Add facts by host for this task only, so that they never enter a fact cache."""
+        hostvars: dict[str, Any] = {} if ansible_private.HAS_ORIGIN else _AllHosts()
+        self._by_host.clear()
+        for host in (*self._task_vars["groups"]["all"], "localhost"):
+            variables, own = self.read_raw(host), facts.get(host, {})
+            for name, value in own.items():
+                variables.setdefault(f"ansible_{name}", value)
+            variables.update(ansible_facts={**own, **variables.get("ansible_facts", {})}, hostvars=hostvars)
+            if "vars" in variables:
+                variables["vars"] = {**variables, **variables["vars"]}
+            hostvars[host] = self.read(host)
+
+    def agree_with_directors(self) -> None:
+        """If another play sets up a director, take from the inventory who each host is, as that play does."""
+        names = [name for name in _IDENTITY if name in self._task_vars]
+        if not names or self.play_hosts.issuperset(inventory.of_task(self._task_vars).every_director()):
+            return
+        own = self._task_vars["inventory_hostname"]
         for name in names:
-            if name in self._task_vars and _evaluate(self.read(host), name) != _evaluate(of_inventory, name):
-                raise AnsibleError(
-                    f"{name} is set in the play, where {readers} cannot see it: nothing was changed. Move it to the"
-                    " inventory, its group_vars or its host_vars"
+            if _evaluate(self.read(own), name) != _evaluate(self._task_vars["hostvars"][own], name):
+                Display().warning(
+                    f"{name} is set in the play, where the directors outside it cannot see it, so it is ignored. Move"
+                    " it to the inventory, its group_vars or its host_vars"
                 )
-
-    def require_known_to_directors(self) -> None:
-        """Raise AnsibleError if the play says who the task's host is, and a director is set up by another play."""
-        names = [name for name in ("lvs_address", "lvs_cluster_name", "lvs_real_server") if name in self._task_vars]
-        if names and not self.play_hosts.issuperset(inventory.of_task(self._task_vars).every_director()):
-            self.require_in_inventory(names, "the directors outside it")
+                for host in self.play_hosts:
+                    self._take_from_inventory(host, self.read_raw(host), [name])
+                self._by_host.clear()
 
     def require_defined(self, host: str, name: str) -> None:
         """Raise AnsibleError if a variable uses an undefined one. Before 2.19 Ansible leaves that in the text."""
-        value = self.read(host).get(name)
-        if not ansible_private.HAS_ORIGIN:
-            templar = self._action._templar  # noqa: SLF001 - documented for action plugins
-            templar.copy_with_new_env(available_variables=self._collect(host)).template(value)
+        ansible_private.evaluate_variables(self._action, self.read_raw(host), [name])
 
     def _collect(self, host: str) -> dict[str, Any] | None:
         try:
@@ -95,12 +136,34 @@ class Scope:
         if loop_variable in self._task_vars:
             variables.setdefault(loop_variable, self._task_vars[loop_variable])
         if host not in self.play_hosts:
-            of_inventory = self._task_vars["hostvars"].raw_get(host)
-            for name in _OF_ONE_HOST:
-                variables.pop(name, None)
-                if name in of_inventory:
-                    variables[name] = of_inventory[name]
+            self._take_from_inventory(host, variables, _OF_ONE_HOST)
         return variables
+
+    def _take_from_inventory(self, host: str, variables: dict[str, Any], names: Iterable[str]) -> None:
+        of_inventory = self._task_vars["hostvars"].raw_get(host)
+        for name in names:
+            variables.pop(name, None)
+            if name in of_inventory:
+                variables[name] = of_inventory[name]
+
+
+def read_inventory(hostvars: Mapping[str, Any], groups: Mapping[str, Sequence[str]]) -> inventory.Inventory:
+    """Return the inventory for a filter, which has only `hostvars`, with the settings in `vars` of the import."""
+    read_host = functools.cache(hostvars.__getitem__)
+    hosts = groups["all"]
+    if not hosts:
+        return inventory.Inventory(groups, read_host)
+    imported: dict[str, Any] = {}
+    if project.is_in_collection(str(read_host(hosts[0]).get("playbook_dir", "/"))):
+        for host in hosts:
+            if _REGISTERED in read_host(host):  # not on those that --limit leaves out
+                imported = inventory.plain(read_host(host)[_REGISTERED].get("imported", {}))
+                break
+
+    def read(host: str) -> Any:
+        return ChainMap(imported[host], read_host(host)) if host in imported else read_host(host)
+
+    return inventory.of_task({inventory.SCOPE: read, "groups": groups, "inventory_hostname": [*imported, *hosts][0]})
 
 
 def _evaluate(variables: Mapping[str, Any], name: str) -> object:

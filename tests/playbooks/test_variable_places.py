@@ -85,25 +85,42 @@ def test_a_play_s_variables_and_its_vault_count_for_all_hosts(tmp_path, oldest):
     assert run(tmp_path, plays, "--check", "--limit=d1,r1", group="lbs", oldest=oldest)[0] == 0
 
 
-@pytest.mark.parametrize(
-    "play",
-    [
-        {"import_playbook": "lvs.cluster.site", "vars": {"lvs_directors_group": "lbs"}},
-        {
-            "hosts": "r1",
-            "roles": [
-                {"role": "lvs.cluster.real_server", "lvs_open_ports": True, "vars": {"lvs_real_server": {"weight": 2}}}
-            ],
-        },
-        {"hosts": "d1", "roles": [{"role": "lvs.cluster.director", "lvs_cluster_name": "web"}]},
-        {"import_playbook": "lvs.cluster.sandbox", "vars": {"director_engine": "keepalived"}},
-    ],
-    ids=["import", "real_server", "director", "sandbox"],
-)
-def test_a_variable_that_other_plays_need_is_refused(tmp_path, play):
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_a_variable_that_other_directors_cannot_see_is_ignored_with_a_warning(tmp_path, oldest):
+    task = {"lvs.cluster.keepalived_config": {"description": "{{ lvs_cluster }}", "path": f"{tmp_path}/conf"}}
+    own = {"lvs_real_server": {"weight": 77}, "ansible_python_interpreter": sys.executable}
+    play = {"hosts": "d1,r1", "vars": own, "tasks": [{**task, "run_once": True}]}
+    status, output = run(tmp_path, [play], "--check", "--diff", oldest=oldest, vault_pass="sesame12")
+    assert status == 0
+    assert "so it is ignored. Move it to the inventory" in output
+    assert "real_server 192.0.2.11" in output
+    assert "weight 77" not in output
+
+
+def test_the_sandbox_refuses_a_variable_that_its_plays_cannot_see(tmp_path):
+    play = {"import_playbook": "lvs.cluster.sandbox", "vars": {"director_engine": "keepalived"}}
     status, output = run(tmp_path, [play], vault_pass="sesame12")
     assert status == 2
     assert "Move it to the inventory" in output
+
+
+@pytest.mark.parametrize("name", ["site", "rollback", "drain"])
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_the_variables_of_an_import_choose_the_hosts(tmp_path, name, oldest):
+    own = {"lvs_directors_group": "lbs", "lvs_cluster_name": "web", "lvs_clusters": "web", "drain_server": "r1"}
+    play = {"import_playbook": f"lvs.cluster.{name}", "vars": own}
+    output = run(tmp_path, [play], "--check", "--limit=d2", group="lbs", oldest=oldest, vault_pass="sesame12")[1]
+    assert "/nowhere" in output  # a module was sent to d2
+
+
+@pytest.mark.parametrize("name", ["check", "site"])
+def test_check_and_site_find_the_same_mistakes_in_variables(tmp_path, name):
+    mistakes = {"director_engine": "keepalive", "lvs_protect_service": True, "real_server_route": "polcy"}
+    status, output = run(tmp_path, [{"import_playbook": f"lvs.cluster.{name}"}], vault_pass="sesame12", **mistakes)
+    assert status == 2
+    assert "director_engine: 'keepalive' is not a valid value" in output
+    assert "real_server_route: 'polcy' is not a valid value" in output
+    assert "did you mean lvs_protect_services?" in output
 
 
 @pytest.mark.parametrize("oldest", VERSIONS)

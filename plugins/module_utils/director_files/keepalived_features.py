@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from ..conf import model
 from ..conf.kinds.fields import Declared
@@ -22,23 +23,29 @@ def parse_version(text: str) -> tuple[int, ...]:
     return tuple(map(int, found.groups())) if found else ()
 
 
-def explain_unknown(document: model.Document, output: str) -> str:
-    """Return why the file is refused, or ''. output: that of --config-test.
+class Lack(NamedTuple):
+    """A keyword that matters if keepalived skips it. since: the first version that has it."""
 
-    Only the first such keyword counts: after an unknown block, keepalived does not recognise the rest either.
-    """
+    word: str
+    since: tuple[int, ...]
+    reason: str
+    is_refused: bool
+
+
+def list_unknown(document: model.Document, output: str) -> list[Lack]:
+    """Return those that keepalived reports, in the order of the file. output: that of --config-test."""
     unknown = re.findall(r"Unknown keyword '([^']+)'", output)
-    reasons = {word: reason for word, _since, reason in _list_essential(document)} if unknown else {}
-    return next((reasons[word] for word in unknown if word in reasons), "")
+    lacks = {lack.word: lack for lack in _list_essential(document)} if unknown else {}
+    return [lacks[word] for word in unknown if word in lacks]
 
 
-def explain_too_new(document: model.Document, version: tuple[int, ...]) -> str:
+def list_too_new(document: model.Document, version: tuple[int, ...]) -> list[Lack]:
     """The same by keepalived's version, for a test without a result."""
-    return next((reason for _word, since, reason in _list_essential(document) if version and since > version), "")
+    return [lack for lack in _list_essential(document) if version and lack.since > version]
 
 
-def _list_essential(block: Declared) -> Iterator[tuple[str, tuple[int, ...], str]]:
-    """Yield the name, the first version and the refusal of each such keyword in a block and its inner blocks."""
+def _list_essential(block: Declared) -> Iterator[Lack]:
+    """Yield each such keyword in a block and its inner blocks."""
     block_type: type = type(block)
     table = spec(block_type)
     declarations = {keyword.attribute: keyword for keyword in table.keywords}
@@ -46,17 +53,19 @@ def _list_essential(block: Declared) -> Iterator[tuple[str, tuple[int, ...], str
         keyword = declarations[entry.attribute]
         if entry.agent or not getattr(block, entry.attribute):
             continue
+        is_refused = True
         if keyword.guard:
             harm = "would run without that protection"
-        elif keyword.joint:
-            harm = "would not understand a director that has it"
         elif entry.mode != LINE and not isinstance(block, model.Document):
             harm = "would skip that block, and can misread the lines after it"
+        elif keyword.joint:
+            harm = "would not understand a director that has it"
+            is_refused = False  # directors of one version skip it alike
         else:
             continue
         needed = f"keepalived {keyword.since} or newer" if keyword.since else "a keepalived that has it"
         reason = f"does not know {word}, and {harm}\n  help: remove it, install {needed}, or use the engine agent"
-        yield word, parse_version(keyword.since or ""), reason
+        yield Lack(word, parse_version(keyword.since or ""), reason, is_refused)
     for attribute, keyword in declarations.items():
         value = getattr(block, attribute)
         for inner in value if isinstance(value, tuple) else (value,):

@@ -81,15 +81,18 @@ def _keepalived(run: Run, staged: str, path: str, document: model.Document) -> t
     if not status:
         return [], []
     version = features.parse_version("".join(run([program, "--version"])[1:]))
-    lack = features.explain_too_new(document, version) if status < 0 else features.explain_unknown(document, message)
-    if lack:
-        return [f"{path}: {program} {lack}"], []
+    lacks = features.list_too_new(document, version) if status < 0 else features.list_unknown(document, message)
+    for lack in lacks:
+        if lack.is_refused:  # only the first: after an unknown block, keepalived does not recognise the rest either
+            return [f"{path}: {program} {lack.reason}"], []
+    warnings = [f"{path}: {program} {lack.reason}" for lack in lacks]
     meaning = status + 1 if version and version < _RENUMBERED else status
     if meaning == RUNS_ANYHOW:
-        return [], [f"{program} --config-test: {message}"]
+        return [], [*warnings, f"{program} --config-test: {message}"]
     if status < 0 and not message:
         # keepalived 2.2.7 in Debian crashes here if a script runs as another user. 2.2.8 fixes that.
-        return [], [f"{program} --config-test ended by signal {-status} without output; the file is taken untested"]
+        crash = f"{program} --config-test ended by signal {-status} without output; the file is taken untested"
+        return [], [*warnings, crash]
     message += f"\n  help: {_SECURE}" if meaning == INSECURE else ""
     return [f"{program} --config-test: exit {status}: {message}"], []
 

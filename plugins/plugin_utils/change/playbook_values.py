@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.lvs.cluster.plugins.plugin_utils import scope
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     admission,
     examination,
@@ -34,9 +35,7 @@ EXAMINE, INSPECT = "examine", "inspect"
 
 def read_inventory(hostvars: HostVariables, groups: Groups) -> inventory.Inventory:
     """Return the inventory as a filter sees it."""
-    first = hostvars[groups["all"][0]] if groups["all"] else {}
-    names = {name: first.get(name) for name in (inventory.DIRECTORS_GROUP, inventory.REAL_SERVERS_GROUP)}
-    return inventory.of_task({"hostvars": hostvars, "groups": groups, **names})
+    return scope.read_inventory(hostvars, groups)
 
 
 def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> list[str]:

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.plugin_utils import project
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_scripts
 
 if TYPE_CHECKING:
@@ -27,7 +28,7 @@ def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any])
                 path = _find(action, str(script["src"]), variables)
                 text = path.read_bytes().decode("utf-8", "surrogateescape")
             except (AnsibleError, OSError) as error:
-                help_text = "name a file in files/ beside the inventory, or give its absolute path"
+                help_text = "name a file in files/ beside the inventory or your playbook, or give its absolute path"
                 raise AnsibleError(f"director_scripts[{index}].src: {error}\n  help: {help_text}") from None
             completed.append({"dest": f"/etc/keepalived/{path.name}", **script, "content": text})
         else:
@@ -36,15 +37,19 @@ def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any])
 
 
 def _find(action: ActionBase, src: str, variables: Mapping[str, Any]) -> pathlib.Path:
-    """Search like `copy`, then beside the inventory: the collection's playbooks are not in the user's folder."""
+    """Search like `copy`, then beside the inventory and beside the playbook that imports the collection's."""
     try:
         task, loader = action._task, action._loader  # noqa: SLF001 - documented for action plugins
         return pathlib.Path(loader.path_dwim_relative_stack(task.get_search_path(), "files", src))  # type: ignore[no-untyped-call]
     except AnsibleError as error:
-        inventory_dir = variables.get("inventory_dir")
-        if not inventory_dir:
+        paths = []
+        if inventory_dir := variables.get("inventory_dir"):
+            paths.append(pathlib.Path(str(inventory_dir), "files", src))
+        if playbook_dir := project.find_directory():
+            paths += [playbook_dir / "files" / src, playbook_dir / src]
+        if not paths:
             raise
-        path = pathlib.Path(str(inventory_dir), "files", src)
-        if not path.is_file():
-            raise AnsibleError(f"{path} does not exist. {error}") from None
-        return path
+        for path in paths:
+            if path.is_file():
+                return path
+        raise AnsibleError(f"{paths[0]} does not exist. {error}") from None

@@ -128,7 +128,7 @@ def check_cluster(directors: Sequence[str], inventory: Inventory, skipped: Colle
         if description is None:
             missing.append(f"{host}: neither lvs_cluster nor director_config is set for this director")
             continue
-        name = "director_config" if "director_config" in inventory.variables(host) else "lvs_cluster"
+        name = inventory.name_description(host)
         rendered[host] = render.of_host(description, host, inventory, name)
         rendered[host].notes.extend(inventory_findings.warn_of_stray_keys(host, name, description, inventory))
         engines[host] = str(inventory.variables(host).get("director_engine", "agent"))

@@ -16,7 +16,9 @@ import ipaddress
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Callable, NamedTuple
 
+from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import fwmarks
+from jinja2 import UndefinedError
 
 DIRECTORS, REAL_SERVERS = "directors", "real_servers"
 DIRECTORS_GROUP, REAL_SERVERS_GROUP = "lvs_directors_group", "lvs_real_servers_group"
@@ -56,15 +58,29 @@ class Inventory(NamedTuple):
         return [name] if name in self.groups.get("all", ()) else None
 
     def addresses(self, host: str) -> list[str]:
-        """The addresses of a host, without prefix lengths. Empty if the inventory has none."""
-        variables = self.variables(host)
-        configured = variables.get("lvs_address")
+        """The addresses of a host, without prefix lengths. Empty if the inventory has none.
+
+        Also empty if they come from facts that are not known: a dead or unrelated host must not stop a play.
+        cluster_check reports an undefined variable.
+        """
+        try:
+            configured = plain(self.variables(host).get("lvs_address"))
+        except (AnsibleError, UndefinedError):
+            return []
         if configured is None:
-            configured = [one for one in (variables.get("ansible_host"), host) if _is_address(one)][:1]
-        result = [
-            str(one).split("/", 1)[0] for one in (configured if isinstance(configured, (list, tuple)) else [configured])
-        ]
+            return self.list_login_address(host)
+        if "{{" in str(configured):  # before 2.19, Ansible leaves an undefined variable in the text
+            return []
+        result = [str(one).split("/", 1)[0] for one in (configured if isinstance(configured, list) else [configured])]
         return [one for one in result if one]
+
+    def list_login_address(self, host: str) -> list[str]:
+        """Return ansible_host or the host's name, if that is an address."""
+        return [str(one) for one in (self.variables(host).get("ansible_host"), host) if is_address(one)][:1]
+
+    def list_members(self) -> list[str]:
+        """Return the directors and the real servers."""
+        return list(dict.fromkeys([*self.every_director(), *self.groups.get(self.real_servers_group, ())]))
 
     def address(self, host: str, family: int) -> str | None:
         """The host's address of this family (4 or 6), or its first address if it has none of that family."""
@@ -90,7 +106,7 @@ class Inventory(NamedTuple):
     def addresses_of_directors(self, clusters: Collection[str]) -> list[str]:
         """The addresses of the directors of these clusters, or of all directors if no cluster is named."""
         hosts = [one for one in self.every_director() if not clusters or self.cluster_name(one) in clusters]
-        return [address for host in hosts for address in self.addresses(host) if _is_address(address)]
+        return [address for host in hosts for address in self.addresses(host) if is_address(address)]
 
     def clusters(self) -> dict[str, list[str]]:
         """The directors of each cluster by its name, without those with director_state=absent."""
@@ -143,8 +159,11 @@ class Inventory(NamedTuple):
     def description(self, host: str) -> Any:
         """The configuration of a director: its director_config, or else the lvs_cluster of its cluster. None without
         both."""
-        variables = self.variables(host)
-        return plain(variables["director_config"] if "director_config" in variables else variables.get("lvs_cluster"))
+        return plain(self.variables(host).get(self.name_description(host)))
+
+    def name_description(self, host: str) -> str:
+        """Return the variable that has the configuration of a director."""
+        return "director_config" if "director_config" in self.variables(host) else "lvs_cluster"
 
 
 def plain(item: object) -> Any:
@@ -174,7 +193,8 @@ def of_task(task_vars: Mapping[str, Any]) -> Inventory:
     )
 
 
-def _is_address(text: object) -> bool:
+def is_address(text: object) -> bool:
+    """Return whether a value is an IP address."""
     try:
         ipaddress.ip_address(str(text))
     except ValueError:

@@ -33,7 +33,7 @@ CRASH = -11
 def refuse(tmp_path, monkeypatch):
     monkeypatch.setattr(file_io, "keepalived", lambda: "keepalived")
 
-    def find_refusal(version, status, lines="", unknown=()):
+    def find_refusal(version, status, lines="", unknown=(), *, warnings=False):
         def run(words):
             if "--version" in words:
                 return 0, "", f"Keepalived v{version} (07/13,2020)\n\nBuilt with kernel headers for Linux 4.18.0\n"
@@ -41,7 +41,9 @@ def refuse(tmp_path, monkeypatch):
 
         path = tmp_path / "staged"
         path.write_text(FILE.format(lines))
-        return "\n".join(validate.refusals(run, str(path), "k.conf", path.read_text(), "keepalived")[0])
+        return "\n".join(
+            validate.refusals(run, str(path), "k.conf", path.read_text(), "keepalived")[1 if warnings else 0]
+        )
 
     return find_refusal
 
@@ -61,12 +63,19 @@ def test_exit_statuses(refuse, version, fatal, complaint, unsafe):
     [
         (SIGNED, ["auth_hmac", "key", "virtual_ipaddress"], "auth_hmac, and would run without that protection"),
         ("no_accept", ["no_accept"], "no_accept, and would run without that protection"),
-        ("mcast_dst_ip 224.0.0.99", ["mcast_dst_ip"], "mcast_dst_ip, and would not understand"),
+        ("mcast_dst_ip 224.0.0.99\nno_accept", ["mcast_dst_ip", "no_accept"], "no_accept, and would run without"),
         ("", ["UDP_CHECK", "}"], "UDP_CHECK, and would skip that block"),
     ],
 )
 def test_an_essential_keyword_must_be_known(refuse, lines, unknown, reason):
     assert reason in refuse("2.2.4", 5, lines, unknown)
+
+
+@pytest.mark.parametrize("status", [5, CRASH])
+def test_a_skipped_advert_setting_gets_a_warning(refuse, status):
+    case = ("2.2.7", status, "v3_checksum_as_v2", [] if status == CRASH else ["v3_checksum_as_v2"])
+    assert refuse(*case) == ""
+    assert "v3_checksum_as_v2, and would not understand" in refuse(*case, warnings=True)
 
 
 def test_another_keyword_may_be_skipped(refuse):

@@ -26,7 +26,7 @@ ON_A_DIRECTOR = Source.AGENT | Source.HOST | Source.DOCTOR | Source.SEGMENT
 ONLY_IN_PLAYS = {
     "it judges the inventory or a variable": (
         "fwmark-addresses fwmark-variable loopback-address misplaced-keyword unknown-ports unknown-real-server"
-        " unprepared-real-server unused-real-server no-address unknown-host"
+        " unprepared-real-server unused-real-server no-address unknown-host unknown-variable unread-variables"
     ),
     "it judges the choice of keepalived as engine": "agent-only announced-engine",
     "it judges the play itself": "include-not-read not-root probe-host-failed yaml-syntax",

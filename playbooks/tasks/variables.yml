@@ -1,0 +1,13 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Registers lvs_variables. Facts are gathered only of the hosts whose facts a setting uses.
+- name: Find the facts that the variables use
+  lvs.cluster.cluster_variables_info:
+    ignore: "{{ variables_ignored | default([]) }}"
+  register: lvs_variables
+  run_once: true
+
+- name: Gather these facts
+  ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/facts.yml"
+  when: lvs_variables.facts_of | length > 0
+  run_once: true

@@ -1,0 +1,58 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: cluster_variables_info
+short_description: (Playbook step) Find the facts and the variables of an import that the clusters use
+version_added: 1.3.0
+description:
+  - A step of the collection's playbooks. Use those instead of this module.
+  - Reads the variables of the directors and real servers, and contacts no host.
+  - Warns of C(group_vars) and C(host_vars) with settings that Ansible does not read.
+author:
+  - lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment:
+  - lvs.cluster.attributes
+  - lvs.cluster.attributes.controller
+attributes:
+  diff_mode:
+    support: none
+options:
+  ignore:
+    description: The variables that the playbook does not read, and for which it needs no facts.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Find the facts that the variables use
+  lvs.cluster.cluster_variables_info:
+  register: lvs_variables
+  run_once: true
+"""
+
+RETURN = r"""
+facts_of:
+  description: The hosts whose facts the playbook has to gather.
+  type: list
+  elements: str
+  returned: success
+lacking:
+  description: Those of them whose facts are not in a cache either.
+  type: list
+  elements: str
+  returned: success
+subsets:
+  description: The subsets of facts to gather.
+  type: list
+  elements: str
+  returned: unless the tags leave the playbook out
+imported:
+  description: The settings in C(vars) of the playbook's import, by host, without configurations and scripts.
+  type: dict
+  returned: success
+"""

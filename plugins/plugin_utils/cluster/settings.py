@@ -1,0 +1,80 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variables that users set for a cluster, and the mistakes in their names and values."""
+
+from __future__ import annotations
+
+import functools
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+import yaml
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
+
+_ROLES = Path(__file__).parents[3] / "roles"
+_OF_PLAYBOOKS = (
+    "lvs_clusters",
+    "lvs_ignore_findings",
+    "lvs_probe",
+    "lvs_probe_hosts",
+    "lvs_real_server",
+    "lvs_require_serving",
+    "lvs_verify_ports",
+)
+_MAX_EXTRA_LETTERS = 2
+
+
+@functools.cache
+def read_options(role: str) -> dict[str, Any]:
+    """Return the argument specification of a role."""
+    text = (_ROLES / role / "meta/argument_specs.yml").read_text(encoding="utf-8")
+    loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+    return dict(yaml.load(text, loader)["argument_specs"]["main"]["options"])  # noqa: S506 - both are safe
+
+
+@functools.cache
+def list_names() -> frozenset[str]:
+    """Return the names of all settings."""
+    return frozenset([*read_options("director"), *read_options("real_server"), *_OF_PLAYBOOKS])
+
+
+def list_names_of_servers() -> list[str]:
+    """Return the settings that are read of a real server."""
+    own = [name for name in list_names() if name.startswith("real_server_")]
+    return ["lvs_address", "lvs_real_server", "lvs_container", *own]
+
+
+def find_invalid_choices(host: str, role: str, variables: Mapping[str, Any]) -> Iterator[str]:
+    """Yield an error for each value that the role would refuse."""
+    for name, option in read_options(role).items():
+        value = variables.get(name) if "choices" in option else None
+        if isinstance(value, str) and value not in option["choices"] and not value.startswith("__omit_place_holder__"):
+            choices = ", ".join(option["choices"])
+            yield f"{host}: {name}: '{value}' is not a valid value\n  help: write one of {choices}"
+
+
+def warn_of_misspelt_names(names: Collection[str]) -> Iterator[str]:
+    """Warn of variables that resemble a setting. names: those of a host that no setting uses."""
+    for name in names:
+        meant = _find_meant_name(name)
+        if meant:
+            yield (
+                f"{name}: warning[unknown-variable]: this variable has no effect on the cluster\n"
+                f"  help: did you mean {meant}?"
+            )
+
+
+@functools.cache
+def _find_meant_name(name: str) -> str | None:
+    """A long shared prefix would make any two names similar, so only a slip of one or two letters counts."""
+    if name in list_names() or name.startswith("ansible_"):
+        return None
+    similar = []
+    for known in sorted(list_names()):
+        typed, meant = Counter(name.lower()), Counter(known)
+        if sum((typed - meant).values()) + sum((meant - typed).values()) <= _MAX_EXTRA_LETTERS:
+            similar.append(known)
+    return nearest(name, similar)
