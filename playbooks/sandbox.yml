@@ -13,6 +13,7 @@
     - name: Build the copy, send requests, and cause faults
       lvs.cluster.sandbox:
         inventory: "{{ lvs_sandbox_inventory | default(omit) }}"
+        playbook_dir: "{{ lvs_sandbox_playbook_dir | default(omit) }}"
         arguments: "{{ lvs_sandbox_arguments | default(omit) }}"
         prepare: "{{ lvs_sandbox_prepare | default(omit) }}"
         hosts: "{{ lvs_sandbox_hosts | default(omit) }}"

@@ -13,29 +13,31 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants, context
-from ansible_collections.lvs.cluster.plugins.plugin_utils import facts
+from ansible_collections.lvs.cluster.plugins.plugin_utils import facts, project
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox import blueprint, launch_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.report_io import Event
-from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 _SPEC = {
     "inventory": {"type": "list", "elements": "str"},
+    "playbook_dir": {"type": "str"},
     "arguments": {"type": "list", "elements": "str", "default": []},
     "prepare": {"type": "str"},
     "hosts": {"type": "dict", "default": {}},
     "faults": {"type": "list", "elements": "str", "choices": list(blueprint.FAULTS), "default": list(blueprint.FAULTS)},
     "strict": {"type": "bool", "default": False},
     "blueprint": {"type": "path"},
+    "facts": {"type": "dict"},
 }
 _PASSED_ON = {"extra_vars": "--extra-vars", "vault_ids": "--vault-id", "vault_password_files": "--vault-password-file"}
-_OWN_VARIABLES = [f"lvs_sandbox_{option}" for option in _SPEC if option != "blueprint"]
+_OWN_VARIABLES = [f"lvs_sandbox_{option}" for option in _SPEC if option not in ("blueprint", "facts")]
 _OF_THE_CLUSTER = ("lvs_", "director_", "real_server_")
 _SEEN = "lvs_sandbox_seen"
 """Inside the sandbox: those of its own variables that the play outside has."""
 
 
-class ActionModule(ScopedAction):
+class ActionModule(DelegatedAction):
     """Runs the test, and shows its steps as they happen."""
 
     _requires_connection = False
@@ -46,6 +48,8 @@ class ActionModule(ScopedAction):
         result: dict[str, object] = {**super().run(tmp, task_vars), "changed": False}
         args = inventory.plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
         variables = task_vars or {}
+        if args["facts"] is not None:
+            return {**result, "ansible_facts": {f"ansible_{name}": value for name, value in args["facts"].items()}}
         try:
             if args["blueprint"]:
                 self._write_blueprint(args["blueprint"], variables)
@@ -60,7 +64,7 @@ class ActionModule(ScopedAction):
 
     def _write_blueprint(self, path: str, variables: dict[str, Any]) -> None:
         known = inventory.of_task(variables)
-        needs_facts = bool(facts.assume_facts(self.scope, known, {}))
+        assumed = facts.assume_facts(self.scope, known, inventory.plain(variables[facts.STATED]))
         for host in (*known.every_director(), *known.groups.get(known.real_servers_group, ())):
             for name in _OWN_VARIABLES:
                 if name in known.variables(host) and name not in variables[_SEEN]:
@@ -69,47 +73,67 @@ class ActionModule(ScopedAction):
                         " the import of lvs.cluster.sandbox, or pass it with -e"
                     )
         sources, warnings = variables["ansible_inventory_sources"], variables["check_result"]["warned"]
-        described = blueprint.describe_inventory(known, sources, warnings, needs_facts=needs_facts)
+        described = blueprint.describe_inventory(known, sources, warnings, assumed)
         Path(path).write_text(json.dumps(inventory.plain(described)), encoding="utf-8")
 
     def _make_request(self, args: dict[str, Any], variables: dict[str, Any]) -> blueprint.Request:
-        project = Path(os.environ.get("MOLECULE_PROJECT_DIRECTORY") or Path.cwd())
-        for name in filter(None, [*(args["inventory"] or ()), args["prepare"]]):
-            if not (project / name).exists():
-                raise blueprint.SandboxError(f"{project / name} does not exist: give a path from {project}")
+        root = Path(os.environ.get("MOLECULE_PROJECT_DIRECTORY") or Path.cwd())
+        for name in filter(None, [*(args["inventory"] or ()), args["prepare"], args["playbook_dir"]]):
+            if not (root / name).exists():
+                raise blueprint.SandboxError(f"{root / name} does not exist: give a path from {root}")
         sources = [str(source) for source in variables["ansible_inventory_sources"] if not _is_of_molecule(source)]
         arguments = [
             f"{option}={value}" for key, option in _PASSED_ON.items() for value in context.CLIARGS.get(key) or ()
         ]
-        arguments += ["--extra-vars", json.dumps({_SEEN: [name for name in _OWN_VARIABLES if name in variables]})]
+        hosts = blueprint.read_stated_hosts(args["hosts"])
+        told = {
+            _SEEN: [name for name in _OWN_VARIABLES if name in variables],
+            facts.STATED: {host: stated["interfaces"] for host, stated in hosts.items()},
+        }
+        arguments += ["--extra-vars", json.dumps(told)]
         return {
-            "project": str(project),
+            "project": str(root),
+            "playbook_dir": str(root / args["playbook_dir"]) if args["playbook_dir"] else _find_playbook_dir(),
             "inventories": args["inventory"] or [source for source in sources if Path(source).exists()],
             "arguments": [*args["arguments"], *arguments],
-            "prepare": str(project / args["prepare"]) if args["prepare"] else "",
-            "hosts": blueprint.read_stated_hosts(args["hosts"]),
+            "prepare": str(root / args["prepare"]) if args["prepare"] else "",
+            "hosts": hosts,
             "faults": args["faults"],
             "is_verbose": self._display.verbosity > 0,
         }
 
     def _run_test(self, request: blueprint.Request, *, is_strict: bool) -> dict[str, object]:
         began = time.monotonic()
-        lines, unproved = [], []
+        lines = []
+        assumed: list[str] = []
+        unproved: list[str] = []
+        warned: list[str] = []
+        kept = {Event.ASSUMED: assumed, Event.UNPROVED: unproved, Event.UNABLE: unproved, Event.WARNING: warned}
         for event, text in launch_io.run_sandbox(request):
             if event is Event.UNABLE and is_strict:
                 raise blueprint.SandboxError(f"lvs_sandbox_strict is set, and this machine cannot prove {text}")
-            if event in (Event.UNABLE, Event.UNPROVED):
-                unproved.append(text)
-                continue
+            if event in kept and text not in kept[event]:
+                kept[event].append(text)
             if event is Event.STEP:
                 lines.append(f"{time.monotonic() - began:4.0f} s  {text}")
-            else:
+            elif event in (Event.DETAIL, Event.WARNING):
                 lines.append(textwrap.indent(text, " " * 10))
+            else:
+                continue
             self._display.display(lines[-1])
-        ending = f"\nPASSED in {time.monotonic() - began:.0f} s{', but' if unproved else ''}"
-        ending += "".join(f"\nNOT PROVED: {text}" for text in unproved)
-        self._display.display(f"{ending}\n\n", color="yellow" if unproved else "green")
-        return {"lines": lines, "unproved": unproved}
+        doubts = [*(f"NOT PROVED: {text}" for text in unproved), *(f"WARNING: {text}" for text in warned)]
+        headline = f"PASSED in {time.monotonic() - began:.0f} s, {'but' if doubts else 'on these assumptions'}"
+        ending = "\n".join([headline, *doubts, *(f"ASSUMED: {text}" for text in assumed)])
+        self._display.display(f"\n{ending}\n\n", color="yellow" if doubts else "green")
+        return {"lines": lines, "unproved": unproved, "assumed": assumed, "warned": warned}
+
+
+def _find_playbook_dir() -> str:
+    """Molecule's playbook is in the scenario, while the one that deploys is usually at the top of the project."""
+    importer = project.find_directory()
+    if importer and project.select_with_variables([importer]):
+        return str(importer)
+    return os.environ.get("MOLECULE_PROJECT_DIRECTORY") or str(importer or "")
 
 
 def _refuse_play_variables(variables: dict[str, Any]) -> None:

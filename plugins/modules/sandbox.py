@@ -28,6 +28,12 @@ options:
     description: The inventory's files or directories. By default those of the play, or of the project's C(ansible.cfg).
     type: list
     elements: str
+  playbook_dir:
+    description:
+      - The directory of the playbook that deploys, if it has C(group_vars), C(host_vars) or C(files) beside it.
+      - By default that of the playbook that imports C(lvs.cluster.sandbox), or Molecule's project directory.
+    type: str
+    version_added: 1.3.0
   arguments:
     description: Arguments of C(ansible-playbook) in the sandbox. It also gets the play's C(-e) and vault files.
     type: list
@@ -55,6 +61,10 @@ options:
   blueprint:
     description: Internal. Inside the sandbox, only describe the inventory in this file.
     type: path
+  facts:
+    description: Internal. Inside the sandbox, only give the host these facts.
+    type: dict
+    version_added: 1.3.0
 """
 
 EXAMPLES = r"""
@@ -69,6 +79,18 @@ lines:
   type: list
   elements: str
   returned: success
+assumed:
+  description: What the test has taken from the configuration, and only the real hosts can confirm.
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.3.0
+warned:
+  description: The warnings of C(lvs.cluster.check).
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.3.0
 unproved:
   description: What the test could not prove, each with the reason.
   type: list

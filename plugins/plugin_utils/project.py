@@ -23,6 +23,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import setting
 
 DIRECTORY = "lvs_playbook_dir"
 """The variable in which the vars plugin names the directory that it has read."""
+OF_THE_SANDBOX = "LVS_SANDBOX_PLAYBOOK_DIR"
+"""The environment variable by which the sandbox names that directory to its own plays."""
 _PLAYBOOKS = (Path(__file__).parents[2] / "playbooks").resolve()
 _VARIABLE_DIRECTORIES = ("group_vars", "host_vars")
 
@@ -36,7 +38,7 @@ def is_in_collection(path: str) -> bool:
 def find_directory() -> Path | None:
     """Return the directory of the importing playbook. None if there is none, or if it is ambiguous."""
     importers = _list_importing_directories()
-    with_variables = _select_with_variables(importers)
+    with_variables = select_with_variables(importers)
     if len(with_variables) > 1:
         return None
     return next(iter(with_variables or importers), None)
@@ -53,16 +55,17 @@ def check_layout(variables: Mapping[str, Any]) -> list[str]:
             "  help: move group_vars and host_vars beside the inventory, or import all of these playbooks from one"
             " directory"
         )
+    usual = [Path.cwd(), Path("playbooks"), *(path.parent for path in _list_started_playbooks())]
     return [
         f"{path}: warning[unread-variables]: it has settings of the cluster, and Ansible does not read it\n"
         "  help: keep group_vars and host_vars beside the inventory, or beside a playbook of your own that imports the"
         " collection's"
-        for path in _find_unread_settings([Path.cwd(), *(path.parent for path in _list_started_playbooks())], read)
+        for path in _find_unread_settings(usual, read)
     ]
 
 
-def _select_with_variables(directories: Iterable[Path]) -> list[Path]:
-    """Directories that link to the same variables count once."""
+def select_with_variables(directories: Iterable[Path]) -> list[Path]:
+    """Return the directories that have group_vars or host_vars. Those that link to the same ones count once."""
     by_target: dict[tuple[Path, ...], Path] = {}
     for directory in directories:
         if targets := _list_variable_directories([directory]):
@@ -96,6 +99,8 @@ def _list_started_playbooks() -> list[Path]:
 @functools.cache
 def _list_importing_directories() -> tuple[Path, ...]:
     """A name with a template may be any playbook, so it counts if no other import is found."""
+    if os.environ.get(OF_THE_SANDBOX):
+        return (Path(os.environ[OF_THE_SANDBOX]),)
     certain, possible = [], []
     pending, seen = _list_started_playbooks(), set()
     while pending:

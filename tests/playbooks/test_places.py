@@ -56,7 +56,13 @@ def test_the_sandbox_imports_no_python_file_of_the_project(tmp_path):
     (tmp_path / "random.py").write_text("raise SystemExit('a script of the user')")
     play = {"name": "Nothing to do", "hosts": "localhost", "gather_facts": False}
     (tmp_path / "play.yml").write_text(json.dumps([play]))
-    request = {"project": str(tmp_path), "inventories": ["localhost,"], "arguments": [], "is_verbose": False}
+    request = {
+        "project": str(tmp_path),
+        "inventories": ["localhost,"],
+        "playbook_dir": "",
+        "arguments": [],
+        "is_verbose": False,
+    }
     assert "Nothing to do" in run_playbook(request, tmp_path / "sandbox", [str(tmp_path / "play.yml")], [])
 
 

@@ -29,7 +29,7 @@ def make_inventory(variables, **addresses):
 
 
 def plan(known, stated=None):
-    described = blueprint.describe_inventory(known, [], [], needs_facts=False)
+    described = blueprint.describe_inventory(known, [], [], {})
     cluster = Cluster("default", described)
     return cluster, Layout([cluster], described, blueprint.read_stated_hosts(stated or {}))
 

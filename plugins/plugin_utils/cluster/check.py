@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptan
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    contradictions,
     director_needs,
     inventory_findings,
     real_server_findings,
@@ -135,6 +136,7 @@ def check_cluster(directors: Sequence[str], inventory: Inventory, skipped: Colle
     out = check(rendered, engines)
     out.errors[:0] = missing
     out.errors.extend(_local_nodes(directors, out.documents, inventory))
+    out.cluster_warnings.extend(contradictions.list_warnings(out.documents, inventory))
     for served in list(out.documents.values())[:1]:
         out.errors.extend(inventory_findings.errors(directors, served, inventory))
         out.cluster_warnings.extend(inventory_findings.warnings(served, inventory))

@@ -30,6 +30,12 @@ def list_errors(scripts: object, path: str = "director_scripts") -> list[PathFin
     return schema.validate(_SCRIPTS, scripts or [], path)[1]
 
 
+def list_destinations(scripts: object) -> list[str]:
+    """Return the paths on the director. There are none if the scripts have errors."""
+    valid = schema.validate(_SCRIPTS, scripts or [], "director_scripts")[0]
+    return [_target(script)[0] for script in valid or ()]
+
+
 def _text(help_text: str) -> object:
     def validator(item: object) -> str:
         if isinstance(item, (bool, dict, list)):

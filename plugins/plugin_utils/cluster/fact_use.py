@@ -22,7 +22,7 @@ _OWN_HOSTVARS = re.compile(r"hostvars\[\s*inventory_hostname\s*\]")
 _NOT_A_FACT = re.compile(r"ansible_(host|port|user|password|connection|limit|managed|(ssh_|become|play_).*)")
 _NOT_FOLLOWED = ("hostvars", "groups", "vars", "ansible_facts")
 _SUBSETS = {
-    "hardware": r"(processor|mem|swap|bios_|board_|chassis_|product_|device).*|mounts|lvm|system_vendor|uptime_seconds",
+    "hardware": r"(processor|bios_|board_|chassis_|product_).*|.*_mb|devices|mounts|lvm|system_vendor|uptime_seconds",
     "virtual": r"virtualization_.*",
 }
 """The facts of the slower subsets, which are gathered only if a template names one."""

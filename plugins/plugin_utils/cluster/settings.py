@@ -70,7 +70,7 @@ def warn_of_misspelt_names(names: Collection[str]) -> Iterator[str]:
 @functools.cache
 def _find_meant_name(name: str) -> str | None:
     """A long shared prefix would make any two names similar, so only a slip of one or two letters counts."""
-    if name in list_names() or name.startswith("ansible_"):
+    if name in list_names() or not name.lower().startswith(("lv", "lsv", "dir", "real")):
         return None
     similar = []
     for known in sorted(list_names()):

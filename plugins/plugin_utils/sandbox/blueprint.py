@@ -10,7 +10,7 @@ import re
 from typing import TYPE_CHECKING, Any, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, fwmarks
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import is_address, plain
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -36,6 +36,8 @@ class Request(TypedDict):
     """The options of the module sandbox."""
 
     project: str
+    playbook_dir: str
+    """Where the playbook that deploys has its group_vars, host_vars and files; '' if there is none."""
     inventories: list[str]
     arguments: list[str]
     prepare: str
@@ -60,16 +62,21 @@ class Blueprint(TypedDict):
     clusters: dict[str, ClusterBlueprint]
     addresses: dict[str, list[str]]
     """Those of directors and real servers."""
+    with_lvs_address: list[str]
+    """The directors whose address is not merely the one at which Ansible logs in."""
     unrouted: list[str]
     """The real servers whose route to the director the user sets."""
     accounts: list[str]
     """The users and groups that own scripts."""
     inventories: list[str]
-    needs_facts: bool
+    facts: dict[str, dict[str, object]]
+    """Those that had to be assumed, by host."""
     warnings: list[str]
 
 
-def describe_inventory(known: Inventory, sources: list[str], warnings: list[str], *, needs_facts: bool) -> Blueprint:
+def describe_inventory(
+    known: Inventory, sources: list[str], warnings: list[str], facts: dict[str, dict[str, object]]
+) -> Blueprint:
     """Return the blueprint of the clusters that lvs_clusters selects. Raises SandboxError."""
     texts = check.check_all(known).texts
     clusters: dict[str, ClusterBlueprint] = {}
@@ -91,14 +98,19 @@ def describe_inventory(known: Inventory, sources: list[str], warnings: list[str]
             accounts += [str(script[key]) for key in ("owner", "group") if script.get(key)]
     if not clusters:
         raise SandboxError(f"no cluster is selected: set lvs_clusters to some of {list(known.clusters())}")
+    for host in known.list_members():
+        for address in known.addresses(host):
+            if not is_address(address):
+                raise SandboxError(f"{host}: '{address}' is not a valid IP address: correct its lvs_address")
     servers = known.groups.get(known.real_servers_group, ())
     return {
         "clusters": clusters,
         "addresses": {host: known.addresses(host) for host in (*known.every_director(), *servers)},
+        "with_lvs_address": [host for host in known.every_director() if known.variables(host).get("lvs_address")],
         "unrouted": [host for host in servers if known.variables(host).get("real_server_route") == "none"],
         "accounts": accounts,
         "inventories": sources,
-        "needs_facts": needs_facts,
+        "facts": facts,
         "warnings": warnings,
     }
 

@@ -55,6 +55,10 @@ class Layout:
         """The router's addresses on each."""
         self.gateways: dict[str, dict[int, str]] = {}
         """The default gateways of each host, by IP version."""
+        self.spare_networks: list[Network] = []
+        """Those of the interfaces for which no address is known."""
+        self.nodes: list[str] = []
+        """The gateways and ping nodes for which the router stands in."""
         self._stated = stated
         self._known = {host: [normalise(one) for one in each] for host, each in blueprint["addresses"].items()}
         documents = {host: document for cluster in clusters for host, document in cluster.documents.items()}
@@ -185,6 +189,7 @@ class Layout:
             for _name, other in named[:number]:
                 if other.switch in joined:
                     other.switch = number
+        self.spare_networks = list(spare.values())
 
     def _add_router(self, clusters: Sequence[Cluster]) -> None:
         """The router also stands in for the gateways of routes, and for ping nodes."""
@@ -196,8 +201,8 @@ class Layout:
             for host, document in cluster.documents.items():
                 nodes += cluster.expected[host]["gateways"]
                 nodes += [normalise(node) for line in effective.global_defs(document).ping_nodes for node in line]
-        nodes = sorted(set(nodes) - used)
-        used.update(nodes)
+        self.nodes = sorted(set(nodes) - used)
+        used.update(self.nodes)
         routers: dict[Network, str] = {}
         for host, interfaces in self.hosts.items():
             for interface in interfaces.values():
@@ -209,7 +214,7 @@ class Layout:
                     self.gateways.setdefault(host, {}).setdefault(network.version, routers[network])
                     if not any(ipaddress.ip_interface(address).ip in network for address in interface.addresses):
                         interface.addresses.append(f"{_take_free_address(network, used)}/{network.prefixlen}")
-        for node in nodes:
+        for node in self.nodes:
             near = [own for own in self.switches.values() if _find_network(map(_parse_network, own), node)]
             [*near, *self.switches.values()][0].append(node)
 

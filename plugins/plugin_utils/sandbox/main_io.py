@@ -16,7 +16,8 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
-from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox import director_io, root_io
+from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox import director_io, root_io, scripts_io
+from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.assumptions import Assumptions
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.blueprint import FAULTS, SandboxError
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.cluster import Cluster, Listener
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.host_io import Host
@@ -57,28 +58,34 @@ def main() -> None:
 def _run_test(controller: Controller, request: Request) -> None:
     report(Event.STEP, "check the inventory")
     blueprint = controller.check_inventory()
-    report(Event.DETAIL, *blueprint["warnings"])
+    report(Event.WARNING, *blueprint["warnings"])
     clusters = [Cluster(name, blueprint) for name in blueprint["clusters"]]
     report(Event.STEP, "build the hosts")
     layout = Layout(clusters, blueprint, request["hosts"])
     report(Event.DETAIL, *layout.describe())
-    for host in layout.servers:
-        if host not in blueprint["addresses"] or host in blueprint["unrouted"]:
-            report(Event.UNPROVED, f"that {host} has its VIPs or its route back: no play sets them; the sandbox did")
+    assumptions = Assumptions(clusters, layout, blueprint, request["hosts"])
+    assumptions.add_listeners(_assign_listeners(clusters, layout, request))  # before directors stand in for servers
+    report(Event.UNPROVED, *assumptions.list_unproved())
+    report(Event.ASSUMED, *assumptions.list_assumed(), "no firewall or switch drops the cluster's packets")
     for cluster in clusters:
         _require_programs(cluster)
         _load_modules(cluster)
     listeners = _assign_listeners(clusters, layout, request)
     network = Network(layout, listeners)
     for cluster in clusters:
+        accounts = sorted({*blueprint["accounts"], *cluster.accounts} - {"root", "0"})
+        report(Event.ASSUMED, *(f"the directors have the user or group {name}" for name in accounts))
         for host in cluster.engines:
-            network.hosts[host].call(partial(director_io.add_accounts, [*blueprint["accounts"], *cluster.accounts]))
+            network.hosts[host].call(partial(director_io.add_accounts, accounts))
     controller.add_hosts(network, blueprint)
     report(Event.STEP, "converge twice; the second run must change nothing")
     report(Event.DETAIL, *(f"left out: {text}" for text in controller.converge()))
     for host in listeners:
         network.start_stand_in(host)
     for cluster in clusters:
+        for host in cluster.engines:
+            doubts = network.hosts[host].call(scripts_io.list_doubts)
+            report(Event.UNPROVED, *(f"what depends on a script: {doubt}" for doubt in doubts))
         if obstacle := cluster.find_obstacle():
             report(Event.UNPROVED, f"that the cluster {cluster.name} serves or fails over: {obstacle}")
         else:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.layout import OLDEST_PYTHON, SYSTEM_PYTHON
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
-from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
+from ansible_collections.lvs.cluster.plugins.plugin_utils import project, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.blueprint import SandboxError
 
 if TYPE_CHECKING:
@@ -59,16 +59,14 @@ _OVERRIDES = {
 
 
 def run_playbook(request: Request, directory: Path, playbooks: Sequence[str], arguments: Sequence[str]) -> str:
-    """Return the output. directory: for a playbook beside the project's group_vars. Raises SandboxError."""
+    """Return the output. directory: for temporary files. Raises SandboxError."""
     directory.mkdir(exist_ok=True)
-    for name in ("group_vars", "host_vars", "files", "templates"):
-        if Path(request["project"], name).is_dir() and not (directory / name).exists():
-            (directory / name).symlink_to(Path(request["project"], name))
     playbook = directory / "sandbox.yml"
     playbook.write_text(json.dumps([{"import_playbook": name} for name in playbooks]), encoding="utf-8")
     inventories = [f"--inventory={source}" for source in request["inventories"]]
     settings = {**_SETTINGS, "ANSIBLE_LOCAL_TEMP": str(directory / "local"), "TMPDIR": str(directory)}
     settings["ANSIBLE_DISPLAY_OK_HOSTS"] = str(request["is_verbose"])
+    settings[project.OF_THE_SANDBOX] = request["playbook_dir"]
     done = subprocess.run(
         [sys.executable, "-c", _START, "playbook", str(playbook), *inventories, *request["arguments"], *arguments],
         cwd=request["project"],
@@ -109,6 +107,7 @@ class Controller:
     def __init__(self, host: Host, request: Request, show: Callable[[str], None]) -> None:
         self._host, self._request, self._show = host, request.copy(), show
         self._limit: list[str] = []
+        self._facts: dict[str, dict[str, object]] = {}
 
     def check_inventory(self) -> Blueprint:
         """Run `check`, and return what the inventory describes."""
@@ -124,13 +123,12 @@ class Controller:
         for group, names in (("directors", directors), ("servers", list(network.layout.servers))):
             hosts: dict[str, dict[str, object]] = {}
             for name in names:
-                hosts[name] = {
-                    "lvs_sandbox_pid": network.hosts[name].pid,
-                    "lvs_sandbox_facts": blueprint["needs_facts"],
-                }
+                hosts[name] = {"lvs_sandbox_pid": network.hosts[name].pid}
                 if name not in blueprint["addresses"]:
                     hosts[name]["lvs_address"] = network.layout.servers[name]
             groups[f"lvs_sandbox_{group}"] = {"hosts": hosts, "vars": {"real_server_only": list(blueprint["clusters"])}}
+        self._limit = [f"--limit={','.join(groups)},localhost"]
+        self._facts = blueprint["facts"]
         path = DIRECTORY / "inventory" / "hosts.yml"
 
         def write() -> None:
@@ -139,7 +137,6 @@ class Controller:
 
         self._host.call(write)
         self._request["inventories"] = [*blueprint["inventories"], str(path)]
-        self._limit = [f"--limit={','.join(groups)},localhost"]
 
     def converge(self) -> list[str]:
         """Run the user's playbook `prepare`, and the roles twice. Return what the roles have left out.
@@ -148,7 +145,9 @@ class Controller:
         """
         playbooks = [self._request["prepare"]] if self._request["prepare"] else []
         playbooks += [str(_PLAYS / "sandbox_roles.yml")] * 2
-        output = self._play(playbooks, {"ansible_python_interpreter": _choose_python()})
+        output = self._play(
+            playbooks, {"ansible_python_interpreter": _choose_python(), "lvs_sandbox_facts": self._facts}
+        )
         second = output.rpartition(_FIRST_PLAY)[2].partition("PLAY RECAP")[0]
         if "\nchanged: " in second:
             tasks = second[second.find("TASK [") :].strip()

@@ -15,6 +15,10 @@ class Event(enum.Enum):
 
     STEP = "step"
     DETAIL = "detail"
+    ASSUMED = "assumed"
+    """Only the real hosts can confirm it."""
+    WARNING = "warning"
+    """Of the playbook `check`."""
     UNPROVED = "unproved"
     """Because of the configuration."""
     UNABLE = "unable"

@@ -79,8 +79,10 @@ class Trial:
                 host.call(partial(director_io.mark_packets, cluster.marks))
                 replaced.append("your firewall's marks: by those of lvs_fwmarks")
             calls.append(host.begin(partial(director_io.start_engine, cluster.engines[name], cluster.running[name])))
-        replaced += [f"{path}: by another key" for call in calls for path in call.wait()]
-        report(Event.DETAIL, *([f"replaced {text}" for text in replaced] or ["no check or script was replaced"]))
+        for call in calls:
+            for path in call.wait():
+                report(Event.UNPROVED, f"that the directors have the key {path}: the sandbox made one up")
+        report(Event.ASSUMED, *(f"the original works; replaced {text}" for text in replaced))
 
     def _send_requests(self) -> None:
         cluster = self._cluster

@@ -53,6 +53,8 @@ def test_a_floating_ip_fails_over_and_production_is_not_reached(tmp_path):
         assert select.select([sshd, control], [], [], 0)[0] == []
     assert not (tmp_path / "touched").exists()
     assert "replaced notify_master /usr/bin/touch" in project.output
+    assert "ASSUMED: d1, d2: the interface eth0 is in 10.7.0.0/24" in project.output
+    assert "NOT PROVED" not in project.output
     assert "kill the service on the master" in project.output
     assert "then served by" in project.output.partition("kill the master")[2]
     assert wait(lambda: list_networks() == before, 10) is not None
