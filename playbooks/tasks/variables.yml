@@ -11,3 +11,11 @@
   ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/facts.yml"
   when: lvs_variables.facts_of | length > 0
   run_once: true
+
+# The filters that plan a change see only hostvars. Any other host may be left out, and keep the settings of an earlier import.
+- name: Note the settings of the import
+  ansible.builtin.set_fact:
+    lvs_imported: "{{ lvs_variables.imported }}"
+  delegate_to: localhost
+  delegate_facts: true
+  run_once: true

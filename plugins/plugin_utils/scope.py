@@ -34,8 +34,8 @@ _OF_ONE_HOST = (
 _IDENTITY = ("lvs_address", "lvs_cluster_name", "lvs_real_server")
 """All directors must see the same values of a host."""
 _WITH_SECRETS = ("lvs_cluster", "director_config", "director_scripts")
-_REGISTERED = "lvs_variables"
-"""The result of cluster_variables_info."""
+_IMPORTED = "lvs_imported"
+"""Where playbooks/tasks/variables.yml keeps the result of `Scope.read_imported`, on localhost."""
 _UNKNOWN = object()
 
 
@@ -155,10 +155,7 @@ def read_inventory(hostvars: Mapping[str, Any], groups: Mapping[str, Sequence[st
         return inventory.Inventory(groups, read_host)
     imported: dict[str, Any] = {}
     if project.is_in_collection(str(read_host(hosts[0]).get("playbook_dir", "/"))):
-        for host in hosts:
-            if _REGISTERED in read_host(host):  # not on those that --limit leaves out
-                imported = inventory.plain(read_host(host)[_REGISTERED].get("imported", {}))
-                break
+        imported = inventory.plain(read_host("localhost").get(_IMPORTED, {}))
 
     def read(host: str) -> Any:
         return ChainMap(imported[host], read_host(host)) if host in imported else read_host(host)
