@@ -7,7 +7,8 @@
 
 - name: Drill
   hosts: "{{ ([lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors')]
-    + [lvs_real_servers_group | default(hostvars[groups['all'][0]].lvs_real_servers_group) | default('real_servers')] | select('in', groups) | list) | join(':') }}"
+    + [lvs_real_servers_group | default(hostvars[groups['all'][0]].lvs_real_servers_group) | default('real_servers')]
+    | select('in', groups) | list) | join(':') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

@@ -61,6 +61,8 @@ _OVERRIDES = {
 def run_playbook(request: Request, directory: Path, playbooks: Sequence[str], arguments: Sequence[str]) -> str:
     """Return the output. directory: for temporary files. Raises SandboxError."""
     directory.mkdir(exist_ok=True)
+    if not (directory / "vars_plugins").exists():  # Ansible does not find it for a file of plays/
+        (directory / "vars_plugins").symlink_to(_PLAYS.parent / "vars_plugins")
     playbook = directory / "sandbox.yml"
     playbook.write_text(json.dumps([{"import_playbook": name} for name in playbooks]), encoding="utf-8")
     inventories = [f"--inventory={source}" for source in request["inventories"]]
