@@ -96,15 +96,22 @@ def test_the_clients_of_the_others_notice_nothing(world, fault, name):
         assert before <= world.machines["d3"].accepted
 
 
-@pytest.mark.parametrize(("name", "in_standby"), [("d1", ()), ("d2", ()), ("d1", ("d2", "d3"))])
-def test_a_director_that_stops_hands_over_its_youngest_connections(world, name, in_standby):
+@pytest.mark.parametrize(
+    ("name", "in_standby", "has_rules"),
+    [("d1", (), True), ("d2", (), True), ("d1", ("d2", "d3"), True), ("d1", (), False)],
+    ids=["master", "backup", "the others stand by", "the master serves alone"],
+)
+def test_a_director_that_stops_hands_over_its_youngest_connections(world, name, in_standby, has_rules):
+    if not has_rules:
+        faults.no_nft(world, name, "")
+        faults.flushed_rules(world, name, "")
     for other in in_standby:
         faults.standby(world, other, "")
     world.run(12)
     stopping, opened = world.machines[name], set()
     faults.stop(world, name, "")
     for number in range(60):
-        if stopping.accepted:
+        if name in world.find_serving():
             stopping.kernel.connections.add(number)
             opened.add(number)
         world.run(0.03)

@@ -151,7 +151,7 @@ class Directors:
 
     def can_hand_over(self) -> bool:
         """Whether this director has clients whose connections another one could fetch."""
-        has_clients = bool(self._find_masters()) or self.sharing.serving
+        has_clients = bool(self._find_masters()) or self.sharing.serving or self.sharing.is_in_fallback
         return self.cluster.plan.syncs and has_clients and bool(self._find_answering())
 
     def announce_stop(self) -> None:

@@ -74,6 +74,11 @@ class Sharing:
         return any(one.share.cells for one in self.addresses.values())
 
     @property
+    def is_in_fallback(self) -> bool:
+        """Whether the VRRP process serves all clients of a shared address."""
+        return any(one.election.plain for one in self.addresses.values())
+
+    @property
     def is_proposing(self) -> bool:
         """Whether this director leads, and the others wait for its word before they take their new clients."""
         return any(one.share.phase is Phase.LEADING and not one.share.agreed for one in self.addresses.values())

@@ -87,7 +87,7 @@ def run(
     dropped = DroppedAdverts(loop, routers.routers, Tap().read, fails_path_filter)
 
     stays = [keep]
-    handover = PlannedStop(routers)
+    handover = PlannedStop(routers, shared)
     standby = PlannedStandby(routers.mastership, lambda: bool(routers.returning.wait))
 
     def on_stop(message: messages.Stop) -> None:
@@ -147,7 +147,7 @@ def run(
     channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
     if not stays[-1]:
-        handover.run(has_shares=shared.is_configured)
+        handover.run()
     routers.stop(keep=stays[-1])
     if not stays[-1]:
         shared.close()

@@ -14,13 +14,14 @@ from ..vrrp.router import State
 
 if TYPE_CHECKING:
     from .routers import Routers
+    from .shared_addresses import SharedAddresses
 
 
 class PlannedStop:
     """Only a stop that the parent orders hands over. Otherwise nothing keeps the IPVS table and the link meanwhile."""
 
-    def __init__(self, routers: Routers) -> None:
-        self._routers = routers
+    def __init__(self, routers: Routers, shared: SharedAddresses) -> None:
+        self._routers, self._shared = routers, shared
         self._is_ordered = self._is_terminated = False
         self._progress: set[messages.Message] = set()
 
@@ -38,21 +39,21 @@ class PlannedStop:
         self._is_terminated = True
         self._routers.loop.stop()
 
-    def run(self, *, has_shares: bool) -> None:
+    def run(self) -> None:
         """Run the loop until the clients have moved, or no other director can be expected any more.
 
-        has_shares: a router has active_active. The peers process gives its clients away, and needs it to run meanwhile.
+        With active_active the peers process gives the clients away, and needs the virtual router to run meanwhile.
         """
         if not (self._is_ordered and self._routers.returning.wait):
             return
         deadline = self._routers.loop.now() + MAX_HANDOVER_DURATION
         if self._find_masters():
             self._yield_masters()
-        elif has_shares:
+        elif self._shared.is_configured:
             for name, instance in self._routers.routers.items():
                 if instance.router.state is State.BACKUP:  # it must not preempt meanwhile
                     self._routers.arbiter.add(name, Reason.STOPPING)
-        if has_shares:
+        if self._shared.is_configured:
             self._wait(lambda: messages.HandedOver() in self._progress, deadline - self._routers.loop.now())
 
     def _yield_masters(self) -> None:
@@ -74,8 +75,9 @@ class PlannedStop:
 
     def _find_masters(self) -> dict[str, float]:
         """By name, the advert interval of each master that can yield."""
-        return {
-            name: one.router.settings.advert_int
-            for name, one in self._routers.routers.items()
-            if one.router.state is State.MASTER and self._routers.arbiter.can_move(name) and one.plan.addresses
-        }
+        in_fallback, masters = self._shared.status(), {}
+        for name, one in self._routers.routers.items():
+            has_addresses = bool(one.plan.addresses) or name in in_fallback
+            if has_addresses and one.router.state is State.MASTER and self._routers.arbiter.can_move(name):
+                masters[name] = one.router.settings.advert_int
+        return masters
