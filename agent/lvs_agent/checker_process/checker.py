@@ -656,6 +656,11 @@ class Checker:
             self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
         return verdict_unchanged
 
+    def end_backoff(self, now: float) -> None:
+        """Apply the next verdicts at once, however long the last update of the table took."""
+        self._next_update = now
+        self._apply_verdicts()
+
     def _on_verdicts(self, _now: float) -> None:
         self._apply_verdicts()
 

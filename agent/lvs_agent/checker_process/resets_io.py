@@ -36,6 +36,8 @@ log = logging.getLogger("checker")
 
 LISTING_TIME = 0.5
 """The most seconds for which reading the kernel's connections delays the removal, which may delete them."""
+MIN_LISTED = 2000
+"""So many connections are read in any case, because a busy host can lose that time to other processes."""
 ROUND_INTERVAL, ROUNDS = 0.55, 10
 """Linux responds once in 0.5 s at most. The later rounds are for a director that is about to take over."""
 _BURST = 32
@@ -64,6 +66,7 @@ class Resets:
         for endpoint in endpoints:
             self._failures.pop(endpoint.key, None)
         namespace = self._checker.document.net_namespace_ipvs
+        self._checker.loop.wake(self, self._checker.loop.now(), self._checker.end_backoff)  # a new primary comes next
         try:
             clients = self._list_clients(endpoints, removals)
         except (OSError, ValueError) as error:
@@ -87,13 +90,13 @@ class Resets:
         clients: dict[Endpoint, set[wire.Connection]] = {}
         loop = self._checker.loop
         deadline = loop.now() + LISTING_TIME
-        for one in self._checker.table.list_connections():
+        for count, one in enumerate(self._checker.table.list_connections()):
             for endpoint in endpoints:
                 if endpoint.includes(one) and is_open_at(one, removals[endpoint.key]):
                     vip, client = ip_address(one.virtual).packed, ip_address(one.client).packed
                     connection = wire.Connection(vip, one.virtual_port, client, one.client_port)
                     clients.setdefault(endpoint, set()).add(connection)
-            if loop.now() > deadline:
+            if count > MIN_LISTED and loop.now() > deadline:
                 log.warning("too many connections to list: some clients of a failed server get no reset yet")
                 break
         return clients
