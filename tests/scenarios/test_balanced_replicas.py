@@ -30,3 +30,18 @@ def test_only_a_healthy_replica_beside_a_primary_is_no_problem(statuses, problem
         site.run(10)
         assert sorted(director.list_problems()) == problems
         assert all(server.address != R2 for each in director.kernel.destinations.values() for server in each.values())
+
+
+def test_a_slow_check_that_began_in_an_outage_does_not_fail_after_it():
+    service = files.service(5432, [R1], files.own("reset_connections"))
+    checks = f"{files.CHECK}\n{CHECK}".replace("HTTP_GET {", "HTTP_GET {\nconnect_timeout 15\nretry 0")
+    with linked_site.start(rest=service.replace(files.CHECK, checks), priorities=(200,), link=None) as site:
+        (director,) = site.directors
+        (servers,) = director.kernel.destinations.values()
+        repair = linked_site.cut_back_end(director)
+        site.run_until(lambda: not servers)
+        repair()
+        site.run_until(lambda: servers)
+        for _step in range(30):
+            site.run(0.5)
+            assert servers

@@ -630,6 +630,10 @@ class Checker:
         if not after.up and not outcome.ok:
             failure = Failure(self.loop.now(), key.check.name, outcome.text)
             self.history.record_failure(key.service, key.server, failure, was_up=before.up)
+        service = self.plan.services[key.service]
+        if service.block.reset_connections and after.up and before.has_run and not before.up:
+            # a slower check that times out after the outage would end the connections of a healthy server
+            self.runner.restart_attempts(list_checks(service.pool.by_key[key.server]))
         is_news = first and key not in self._inherited
         if not after.up and not before.has_run:
             self._unsaved.add(key.service)

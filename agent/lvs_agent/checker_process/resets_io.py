@@ -25,11 +25,10 @@ from ..link.connections_io import open_sender
 from ..problem import Finding, make_finding
 from ..system.bpf_io import attach_filter
 from ..system.namespaces_io import inside
-from .stranded import Endpoint, Removals, is_open_at, list_endpoints
+from .stranded import Endpoint, Removals, find_open_server, list_endpoints
 
 if TYPE_CHECKING:
     from ..ipvs.table import ServiceKey
-    from ..loop import Loop
     from .checker import Checker
 
 log = logging.getLogger("checker")
@@ -40,11 +39,17 @@ MIN_LISTED = 2000
 """So many connections are read in any case, because a busy host can lose that time to other processes."""
 ROUND_INTERVAL, ROUNDS = 0.55, 10
 """Linux responds once in 0.5 s at most. The later rounds are for a director that is about to take over."""
+RECHECK_ROUNDS = 6
+"""If no client responds in the first round, this director may have been cut off from a healthy server. So from the
+first response on, its checks get so many rounds to bring the server back."""
 _BURST = 32
 _HEADERS_SIZE = 80
 _ETHER_TYPES = {socket.AF_INET: 0x0800, socket.AF_INET6: 0x86DD}
 _LOAD_BYTE, _LOAD_HALF_AT_X, _SET_X, _SET_X_TO_IP_HEADER = 0x30, 0x48, 0x01, 0xB1
 _JUMP_IF_EQUAL, _JUMP_IF_AT_LEAST, _RETURN = 0x15, 0x35, 0x06
+
+_Clients = dict[wire.Connection, tuple[str, int]]
+"""Connections with the keys of their destinations."""
 
 
 class Resets:
@@ -65,7 +70,6 @@ class Resets:
             return
         for endpoint in endpoints:
             self._failures.pop(endpoint.key, None)
-        namespace = self._checker.document.net_namespace_ipvs
         self._checker.loop.wake(self, self._checker.loop.now(), self._checker.end_backoff)  # a new primary comes next
         try:
             clients = self._list_clients(endpoints, removals)
@@ -75,7 +79,7 @@ class Resets:
             return
         for endpoint, pending in clients.items():
             on_failure = partial(self._record_failure, endpoint.key)
-            _Rounds(self._checker.loop, endpoint, pending, namespace, on_failure).start()
+            _Rounds(self._checker, endpoint, pending, on_failure).start()
 
     def list_problems(self) -> Iterator[Finding]:
         """Report the services whose last reset failed."""
@@ -86,16 +90,16 @@ class Resets:
         log.error("%s: the connections of a failed server cannot be reset: %s", key, error)
         self._failures[key] = str(error)
 
-    def _list_clients(self, endpoints: Sequence[Endpoint], removals: Removals) -> dict[Endpoint, set[wire.Connection]]:
-        clients: dict[Endpoint, set[wire.Connection]] = {}
+    def _list_clients(self, endpoints: Sequence[Endpoint], removals: Removals) -> dict[Endpoint, _Clients]:
+        clients: dict[Endpoint, _Clients] = {}
         loop = self._checker.loop
         deadline = loop.now() + LISTING_TIME
         for count, one in enumerate(self._checker.table.list_connections()):
             for endpoint in endpoints:
-                if endpoint.includes(one) and is_open_at(one, removals[endpoint.key]):
+                if endpoint.includes(one) and (server := find_open_server(one, removals[endpoint.key])):
                     vip, client = ip_address(one.virtual).packed, ip_address(one.client).packed
                     connection = wire.Connection(vip, one.virtual_port, client, one.client_port)
-                    clients.setdefault(endpoint, set()).add(connection)
+                    clients.setdefault(endpoint, {})[connection] = server.key
             if count > MIN_LISTED and loop.now() > deadline:
                 log.warning("too many connections to list: some clients of a failed server get no reset yet")
                 break
@@ -106,29 +110,29 @@ class _Rounds:
     """Prompts the clients of one endpoint until each has got its reset, or the rounds are over."""
 
     def __init__(
-        self,
-        loop: Loop,
-        endpoint: Endpoint,
-        pending: set[wire.Connection],
-        namespace: str | None,
-        on_failure: Callable[[Exception], None],
+        self, checker: Checker, endpoint: Endpoint, pending: _Clients, on_failure: Callable[[Exception], None]
     ) -> None:
-        self._loop, self._endpoint, self._pending = loop, endpoint, pending
-        self._namespace, self._on_failure = namespace, on_failure
+        self._loop, self._table, self._namespace = checker.loop, checker.table, checker.document.net_namespace_ipvs
+        self._endpoint, self._pending, self._on_failure = endpoint, pending, on_failure
         self._family = socket.AF_INET6 if ":" in endpoint.address else socket.AF_INET
         self._sockets = contextlib.ExitStack()
         self._sender: socket.socket | None = None
-        self._rounds_left = ROUNDS
+        self._round = 0
+        self._first_reset_round: int | None = None
+        """None until a client has responded."""
 
     def start(self, delay: float = 0.0) -> None:
         """Plan the next round."""
         self._loop.wake(self, self._loop.now() + delay, self._run_round)
 
     def _run_round(self, _now: float) -> None:
-        if not self._pending or not self._rounds_left:
+        self._round += 1
+        for entry in (self._table.dump([self._endpoint.key]) or {}).values():
+            returned = {server.key for server in entry.destinations}
+            self._pending = {one: server for one, server in self._pending.items() if server not in returned}
+        if not self._pending or self._round > ROUNDS + (self._first_reset_round or 0):
             self._sockets.close()
             return
-        self._rounds_left -= 1
         try:
             self._sender = self._sender or self._open_sockets()
         except OSError as error:
@@ -163,11 +167,19 @@ class _Rounds:
             except OSError:
                 return
             segment = wire.parse_segment(packet)
-            if kind == socket.PACKET_OTHERHOST or segment is None or segment.connection not in self._pending:
-                continue
-            has_ended = segment.flags & (wire.SYN | wire.RST)
-            if has_ended or self._send(sender, segment.connection, wire.encode_reset(segment)):
-                self._pending.remove(segment.connection)
+            if kind != socket.PACKET_OTHERHOST and segment is not None and segment.connection in self._pending:
+                self._reset_client(sender, segment)
+
+    def _reset_client(self, sender: socket.socket, segment: wire.Segment) -> None:
+        connection = segment.connection
+        if self._first_reset_round is None:
+            self._first_reset_round = 1 if self._round == 1 else self._round + RECHECK_ROUNDS
+        if segment.flags & (wire.SYN | wire.RST):  # it has ended
+            del self._pending[connection]
+        elif self._round >= self._first_reset_round and self._send(sender, connection, wire.encode_reset(segment)):
+            del self._pending[connection]
+            # With sloppy_tcp, the ACK has made an entry for another server. The client's reset to this closes it.
+            self._send(sender, connection, wire.encode_tickle(connection))
 
     def _send(self, sender: socket.socket, connection: wire.Connection, segment: bytes) -> bool:
         """Return False if the segment has to wait for the next round, as during the packet filter of a takeover."""

@@ -8,6 +8,7 @@ persistent client, and no other program takes it for a failure.
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
@@ -23,6 +24,8 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from ..plan.checks import Service
     from ..pool.state import Server
+
+log = logging.getLogger("checker")
 
 INTERVAL, MAX_INTERVAL = 0.25, 2.0
 """Seconds between two looks."""
@@ -65,6 +68,8 @@ class StallWatch:
             self._stalls[service.name] = find_stalls(before, servers, began)
             if self._stalls[service.name].stalled != before.stalled:
                 changed.append(service.name)
+                names = ", ".join(sorted(self._stalls[service.name].stalled)) or "none"
+                log.info("%s: servers that get no new clients while their check is overdue: %s", service.name, names)
         rest = min(MAX_INTERVAL, max(INTERVAL, REST_FACTOR * (self._loop.now() - began)))
         self._loop.wake(self, self._loop.now() + rest, self._examine)
         if changed:

@@ -51,9 +51,11 @@ def list_endpoints(service: Service) -> Iterator[Endpoint]:
                 yield Endpoint(key, block.ports_protocol or "TCP", block.ports_address, range(first, last + 1))
 
 
-def is_open_at(connection: Connection, servers: Iterable[Destination]) -> bool:
-    """Return whether the client of a TCP connection may be waiting for one of these servers."""
-    return connection.state in _OPEN_STATES and any(_leads_to(connection, server) for server in servers)
+def find_open_server(connection: Connection, servers: Iterable[Destination]) -> Destination | None:
+    """Return the one of these servers for which the client of a TCP connection may be waiting."""
+    if connection.state not in _OPEN_STATES:
+        return None
+    return next((server for server in servers if _leads_to(connection, server)), None)
 
 
 def redirect_flow(flow: Connection, entry: Entry) -> sync.Record | None:

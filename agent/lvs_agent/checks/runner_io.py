@@ -132,6 +132,13 @@ class Runner:
                 task.wake_siblings()
             repeating.add(task)
 
+    def restart_attempts(self, keys: Iterable[Key]) -> None:
+        """Begin the running attempts of these checks anew, because they may have lost packets in an outage."""
+        for task in dict.fromkeys(self._tasks[key] for key in keys):
+            if task.started is not None and not isinstance(task, ScriptTask):
+                task.abandon()
+                task.wait()
+
     def set_bfd_states(self, bfd_sessions: Mapping[str, int]) -> None:
         """Take new states of BFD sessions."""
         self.context.bfd_sessions = bfd_sessions

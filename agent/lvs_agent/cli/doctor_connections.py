@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from ..checker_process.stranded import is_open_at, list_endpoints
+from ..checker_process.stranded import find_open_server, list_endpoints
 from ..measure.host_io import read_first_connections
 from ..plan import checks as plan_checks
 from ..problem import Finding, make_finding
@@ -33,7 +33,7 @@ def list_hanging_connections(document: model.Document, status: Status | None) ->
         service = services.get(name)
         if service is None or service.block.reset_connections or server not in service.destinations:
             continue
-        own = [connection for connection in established if is_open_at(connection, [service.destinations[server]])]
+        own = [connection for connection in established if find_open_server(connection, [service.destinations[server]])]
         count = sum(endpoint.includes(connection) for endpoint in list_endpoints(service) for connection in own)
         if count:
             cause = f"{name}: the failed server {server} has {count} open connections, which hang if it is dead"

@@ -45,7 +45,7 @@ recommended:
     sloppy_tcp: true
     alpha: true
     delay_loop: 1
-    delay_before_retry: 0.2
+    delay_before_retry: 1
     TCP_CHECK: {connect_timeout: 1}
     HTTP_GET: {connect_port: 8008, url: [{path: /primary}]}
     standby_status: 503

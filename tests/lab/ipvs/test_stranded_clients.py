@@ -7,6 +7,7 @@ fo sends every client to r2 while that serves.
 
 import contextlib
 import socket
+import time
 from types import SimpleNamespace
 
 import pytest
@@ -14,6 +15,7 @@ from failover_pair import AGENT
 from netns import SLOWER, becomes, connect, wait
 from quick_start import SERVERS, Site, set_cables
 
+from lvs_agent.checker_process.resets_io import ROUND_INTERVAL
 from lvs_agent.ipvs import connections, sync
 from lvs_agent.ipvs.table import Forward
 
@@ -88,6 +90,14 @@ def test_a_database_client_that_only_waits_gets_a_reset(lab, port):
         lab.opened[port].recv(1)
 
 
+def test_the_resets_leave_no_entry_at_the_new_primary(lab):
+    def count_established():
+        listed = connections.read(lab.director.read("/proc/thread-self/net/ip_vs_conn").splitlines())
+        return sum(one.virtual_port == DATABASE and one.state == "ESTABLISHED" for one in listed)
+
+    becomes(count_established, 0)
+
+
 def test_a_udp_client_leaves_an_inhibited_server(lab):
     def send():
         lab.flow.sendto(b"x", (lab.vip, SYSLOG))
@@ -119,3 +129,16 @@ def test_doctor_tells_of_the_connections_that_are_kept(lab):
 def test_a_web_client_goes_on_when_its_server_is_back(lab):
     set_cables([lab.site.servers["r2"]], connected=True)
     assert ask(lab.opened[WEB]) == "r2"
+
+
+def test_a_director_that_was_cut_off_resets_no_client_of_a_healthy_server(lab):
+    becomes(lambda: len(lab.director.real_servers()), 7, 20)
+    with lab.site.client:
+        connection = connect(lab.vip, LONE_DATABASE, PATIENCE)
+    with connection:
+        assert ask(connection) == "r2"
+        set_cables([lab.director], connected=False)
+        becomes(lambda: lab.director.log().count(f":{LONE_DATABASE}: resetting"), 2, 20)
+        time.sleep(2 * ROUND_INTERVAL)  # nobody responds in the first round
+        set_cables([lab.director], connected=True)
+        assert ask(connection) == "r2"

@@ -166,3 +166,9 @@ def test_mh_alone_is_not_made_sloppy():
 def test_a_sync_daemon_renews_connections_by_time(text, engine, is_set):
     sysctls = needs(conf.read(text, "x.conf").document, engine).sysctls
     assert (SYNC_BY_TIME.items() <= sysctls.items()) is is_set
+
+
+@pytest.mark.parametrize("keyword", ["fail_open", "floor 1"])
+def test_a_database_never_fails_open(keyword):
+    text = service(5432, "@lvs_agent standby_status 503", f"@lvs_agent {keyword}")
+    assert [one.code for one in conf.read(text, "x.conf").findings if one.level == conf.ERROR] == ["contradiction"]

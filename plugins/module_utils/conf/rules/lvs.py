@@ -213,12 +213,20 @@ def quorum_can_be_reached(context: RuleContext, server: model.VirtualServer) -> 
     _sorry(context, server)
 
 
+def failing_open_is_safe(context: RuleContext, server: model.VirtualServer) -> None:
+    """A service has one way to fail open, and none if its checks tell a primary from its replicas."""
+    word = "floor" if server.floor else "fail_open"
+    if (server.floor or server.fail_open) and (server.standby_status or server.no_row_is_standby):
+        message = f"with {word}, replicas would get the writes while there is no primary"
+        context.error("contradiction", message, server, word, help_text=f"take {word} away")
+    elif server.floor and server.fail_open:
+        message = "fail_open has no effect beside floor, which always keeps some servers"
+        context.warning("useless-option", message, server, "fail_open", help_text="keep one of the two")
+
+
 def floor_can_be_reached(context: RuleContext, server: model.VirtualServer) -> None:
     """A floor above the number of servers is probably a percentage without its sign."""
     floor, count = server.floor, len(server.real_servers)
-    if floor and server.fail_open:
-        message = "fail_open has no effect beside floor, which always keeps some servers"
-        context.warning("useless-option", message, server, "fail_open", help_text="keep one of the two")
     if isinstance(floor, int) and floor > count > 0 and server.dns_pool is None:
         message = f"a floor of {floor} servers is more than the {count} here: no check can ever remove one"
         help_text = f"for a percentage write {min(floor, 100)}%; to keep every server, 100%"
@@ -361,6 +369,7 @@ SERVER_RULES = (
     servers_have_servers,
     families_match,
     quorum_can_be_reached,
+    failing_open_is_safe,
     floor_can_be_reached,
     sorry_words_need_a_sorry_server,
     backup_servers_fit,
