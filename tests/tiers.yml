@@ -252,6 +252,7 @@ tiers:
   tests/lab/ipvs/test_paused_master.py: all
   tests/lab/ipvs/test_measuring.py: all
   tests/lab/ipvs/test_local_nodes.py: {"*": all, "*[plain]": ci, "*[bypassed]": ci}
+  tests/lab/ipvs/test_postgresql.py: all
   tests/lab/ipvs/test_probe_examples.py: all
   tests/lab/ipvs/test_shared_drains_kernel.py: all
   tests/lab/ipvs/test_sharing_connections.py: all
