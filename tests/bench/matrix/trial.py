@@ -75,7 +75,7 @@ class Trial:
             for director in pair.directors:
                 pair.start(director)
         for name, balancer in self.balancers.items():
-            if wait(balancer.is_ready, 30, 0.3) is None:
+            if wait(balancer.is_ready, 60, 0.3) is None:
                 raise RuntimeError(f"{name} does not get its VIP and its servers:\n{balancer.read_logs()}")
 
     def observe(self, seconds: float) -> None:
