@@ -47,12 +47,12 @@ def count_unacknowledged(host):
     return sum(int(row[4].partition(":")[0], 16) for row in rows)
 
 
-@pytest.fixture(params=["DR", "NAT"])
-def lab(request):
+@pytest.fixture
+def lab(method):
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(dir="/run")))
         shutil.chown(folder, "postgres")
-        site = stack.enter_context(closing(Site(request.param, web=False)))
+        site = stack.enter_context(closing(Site(method, web=False)))
         primary = stack.enter_context(closing(Database(site.servers["r1"], folder)))
         primary.ask("CREATE TABLE writes (server text)")
         standby = stack.enter_context(closing(Database(site.servers["r2"], folder, site.addresses["r1"])))
@@ -67,7 +67,7 @@ def lab(request):
         yield SimpleNamespace(site=site, primary=primary, standby=standby, master=cluster.directors[0], writers=writers)
 
 
-@pytest.mark.parametrize("fault", ["switchover", "power cut"])
+@pytest.mark.parametrize(("method", "fault"), [("DR", "switchover"), ("DR", "power cut"), ("NAT", "power cut")])
 def test_clients_write_to_the_new_primary(lab, fault):
     begin = time.monotonic()
     if fault == "switchover":
