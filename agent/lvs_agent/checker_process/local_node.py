@@ -259,7 +259,8 @@ class LocalNode:
     def _needs_ipvs(self, services: Iterable[Service], idle: frozenset[str]) -> bool:
         for service in services:
             vips = list_vips(service)
-            if service.paths or not vips or not vips <= idle:
+            # With sloppy_tcp, a connection that has bypassed IPVS would be hashed to another host after a takeover.
+            if service.block.sloppy_tcp or service.paths or not vips or not vips <= idle:
                 return True
         return self.has_foreign_services
 

@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The state of one pool: its servers, sorry server and quorum.
 
+Long because each of the rules below depends on the running sums of one update.
+
 A server is up while none of its checks fails. The quorum is gained when the weights of the servers that are up reach
 `quorum + hysteresis`, and lost when they fall below `quorum - hysteresis` or to 0. While it is lost, the table has only
 the sorry server or, without one, the servers that are up.
@@ -13,8 +15,6 @@ seconds in which the weight of a server that recovers or is undrained grows from
 With fail_open, failed servers are held while no other one can serve; fail_open.py chooses them.
 
 Backup servers count for neither quorum nor floor. While they take over (backup.py), the table has only them.
-
-Long because each of these rules depends on the running sums of one update.
 """
 
 from __future__ import annotations

@@ -72,6 +72,7 @@ class Director:
         (service(), ["MASTER", "BACKUP", "BACKUP"], True, [1, 1]),
         (service(lines="persistence_timeout 60"), ["MASTER", "BACKUP"], False, [1]),
         (service(hosts=(2, 3)), ["BACKUP"], False, [1, 1]),
+        (service(lines="@lvs_agent sloppy_tcp"), ["BACKUP", "BACKUP"], False, [1, 0]),
         (service() + service("192.0.2.1 80"), ["BACKUP", "BACKUP"], False, [1, 0]),
         (service("fwmark 1"), ["BACKUP", "BACKUP"], False, [1, 0]),
         (service("fwmark 1"), ["BACKUP", "MASTER"], False, [1, 1]),
