@@ -23,10 +23,9 @@ CELLS = [
     # The fault, the workload, a count of its cell, and the value. Each fault takes about 20 s, a further cell nothing.
     ("slow", "requests", "lost", 0),
     ("slow", "downloads", "lost", 0),
-    ("drained", "requests", "lost", 0),
-    ("drained", "downloads", "lost", 0),
-    ("drained", "heartbeats", "lost", 0),
-    ("drained", "quiet", "lost", 0),
+    ("checks", "requests", "lost", 0),
+    ("checks", "downloads", "lost", 0),
+    ("crash", "downloads", "lost", 0),
     ("crash", "heartbeats", "lost", 0),
     ("crash", "quiet", "lost", 0),
 ]
