@@ -34,7 +34,7 @@ from matrix.clients import MAX_LOAD
 from matrix.contenders import read_contenders
 from matrix.faults import FAULTS
 from matrix.server import PORTS
-from matrix.trial import Conditions, run_trial
+from matrix.trial import Conditions, StartError, run_trial
 
 METHODS = ("DR", "NAT", "TUN")
 
@@ -88,7 +88,12 @@ def measure(options: argparse.Namespace, method: str, fault_name: str, folder: P
     measured: results.Results = {}
     for number in range(1, options.rounds + 1):
         begin, guest = time.monotonic(), "no contender takes part"
-        for name, one in run_trial(fault, contenders, conditions, keep_logs).items():
+        try:
+            rounds = run_trial(fault, contenders, conditions, keep_logs)
+        except StartError as error:  # keepalived can hang when it yields just after it has started a sync daemon
+            print(f"{str(error).splitlines()[0]} trying once more", flush=True)
+            rounds = run_trial(fault, contenders, conditions, keep_logs)
+        for name, one in rounds.items():
             measured.setdefault(make_key(name), []).append(one)
             results.save(folder, make_key(name), measured[make_key(name)])
             guest = f"the guest was {one.busy:.0%} busy, and at most {one.stall:.2f} s late"

@@ -45,3 +45,13 @@ def test_a_slow_check_that_began_in_an_outage_does_not_fail_after_it():
         for _step in range(30):
             site.run(0.5)
             assert servers
+
+
+def test_a_master_that_loses_all_servers_yields_before_it_ends_their_connections():
+    service = files.service(5432, [R1, R2], files.own("reset_connections")).replace("delay_loop 2", "delay_loop 1")
+    with linked_site.start(rest=service) as site:
+        master, backup = site.directors
+        (servers,) = master.kernel.destinations.values()
+        linked_site.cut_back_end(master)
+        site.run_until(lambda: len(servers) < 2)
+        assert site.list_holders() == [backup]

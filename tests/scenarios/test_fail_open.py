@@ -49,3 +49,14 @@ def test_a_hashed_service_avoids_a_silent_server_before_it_is_down(keyword, limi
         assert {server.address for server in servers.values() if server.upper} == limited
         site.dead_servers.clear()
         site.run_until(lambda: not any(server.upper for server in servers.values()), timeout=5)
+
+
+@pytest.mark.parametrize("seconds", [2.0, 2.4, 2.8, 3.2, 3.6, 4.0])
+def test_a_short_loss_of_all_servers_leaves_the_hash_as_it_is(seconds):
+    service = files.service(80, [R1, R2], "mh-fallback", "inhibit_on_failure", files.own("sloppy_tcp\nfail_open"))
+    service = service.replace("wrr", "mh").replace("delay_loop 2", "delay_loop 1")
+    with linked_site.start(rest=service, priorities=(200,), link=None) as site:
+        site.clock.call_later(seconds, linked_site.cut_back_end(site.directors[0]))
+        for _step in range(200):
+            site.run(0.05)
+            assert list_serving(site.directors[0]) == [R1, R2]

@@ -17,6 +17,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import (
     TYPE_CHECKING,
     Callable,
+    cast,
 )
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -630,10 +631,8 @@ class Checker:
         if not after.up and not outcome.ok:
             failure = Failure(self.loop.now(), key.check.name, outcome.text)
             self.history.record_failure(key.service, key.server, failure, was_up=before.up)
-        service = self.plan.services[key.service]
-        if service.block.reset_connections and after.up and before.has_run and not before.up:
-            # a slower check that times out after the outage would end the connections of a healthy server
-            self.runner.restart_attempts(list_checks(service.pool.by_key[key.server]))
+        if before.has_run and after.up is not before.up:
+            self._allow_for_outage(key, has_passed=after.up)
         is_news = first and key not in self._inherited
         if not after.up and not before.has_run:
             self._unsaved.add(key.service)
@@ -645,6 +644,19 @@ class Checker:
         verdict = pool_state.Verdict(key.server, key, after.up, is_initial, outcome.weight, outcome.delta)
         self._verdicts.setdefault(key.service, []).append(verdict)
         self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
+
+    def _allow_for_outage(self, key: CheckKey, *, has_passed: bool) -> None:
+        """A check's verdict has changed, perhaps because this director has lost its network or got it back."""
+        service = self.plan.services[key.service]
+        if not has_passed:
+            if self.states[key.service].server_states[key.server].up:
+                self._stalls.note_failure(key.service)
+            return
+        if service.block.reset_connections or service.block.sloppy_tcp:  # a slower check would time out only now
+            self.runner.restart_attempts(list_checks(service.pool.by_key[key.server]))
+        if key.service in self._stalls.list_doubts():
+            waiting = self._verdicts.get(key.service, ())
+            self.runner.repeat_failed(cast("CheckKey", verdict.check) for verdict in waiting)
 
     def _apply_load(self, key: CheckKey, answer: AgentAnswer | tuple[()], *, verdict_unchanged: bool) -> bool:
         """Apply a load agent's answer; return whether nothing else is to be done with the result."""
@@ -663,10 +675,19 @@ class Checker:
     def end_backoff(self, now: float) -> None:
         """Apply the next verdicts at once, however long the last update of the table took."""
         self._next_update = now
-        self._apply_verdicts()
+        self._on_verdicts(now)
 
     def _on_verdicts(self, _now: float) -> None:
+        """Apply the verdicts that are not in doubt. Linked directors are compared by the others too."""
+        doubts = self._stalls.list_doubts()
+        verdicts = {name: self._verdicts.pop(name) for name in doubts if name in self._verdicts}
+        changes = {name: self._changes.pop(name) for name in doubts if name in self._changes}
         self._apply_verdicts()
+        if verdicts:
+            self._verdicts.update(verdicts)
+            self._changes.update(changes)
+            self.loop.wake("doubts", min(doubts.values()), self._on_verdicts)
+            self.on_verdicts(verdicts)
 
     def _apply_verdicts(self) -> None:
         """Update the pools with the new verdicts, and the table for pools that changed."""
@@ -770,7 +791,7 @@ class Checker:
         self.table.counters["reconciles"] += 1
         if self.scripts.pending:
             self.scripts.flush()
-        self._apply_verdicts()
+        self._on_verdicts(now)
         change_count = self._sync_table() + self._sync_settings(self.sync, self.timeouts)
         self._repair_routes()
         if change_count:

@@ -1,9 +1,12 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps new clients from the stalled servers of services with sloppy_tcp and mh. pool/stalls.py finds these servers.
+"""Acts on servers that have just fallen silent, in services with sloppy_tcp or reset_connections (pool/stalls.py).
 
-Such a server is limited to one connection, so that mh's fallback chooses another. Unlike a weight of 0, that moves no
-persistent client, and no other program takes it for a failure.
+With mh, a stalled server is limited to one connection, so that the fallback chooses another. Unlike a weight of 0, that
+moves no persistent client, and no other program takes it for a failure.
+
+If all fall silent together, their verdicts wait. After a short partition this director then still hashes as the others
+do. After a longer loss of its servers, it can yield before it resets connections that another director could continue.
 """
 
 from __future__ import annotations
@@ -29,6 +32,8 @@ log = logging.getLogger("checker")
 
 INTERVAL, MAX_INTERVAL = 0.25, 2.0
 """Seconds between two looks."""
+DOUBT_TIME = 3.0
+"""Seconds for which those verdicts wait, and for which the silence of all servers casts doubt on a failure."""
 REST_FACTOR = 50
 """With thousands of checks, the next look waits so many times the duration of the last."""
 
@@ -40,17 +45,29 @@ class StallWatch:
         self._loop, self._tasks, self._on_changed = loop, context.tasks, on_changed
         self._services: list[Service] = []
         self._stalls: dict[str, Stalls] = {}
+        self._doubts: dict[str, float] = {}
+        """By virtual server: until when its verdicts wait."""
 
     def configure(self, services: Iterable[Service]) -> None:
         """Take the services of a plan whose checks run."""
-        self._services = [each for each in services if each.block.sloppy_tcp and hashes_idle_servers(each.block)]
+        self._services = [each for each in services if each.block.sloppy_tcp or each.block.reset_connections]
         self._stalls = {each.name: self._stalls.get(each.name, Stalls()) for each in self._services}
         self._loop.wake(self, self._loop.now() + INTERVAL if self._services else None, self._examine)
+
+    def note_failure(self, name: str) -> None:
+        """Take the news that a server of this virtual server, which was up, has failed."""
+        now = self._loop.now()
+        if now < self._stalls.get(name, Stalls()).all_silent_at + DOUBT_TIME:
+            self._doubts = {name: now + DOUBT_TIME, **self.list_doubts()}
+
+    def list_doubts(self) -> dict[str, float]:
+        """Return the virtual servers whose verdicts wait, and until when."""
+        return {name: until for name, until in self._doubts.items() if self._loop.now() < until}
 
     def limit_servers(self, service: Service, entry: Entry) -> Entry:
         """Return the entry with its stalled servers limited, if the others have at least half of the weight."""
         stalls = self._stalls.get(service.name)
-        if stalls is None or not stalls.stalled:
+        if stalls is None or not stalls.stalled or not hashes_idle_servers(service.block):
             return entry
         names = stalls.stalled & service.destinations.keys()
         keys = {destination_in(service, entry.service.key, name).key for name in names}
@@ -66,7 +83,7 @@ class StallWatch:
             servers = {str(each.key): checks for each in service.pool.servers if (checks := self._read_checks(each))}
             before = self._stalls[service.name]
             self._stalls[service.name] = find_stalls(before, servers, began)
-            if self._stalls[service.name].stalled != before.stalled:
+            if self._stalls[service.name].stalled != before.stalled and hashes_idle_servers(service.block):
                 changed.append(service.name)
                 names = ", ".join(sorted(self._stalls[service.name].stalled)) or "none"
                 log.info("%s: servers that get no new clients while their check is overdue: %s", service.name, names)
@@ -76,13 +93,10 @@ class StallWatch:
             self._on_changed(changed)
 
     def _read_checks(self, server: Server) -> list[Progress]:
-        """Return nothing for a server that is down."""
         checks = []
         for key in list_checks(server):
             task = self._tasks[key]
-            if not task.state.up:
-                return []
-            if task.last is not None:
+            if task.state.up and task.last is not None:
                 outcome, ended, duration = task.last
                 checks.append(Progress(task.started, ended - duration, duration, outcome.ok))
         return checks

@@ -41,10 +41,12 @@ class Stalls(NamedTuple):
     """A server stalls only at the second look: after a pause of this host, its response may be waiting."""
     is_general: bool = False
     """Most servers have been overdue together, and some still are. Then the fault is not theirs."""
+    all_silent_at: float = float("-inf")
+    """When all of several servers were last overdue. This director had probably lost its network then."""
 
 
 def find_stalls(before: Stalls, servers: Mapping[str, Sequence[Progress]], now: float) -> Stalls:
-    """Take the checks of the servers that get clients."""
+    """Take each server's checks that count as passed."""
     silent_since: dict[str, float] = {}
     last_response = float("-inf")
     for name, checks in servers.items():
@@ -53,8 +55,9 @@ def find_stalls(before: Stalls, servers: Mapping[str, Sequence[Progress]], now: 
             silent_since[name] = min(silences)
         else:
             last_response = max([last_response, *(check.last_started for check in checks)])
+    all_silent_at = now if len(silent_since) == len(servers) > 1 else before.all_silent_at
     if 2 * len(silent_since) > len(servers) or (silent_since and before.is_general):
-        return Stalls(is_general=True)
+        return Stalls(is_general=True, all_silent_at=all_silent_at)
     # A later response of another server shows that this director has not lost its network.
     stalled = {name for name, since in silent_since.items() if since < last_response or name in before.stalled}
-    return Stalls(before.overdue & stalled, frozenset(silent_since))
+    return Stalls(before.overdue & stalled, frozenset(silent_since), all_silent_at=all_silent_at)

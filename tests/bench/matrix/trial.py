@@ -31,6 +31,10 @@ if TYPE_CHECKING:
 STATUS_PERIOD = 3
 
 
+class StartError(RuntimeError):
+    """A balancer did not get ready, so nothing was measured."""
+
+
 class Conditions(NamedTuple):
     """is_young: a director's fault does not wait until connections are old. agent: its command."""
 
@@ -76,7 +80,7 @@ class Trial:
                 pair.start(director)
         for name, balancer in self.balancers.items():
             if wait(balancer.is_ready, 60, 0.3) is None:
-                raise RuntimeError(f"{name} does not get its VIP and its servers:\n{balancer.read_logs()}")
+                raise StartError(f"{name} does not get its VIP and its servers:\n{balancer.read_logs()}")
 
     def observe(self, seconds: float) -> None:
         """Let the time pass, and ask the agents for their problems."""
