@@ -108,7 +108,7 @@ class Checker:
         self.plan = plan_checks.plan(document, default_user(document), planned)
         self.states: dict[str, pool_state.State] = {}
         self.runner = Runner(loop, self._on_result, host.random, merge=True)
-        self._stalls = StallWatch(loop, self.runner.context, self._sync_services)
+        self.stalls = StallWatch(loop, self.runner.context, self._sync_services)
         self.notices = Notices(host.scripts.start)
         self.notices.configure_services(self.plan.services.values())
         self.send_event: Callable[[StateEvent], None] | None = None
@@ -240,7 +240,7 @@ class Checker:
         """Run the plan's checks. continues: servers have clients already, so new checks get all their retries."""
         self._configure_presence()
         self.runner.load(self.plan.checks, adoption.verdicts.get, reloaded=continues)
-        self._stalls.configure(self.plan.services.values())
+        self.stalls.configure(self.plan.services.values())
         if adoption.edited:
             self.runner.repeat_failed(adoption.edited)
 
@@ -452,7 +452,7 @@ class Checker:
         for name, service in self.plan.services.items():
             self._memory.keep(name, self._recorder.record_pool(service, self.states[name])._replace(stopped=True))
         self._memory.save()
-        self._stalls.configure(())
+        self.stalls.configure(())
         self.runner.stop()
         self.dns.close()
         if self.presence is not None:
@@ -650,11 +650,11 @@ class Checker:
         service = self.plan.services[key.service]
         if not has_passed:
             if self.states[key.service].server_states[key.server].up:
-                self._stalls.note_failure(key.service)
+                self.stalls.note_failure(key.service)
             return
         if service.block.reset_connections or service.block.sloppy_tcp:  # a slower check would time out only now
             self.runner.restart_attempts(list_checks(service.pool.by_key[key.server]))
-        if key.service in self._stalls.list_doubts():
+        if key.service in self.stalls.list_doubts():
             waiting = self._verdicts.get(key.service, ())
             self.runner.repeat_failed(cast("CheckKey", verdict.check) for verdict in waiting)
 
@@ -679,7 +679,7 @@ class Checker:
 
     def _on_verdicts(self, _now: float) -> None:
         """Apply the verdicts that are not in doubt. Linked directors are compared by the others too."""
-        doubts = self._stalls.list_doubts()
+        doubts = self.stalls.list_doubts()
         verdicts = {name: self._verdicts.pop(name) for name in doubts if name in self._verdicts}
         changes = {name: self._changes.pop(name) for name in doubts if name in self._changes}
         self._apply_verdicts()
@@ -812,7 +812,7 @@ class Checker:
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
 
     def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
-        entries = (self._stalls.limit_servers(service, entry) for entry in self._client_entries(service))
+        entries = (self.stalls.limit_servers(service, entry) for entry in self._client_entries(service))
         if effective.has_udp_flows(service.block) and self.table.expires_connections():
             entries = (drop_failed_servers(service, self.states[service.name], entry) for entry in entries)
         yield from self.local_node.pin_entries(service, entries)

@@ -40,8 +40,8 @@ MIN_LISTED = 2000
 ROUND_INTERVAL, ROUNDS = 0.55, 10
 """Linux responds once in 0.5 s at most. The later rounds are for a director that is about to take over."""
 RECHECK_ROUNDS = 6
-"""If no client responds in the first round, this director may have been cut off from a healthy server. So from the
-first response on, its checks get so many rounds to bring the server back."""
+"""If all servers were silent, or no client responds in the first round, this director may have been cut off from a
+healthy server. So from the first response on, its checks get so many rounds to bring the server back."""
 _BURST = 32
 _HEADERS_SIZE = 80
 _ETHER_TYPES = {socket.AF_INET: 0x0800, socket.AF_INET6: 0x86DD}
@@ -63,9 +63,12 @@ class Resets:
     def begin(self, removals: Removals) -> None:
         """List the connections of these servers now, and reset them once the servers have left."""
         endpoints: list[Endpoint] = []
+        doubted: set[ServiceKey] = set()
         for service in self._checker.plan.services.values():
             if service.block.reset_connections:
                 endpoints += (one for one in list_endpoints(service) if one.protocol == "TCP" and one.key in removals)
+                if self._checker.stalls.may_be_cut_off(service.name):
+                    doubted.update(service.keys)
         if not endpoints:
             return
         for endpoint in endpoints:
@@ -79,7 +82,7 @@ class Resets:
             return
         for endpoint, pending in clients.items():
             on_failure = partial(self._record_failure, endpoint.key)
-            _Rounds(self._checker, endpoint, pending, on_failure).start()
+            _Rounds(self._checker, endpoint, pending, on_failure, is_doubted=endpoint.key in doubted).start()
 
     def list_problems(self) -> Iterator[Finding]:
         """Report the services whose last reset failed."""
@@ -110,14 +113,20 @@ class _Rounds:
     """Prompts the clients of one endpoint until each has got its reset, or the rounds are over."""
 
     def __init__(
-        self, checker: Checker, endpoint: Endpoint, pending: _Clients, on_failure: Callable[[Exception], None]
+        self,
+        checker: Checker,
+        endpoint: Endpoint,
+        pending: _Clients,
+        on_failure: Callable[[Exception], None],
+        *,
+        is_doubted: bool,
     ) -> None:
         self._loop, self._table, self._namespace = checker.loop, checker.table, checker.document.net_namespace_ipvs
         self._endpoint, self._pending, self._on_failure = endpoint, pending, on_failure
         self._family = socket.AF_INET6 if ":" in endpoint.address else socket.AF_INET
         self._sockets = contextlib.ExitStack()
         self._sender: socket.socket | None = None
-        self._round = 0
+        self._round, self._is_doubted = 0, is_doubted
         self._first_reset_round: int | None = None
         """None until a client has responded."""
 
@@ -173,7 +182,7 @@ class _Rounds:
     def _reset_client(self, sender: socket.socket, segment: wire.Segment) -> None:
         connection = segment.connection
         if self._first_reset_round is None:
-            self._first_reset_round = 1 if self._round == 1 else self._round + RECHECK_ROUNDS
+            self._first_reset_round = 1 if self._round == 1 and not self._is_doubted else self._round + RECHECK_ROUNDS
         if segment.flags & (wire.SYN | wire.RST):  # it has ended
             del self._pending[connection]
         elif self._round >= self._first_reset_round and self._send(sender, connection, wire.encode_reset(segment)):

@@ -58,7 +58,11 @@ class StallWatch:
         """Take the news that a server of this virtual server, which was up, has failed."""
         now = self._loop.now()
         if now < self._stalls.get(name, Stalls()).all_silent_at + DOUBT_TIME:
-            self._doubts = {name: now + DOUBT_TIME, **self.list_doubts()}
+            self._doubts[name] = self.list_doubts().get(name, now + DOUBT_TIME)
+
+    def may_be_cut_off(self, name: str) -> bool:
+        """Return whether the verdicts of a virtual server have just had to wait."""
+        return name in self._doubts and self._loop.now() < self._doubts[name] + DOUBT_TIME
 
     def list_doubts(self) -> dict[str, float]:
         """Return the virtual servers whose verdicts wait, and until when."""
