@@ -287,7 +287,7 @@ def _describe_clusters(
 
 def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, DirectorInput]:
     engines = {host: known.variables(host).get("director_engine", "agent") for host in out.documents}
-    version = archive.build().digest if "agent" in engines.values() else ""
+    version = archive.find_version() if "agent" in engines.values() else ""
     return {
         host: {
             "digest": digest(octets(out.texts[host])),

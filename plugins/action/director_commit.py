@@ -121,7 +121,7 @@ class ActionModule(ScopedAction):
             try:
                 scripts = with_content(self, options["host"].get("scripts"), variables)
                 if options.get("engine", "agent") == "agent":
-                    target = replace(target, version=change.get("version") or archive.build().digest)
+                    target = replace(target, version=change.get("version") or archive.find_version())
             except (AnsibleError, OSError, archive.ArchiveError) as error:
                 raise TurnError(str(error)) from error
             options["host"] = {**options["host"], "scripts": scripts}

@@ -36,7 +36,7 @@ class ActionModule(ScopedAction):
         if args.get("description") is not None:
             try:
                 config = configuration.read_configuration(args, variables)
-                version = archive.build().digest if args.get("engine", "agent") == "agent" else ""
+                version = archive.find_version() if args.get("engine", "agent") == "agent" else ""
             except (configuration.ConfigurationError, archive.ArchiveError) as error:
                 return {**result, "failed": True, "msg": str(error)}
             args.update(digest=digest(octets(config.text)), needs=config.find_needs(variables), version=version)

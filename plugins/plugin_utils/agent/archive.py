@@ -12,6 +12,7 @@ as a file (`python3 FILE`) or unpacked (`python3 DIR`, or sooner `python3 DIR/st
 
 from __future__ import annotations
 
+import functools
 import gzip
 import hashlib
 import io
@@ -131,6 +132,12 @@ def build(root: pathlib.Path = ROOT) -> Archive:
         files.update(_library(root / "agent" / wheel))
     data = _zip(files)
     return Archive(data, hashlib.sha256(data).hexdigest()[:16])
+
+
+@functools.cache
+def find_version() -> str:
+    """Return the digest of this collection's archive, which a task needs for each cluster. Raises ArchiveError."""
+    return build().digest
 
 
 def _tree(folder: pathlib.Path, name: str) -> dict[str, bytes]:

@@ -43,7 +43,7 @@ def name_revision(action: ActionBase, task_vars: Mapping[str, Any], texts: Mappi
         values = {name: inventory.plain(known.variables(host).get(name, value)) for name, value in SETTINGS.items()}
         values["director_scripts"] = with_content(action, values["director_scripts"], known.variables(host))
         parts[host] = [file_io.checksum(octets(text)), values, values["director_engine"]]
-    version = archive.build().digest if any(part[-1] == "agent" for part in parts.values()) else ""
+    version = archive.find_version() if any(part[-1] == "agent" for part in parts.values()) else ""
     plain_id = file_io.checksum(json.dumps([parts, version], sort_keys=True).encode())[:12]
     firewalls = {host: [known.opens_ports(host), known.marks(host)] for host in texts}
     return stretch_id(plain_id) + file_io.checksum(json.dumps(firewalls, sort_keys=True).encode())[:4]
