@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from ansible import constants
 from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.plugin_utils import project
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fact_use import FactUse
 
@@ -26,7 +27,7 @@ Interfaces = Mapping[str, Sequence[str]]
 
 def find_use(scope: Scope, known: inventory.Inventory, ignored: Collection[str] = ()) -> FactUse:
     """Return whose facts the settings use. If a lookup of a template fails, it may need those of any member."""
-    use = FactUse(known, scope.read_raw, ignored)
+    use = FactUse(known, scope.read_raw, project.read_template, ignored)
     if "template" in use.words:
         try:
             for host in known.every_director():

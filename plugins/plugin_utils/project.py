@@ -64,6 +64,15 @@ def check_layout(variables: Mapping[str, Any]) -> list[str]:
     ]
 
 
+def read_template(name: str, variables: Mapping[str, Any]) -> str:
+    """Return the text of all files that a lookup or an include may mean. name: the literal end of its path."""
+    paths = [Path(name)]
+    for variable in (DIRECTORY, "inventory_dir"):
+        if directory := variables.get(variable):
+            paths += [Path(f"{directory}/{name}"), Path(f"{directory}/templates/{name}")]
+    return "\n".join(map(_read_file, dict.fromkeys(paths)))
+
+
 def select_with_variables(directories: Iterable[Path]) -> list[Path]:
     """Return the directories that have group_vars or host_vars. Those that link to the same ones count once."""
     by_target: dict[tuple[Path, ...], Path] = {}

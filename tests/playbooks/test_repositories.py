@@ -155,6 +155,19 @@ def test_addresses_from_facts_need_neither_a_broken_director_nor_an_unrelated_ho
     assert checked["real_servers"]["r1"]
 
 
+def test_a_template_file_has_facts_although_it_has_a_default(tmp_path):
+    files = {
+        "a/hosts.yml": INVENTORY,
+        "group_vars/all/z.yml": {"uplink": "{{ lookup('template', lvs_playbook_dir ~ '/templates/uplink.j2') }}"},
+        "templates/uplink.j2": "{% include 'part.j2' %}",
+        "templates/part.j2": "{{ ansible_facts.default_ipv4.interface | default('bond9') }}",
+        "lb.yml": CHECK,
+    }
+    write(tmp_path, {**VARIABLES, **files})
+    run(tmp_path, "-ia", "lb.yml")
+    assert "interface eth0" in read_review(tmp_path)["review/d1/etc/keepalived/keepalived.conf"]
+
+
 @pytest.mark.parametrize("oldest", VERSIONS)
 def test_check_assumes_the_facts_of_other_hosts(tmp_path, oldest):
     servers = (

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
 _OWN_HOSTVARS = re.compile(r"hostvars\[\s*inventory_hostname\s*\]")
 _NOT_A_FACT = re.compile(r"ansible_(host|port|user|password|connection|limit|managed|(ssh_|become|play_).*)")
+_TEMPLATE_FILE = re.compile(r"(?<![\w./-])[\w./-]+\.(?:j2|jinja2?)\b")
 _NOT_FOLLOWED = ("hostvars", "groups", "vars", "ansible_facts")
 _SUBSETS = {
     "hardware": r"(processor|bios_|board_|chassis_|product_).*|.*_mb|devices|mounts|lvm|system_vendor|uptime_seconds",
@@ -31,13 +32,22 @@ _SAMPLES = {"min": "hostname", "network": "interfaces", "hardware": "processor_v
 
 
 class FactUse:
-    """read_raw: returns the variables of a host with their templates. ignored: settings that the play does not read."""
+    """Follows the settings through the variables and template files that they name.
+
+    read_raw: returns the variables of a host with their templates. ignored: settings that the play does not read.
+    read_template: returns the text of a file, given its name and the variables of a host.
+    """
 
     def __init__(
-        self, known: Inventory, read_raw: Callable[[str], Mapping[str, Any]], ignored: Collection[str] = ()
+        self,
+        known: Inventory,
+        read_raw: Callable[[str], Mapping[str, Any]],
+        read_template: Callable[[str, Mapping[str, Any]], str],
+        ignored: Collection[str] = (),
     ) -> None:
-        self._known, self._read_raw = known, read_raw
+        self._known, self._read_raw, self._read_template = known, read_raw, read_template
         self._seen: set[tuple[str, str]] = set()
+        self._seen_files: set[tuple[str, str]] = set()
         self.hosts: set[str] = set()
         """Those whose facts are used."""
         self.words: set[str] = set()
@@ -81,6 +91,10 @@ class FactUse:
         if "hostvars" in words:
             for other in self._list_named_hosts(host, words) or self._known.list_members():
                 self._follow(other, words)
+        for name in _TEMPLATE_FILE.findall(text):
+            if (host, name) not in self._seen_files:
+                self._seen_files.add((host, name))
+                self._follow_text(host, self._read_template(name, self._read_raw(host)))
 
     def _list_named_hosts(self, host: str, words: Iterable[str]) -> list[str]:
         """A word names a host or a group, or a variable that does."""

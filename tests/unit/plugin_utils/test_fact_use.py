@@ -10,11 +10,12 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory impo
 
 GROUPS = {"all": ["d1", "r1", "db-1"], "directors": ["d1"], "real_servers": ["r1"], "databases": ["db-1"]}
 ADDRESS = "{{ ansible_default_ipv4.address }}"
+FILES = {"/plain.j2": "# {{ ansible_managed }}: /plain.j2", "/cpus.j2": "{{ hostvars.r1.ansible_processor_vcpus }}"}
 
 
 def find_use(variables):
     known = Inventory(GROUPS, lambda host: {**variables, "inventory_hostname": host})
-    return FactUse(known, known.variables)
+    return FactUse(known, known.variables, lambda name, _variables: FILES.get(name, ""))
 
 
 @pytest.mark.parametrize(
@@ -31,6 +32,8 @@ def find_use(variables):
         ({"lvs_cluster": "{{ hostvars['db-1'].own }}", "own": ADDRESS}, "d1 db-1"),
         ({"lvs_cluster": "{{ hostvars[groups[pool][0]].ansible_eth0 }}", "pool": "databases"}, "d1 db-1"),
         ({"lvs_cluster": "{{ hostvars[lookup('env', 'A')].ansible_eth0 }}"}, "d1 r1"),
+        ({"director_config": "{{ lookup('template', inventory_dir ~ '/plain.j2') }}"}, ""),
+        ({"director_config": "{{ lookup('template', own) }}", "own": "{{ inventory_dir }}/cpus.j2"}, "d1 r1"),
     ],
 )
 def test_the_hosts(variables, hosts):
