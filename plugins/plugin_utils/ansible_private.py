@@ -123,6 +123,21 @@ def load_connection_plugins(action: Any, connection: str | None, become: str | N
         plugin.set_options(task_keys={**read_keywords(action), **passwords})
 
 
+def find_displaced_connection(action: Any) -> str | None:
+    """Return the task's keyword `connection` if `local` has taken its place in a loop. None if Ansible does not tell.
+
+    ansible-core 2.21 overwrites the keyword with the connection of the previous item.
+    """
+    try:
+        task = action._task
+        if not task.loop or not action._connection.matches_name(["local"]):
+            return None
+        name = action._templar.template(task._ds.get("connection") or task._parent.connection)
+        return None if action._connection.matches_name([name]) else str(name)
+    except (AttributeError, TypeError):
+        return None
+
+
 def _load_plugin(loader: Any, name: str, *arguments: object) -> Any:
     plugin = loader.get(name, *arguments)
     if not plugin:

@@ -38,13 +38,15 @@ class DelegatedAction(ScopedAction):
         return result
 
     def _correct_plugins(self, own: Mapping[str, object]) -> bool:
-        """Return whether a template chooses the plugins. They then have no option from a variable yet."""
-        if not _has_template(own, _PLUGIN_CHOICES):
+        """Return whether the plugins were chosen anew. They then have no option from a variable yet."""
+        displaced = None if "ansible_connection" in own else ansible_private.find_displaced_connection(self)
+        if not displaced and not _has_template(own, _PLUGIN_CHOICES):
             return False
         chosen = ansible_private.evaluate_variables(self, own, _PLUGIN_CHOICES)
         method = chosen.get("ansible_become_method") or self._task.become_method
         becomes = boolean(chosen.get("ansible_become", self._task.become), strict=False)  # type: ignore[no-untyped-call]
-        ansible_private.load_connection_plugins(self, chosen.get("ansible_connection"), method if becomes else None)
+        connection = chosen.get("ansible_connection", displaced)
+        ansible_private.load_connection_plugins(self, connection, method if becomes else None)
         return True
 
     def _correct_options(self, own: Mapping[str, object], *, has_new_plugins: bool) -> None:

@@ -98,6 +98,8 @@ def choose(for_d1, for_others):
 DELEGATES = {
     "remote": {"ansible_connection": choose("'local'", "'ssh'"), "ansible_port": 23, "ansible_become": True},
     "near": {"ansible_connection": choose("'ssh'", "'local'")},
+    "controller": {"ansible_connection": "local"},
+    "plain": {"ansible_host": "plain.invalid", "ansible_port": 24},
     "user": {"ansible_become": choose("false", "true")},
     "root": {"ansible_become": choose("true", "false")},
     "sudoer": {"ansible_become": True, "ansible_become_method": choose("'su'", "'sudo'")},
@@ -113,6 +115,11 @@ PLAYS = """
     - lvs.cluster.delegated: {builtin: command, options: {argv: [touch, "ran-{{ item }}"]}}
       loop: "{{ groups.delegates }}"
       delegate_to: "{{ item }}"
+    - connection: local
+      block:
+        - lvs.cluster.delegated: {builtin: command, options: {argv: [touch, ran-by-keyword]}}
+          loop: [d2]
+          delegate_to: "{{ item }}"
     - lvs.cluster.delegated: {builtin: setup, options: {gather_subset: ["!all", "!min", env]}}
       loop: [localhost]
       delegate_to: "{{ item }}"
@@ -148,7 +155,11 @@ def played(request, tmp_path_factory):
 
 
 def test_only_a_local_delegate_runs_on_the_controller(played):
-    assert [path.name for path in played.glob("ran-*")] == ["ran-near"]
+    assert {path.name for path in played.glob("ran-*")} == {"ran-near", "ran-controller", "ran-by-keyword"}
+
+
+def test_a_delegate_after_a_local_one_has_its_own_connection(played):
+    assert "Port=24" in (played / "to-plain.invalid").read_text()
 
 
 def test_another_type_of_connection_gets_all_settings(played):
