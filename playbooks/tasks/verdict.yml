@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# After --check, an uninstall or the failure of every cluster there is nothing to judge, and only the texts are shown.
 - name: Show the verdict
+  # After --check, an uninstall or the failure of every cluster there is nothing to judge, and only the texts are shown.
   lvs.cluster.cluster_verdict:
     step: "{{ 'verdict' if verdict_is_due else 'text' }}"
     expected: "{{ health_expected if verdict_is_due else {} }}"
