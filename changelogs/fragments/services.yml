@@ -10,6 +10,7 @@ minor_changes:
   - With ``reset_connections`` in a virtual server, the clients of a failed server or a former primary get a reset at once.
   - With ``fail_open`` in a virtual server, a service whose checks all fail goes on serving from all servers that can be reached.
   - With ``standby_status`` or ``no_row_is_standby`` in a virtual server, a healthy replica raises no alarm.
+  - A DNS, NTP or RADIUS service with ``ops`` and NAT, whose responses reach no client, gets the warning ``ops-with-nat``.
   - The command ``lvs-agent doctor`` counts the connections that clients still have open to a failed server.
 bugfixes:
   - >-

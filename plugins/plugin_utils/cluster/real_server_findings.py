@@ -73,7 +73,7 @@ def _sticky_udp(document: model.Document, variables: Mapping[str, Any]) -> Itera
             yield (
                 f"{server.address or server.group} {server.port or ''}: warning[udp-clients-stay]: clients that keep"
                 " their port stay with a server that has failed, as long as they send\n"
-                f"  help: use ops, or {name}: 1 (director_sysctls) without inhibit_on_failure"
+                f"  help: use {name}: 1 (director_sysctls) without inhibit_on_failure"
             )
 
 

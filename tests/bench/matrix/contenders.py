@@ -35,6 +35,8 @@ class Contender(NamedTuple):
             protocol = "UDP" if kind in UDP_KINDS else "TCP"
             service = {"port": PORTS[kind], "protocol": protocol, "lvs_method": method, "real_servers": addresses}
             services.append({**service, **self.settings[kind]})
+            if method == "NAT":  # as services.md says
+                services[-1].pop("ops", None)
         description = {
             "vrrp_instances": [{"name": "VI_1", "interface": "eth0", **self.settings.get("instance", {})}],
             "virtual_servers": services,

@@ -155,10 +155,28 @@ been removed. net.ipv4.vs.expire_nodest_conn=1 prevents that. With keepalived, a
 - }
 + virtual_server 10.0.0.1 53 {
 +     protocol UDP
++     lvs_method DR
 +     ops
 +     real_server 10.1.0.1 53 {
 +     }
 +     real_server 10.1.0.2 53 {
++     }
++ }
+
+@ ops-with-nat
+With ops, IPVS keeps no entry for a datagram. NAT needs that entry to put the VIP into the response, so the client gets
+it from the server's own address and discards it, while all checks pass. Only traffic without responses works that way.
+- virtual_server 10.0.0.1 53 {
+-     protocol UDP
+-     lvs_method NAT
+-     ops
+-     real_server 10.1.0.1 53 {
+-     }
+- }
++ virtual_server 10.0.0.1 53 {
++     protocol UDP
++     lvs_method NAT
++     real_server 10.1.0.1 53 {
 +     }
 + }
 

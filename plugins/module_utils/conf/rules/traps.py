@@ -17,6 +17,8 @@ if TYPE_CHECKING:
     from .context import RuleContext
 
 _HASHING = ("sh", "mh")
+_QUERY_PORTS = (53, 123, 1812, 1813)
+"""DNS, NTP and RADIUS."""
 _FINE_WEIGHT = 10
 """From this weight on, a load agent can change it in steps of 10 percent or less."""
 
@@ -170,9 +172,22 @@ def clients_of_udp_can_leave(context: RuleContext) -> None:
         return
     for server in filter(keeps_udp_clients, context.document.virtual_servers):
         message = "clients that keep their port stay with a server that is gone, as long as they send"
-        help_text = "sysctl net.ipv4.vs.expire_nodest_conn=1 (director_sysctls), or ops"
+        help_text = "sysctl net.ipv4.vs.expire_nodest_conn=1 (director_sysctls), or ops with DR or TUN"
         context.warning("udp-clients-stay", message, server, help_text=help_text)
         return
+
+
+def responses_by_nat_need_an_entry(context: RuleContext) -> None:
+    """`ops` leaves no entry by which NAT could give a response the VIP. One-way traffic such as syslog needs none."""
+    for server in context.document.virtual_servers:
+        if not server.ops or not effective.is_udp(server) or server.snat:  # snat has a rule of its own
+            continue
+        for real in server.server_blocks:
+            has_query = any(isinstance(check, (model.DnsCheck, model.RadiusCheck)) for check in real.checks)
+            if (has_query or server.port in _QUERY_PORTS) and effective.forwarding(server, real).method == "NAT":
+                message = "with ops and NAT, responses keep the server's address, so clients discard them"
+                context.warning("ops-with-nat", message, server, "ops", help_text="take ops away, or use DR or TUN")
+                break
 
 
 def keeps_persistent_clients(server: model.VirtualServer, document: model.Document) -> bool:
@@ -211,5 +226,6 @@ RULES = (
     hashed_clients_find_a_server,
     agents_move_weights_that_can_move,
     clients_of_udp_can_leave,
+    responses_by_nat_need_an_entry,
     persistent_clients_can_leave,
 )
