@@ -40,7 +40,7 @@ BACKUP_POOL = {"lvs_method": DR, "inhibit_on_failure": True, "real_servers": CHE
         ([service(**BACKUP_POOL, persistence_timeout=5)], ["ip_vs", "ip_vs_wlc"], REUSE | QUIESCENT),
         ([service(lvs_method=DR, protocol="UDP", real_servers=[SERVER] * 2)], ["ip_vs", "ip_vs_wlc"], REUSE | EXPIRE),
         ([service(lvs_method=DR, protocol=None, real_servers=[SERVER] * 2)], ["ip_vs", "ip_vs_wlc"], REUSE | EXPIRE),
-        ([service(lvs_method=DR, protocol="UDP", real_servers=[SERVER] * 2, ops=True)], ["ip_vs", "ip_vs_wlc"], REUSE),
+        ([service(lvs_method=DR, protocol="UDP", ops=True)], ["ip_vs", "ip_vs_wlc"], REUSE | EXPIRE),
         ([service(lvs_method=DR)], ["ip_vs", "ip_vs_wlc"], REUSE),
         ([service(lvs_method=DR, lvs_sched="wrr"), service(lvs_method=DR, lvs_sched="sh")],
          ["ip_vs", "ip_vs_sh", "ip_vs_wrr"], REUSE),
@@ -83,7 +83,7 @@ def test_a_group_has_the_families_of_its_members():
     group = model.VirtualServerGroup(
         "g", (model.GroupMember(address=V6, port=80), model.GroupMember(fwmark=1, family="inet"))
     )
-    served = model.VirtualServer(group="g", lvs_method=NAT, real_servers=(server(),))
+    served = model.VirtualServer(group="g", protocol="TCP", lvs_method=NAT, real_servers=(server(),))
     result = needs(model.Document(virtual_servers=(served,), virtual_server_groups=(group,)))
     assert result.sysctls == {"net.ipv6.conf.all.forwarding": "1", "net.ipv4.ip_forward": "1"}
 
