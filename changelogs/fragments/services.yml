@@ -6,7 +6,7 @@ breaking_changes:
     ``TCP_CHECK: {connect_timeout: 1}`` and ``fail_open: true``. With the short timeout, pages that take over a second put every
     server out of service. The page "Common services" has the recommended settings for each kind of service.
 minor_changes:
-  - With ``sloppy_tcp`` in a virtual server with ``mh`` or ``fo``, a crash of the master breaks no connection by DR or TUN.
+  - With ``sloppy_tcp`` in a virtual server with ``mh`` or ``fo``, a crash of the master does not break the youngest connections by DR or TUN.
   - With ``reset_connections`` in a virtual server, the clients of a failed server or a former primary get a reset at once.
   - With ``fail_open`` in a virtual server, a service whose checks all fail goes on serving from all servers that can be reached.
   - With ``standby_status`` or ``no_row_is_standby`` in a virtual server, a healthy replica raises no alarm.

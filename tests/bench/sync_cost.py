@@ -26,7 +26,7 @@ from netns import Host, bridge, plug
 
 FLUSH = 3.5
 """Seconds after which the master's daemon has sent its last buffer."""
-REFRESH = {"net/ipv4/vs/sync_threshold": "0 0", "net/ipv4/vs/sync_refresh_period": 60}
+REFRESH = {"net/ipv4/vs/sync_threshold": "0 0", "net/ipv4/vs/sync_refresh_period": 1}
 
 
 class Setting(NamedTuple):
@@ -39,7 +39,7 @@ class Setting(NamedTuple):
 SETTINGS = {
     "no daemon": Setting(None, {}),
     "the kernel's defaults": Setting((), {}),
-    "`sync_threshold` 0 0, `sync_refresh_period` 60": Setting((), REFRESH),
+    "`sync_threshold` 0 0, `sync_refresh_period` 1": Setting((), REFRESH),
     "the same, and `maxlen` 44 (one record)": Setting(("--sync-maxlen", "44"), REFRESH),
 }
 
