@@ -26,9 +26,9 @@ def test_the_examples_of_other_services_pass(tmp_path):
     """One cluster has them all. The group and HTTPS both have port 443, so the group gets the other VIP."""
     project = Project(tmp_path, "readme")
     examples = [block["lvs_cluster"] for block in read_blocks("docs/howto/services.md") if "lvs_cluster" in block]
-    https, dns, group, ipv6 = examples
+    https, database, dns, group, ipv6 = examples
     project.cluster.clear()
-    project.cluster["vrrp_instances"] = [example["vrrp_instances"][0] for example in (https, dns, ipv6)]
+    project.cluster["vrrp_instances"] = [example["vrrp_instances"][0] for example in (https, database, dns, ipv6)]
     project.cluster["virtual_servers"] = [service for example in examples for service in example["virtual_servers"]]
     (ports,) = project.cluster["virtual_server_groups"] = group["virtual_server_groups"]
     ports["members"] = [member.replace("192.0.2.80", "192.0.2.53") for member in ports["members"]]
@@ -40,6 +40,7 @@ def test_the_examples_of_other_services_pass(tmp_path):
     assert project.run() == 0
     for service in ("TCP 192.0.2.80:443", "UDP 192.0.2.53:53", "TCP 192.0.2.53:80", "TCP [2001:db8::80]:80"):
         assert f"{service}: served by r1, r2" in project.output
+    assert "TCP 192.0.2.54:5432: served by r" in project.output
 
 
 def test_the_example_of_a_dns_pool_passes(tmp_path):
