@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-sys.path.append(str(Path(__file__).parents[2] / "bench"))
-from matrix.clients import WORKLOADS
-from matrix.contenders import OURS, read_contenders
-from matrix.faults import FAULTS
-from matrix.trial import Conditions, run_trial
+sys.path.append(str(Path(__file__).parents[2]))
+from bench.matrix.clients import WORKLOADS
+from bench.matrix.contenders import OURS, read_contenders
+from bench.matrix.faults import FAULTS
+from bench.matrix.trial import Conditions, run_trial
 
 pytestmark = pytest.mark.uml(limit=300)
 

@@ -17,8 +17,8 @@ from netns import becomes
 from postgresql_pair import PORT, ROLE_PORT, Database, Writer
 from quick_start import Cluster, Site, set_cables
 
-sys.path.append(str(Path(__file__).parents[2] / "bench"))
-from matrix.contenders import OURS, read_contenders
+sys.path.append(str(Path(__file__).parents[2]))
+from bench.matrix.contenders import OURS, read_contenders
 
 pytestmark = pytest.mark.uml(limit=300, mem="1G")
 
