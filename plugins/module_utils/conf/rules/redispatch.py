@@ -105,7 +105,7 @@ def connections_stay_or_end(context: RuleContext) -> None:
             continue
         if any(effective.inhibit_on_failure(server, real) for real in server.server_blocks):
             message = "reset_connections ends the connections of a failed server, but inhibit_on_failure keeps them"
-            help_text = "keep inhibit_on_failure for a web site, or reset_connections for a database"
+            help_text = "take reset_connections away for a web site, and take inhibit_on_failure away for a database"
             context.error("keep-or-reset", message, server, "reset_connections", help_text=help_text)
 
 
