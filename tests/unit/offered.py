@@ -22,6 +22,7 @@ import yaml
 _FLAG = re.compile(r"(?<![\w-])(--?[a-zA-Z][\w-]*)")
 _CHOICES = re.compile(r"\{([a-z,]+)\}")
 _VARIABLE = re.compile(r"\b([a-z]+_[a-z_0-9]+) *(?:\| *default|is defined|is not defined)")
+_FALLBACK = re.compile(r"\| *default\((?:\w+\.)?([a-z]+_[a-z_0-9]+)\)")
 _DECLARED = """
 import json, runpy
 from lvs_agent.control import events
@@ -63,6 +64,7 @@ def _variables(root: Path) -> list[str]:
     plays = [*root.glob("playbooks/**/*.yml"), *root.glob("roles/*/*/*.yml")]
     defaults = {name for path in root.glob("roles/*/defaults/main.yml") for name in yaml.safe_load(path.read_text())}
     names = defaults | {name for path in plays for name in _VARIABLE.findall(path.read_text())}
+    names |= {name for path in plays for name in _FALLBACK.findall(path.read_text())}
     for path in root.glob("plugins/plugin_utils/**/*.py"):
         names.update(re.findall(r'variables\.get\("(lvs_\w+)"', path.read_text()))
     return sorted(names)
