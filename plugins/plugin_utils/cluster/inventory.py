@@ -16,9 +16,7 @@ import ipaddress
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Callable, NamedTuple
 
-from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import fwmarks
-from jinja2 import UndefinedError
 
 DIRECTORS, REAL_SERVERS = "directors", "real_servers"
 DIRECTORS_GROUP, REAL_SERVERS_GROUP = "lvs_directors_group", "lvs_real_servers_group"
@@ -65,7 +63,7 @@ class Inventory(NamedTuple):
         """
         try:
             configured = plain(self.variables(host).get("lvs_address"))
-        except (AnsibleError, UndefinedError):
+        except _list_template_errors():
             return []
         if configured is None:
             return self.list_login_address(host)
@@ -191,6 +189,14 @@ def of_task(task_vars: Mapping[str, Any]) -> Inventory:
         str(own.get(DIRECTORS_GROUP) or DIRECTORS),
         str(own.get(REAL_SERVERS_GROUP) or REAL_SERVERS),
     )
+
+
+def _list_template_errors() -> tuple[type[Exception], ...]:
+    """They are imported only after an error, because the rest of this package works without Ansible."""
+    from ansible.errors import AnsibleError  # noqa: PLC0415
+    from jinja2 import UndefinedError  # noqa: PLC0415
+
+    return AnsibleError, UndefinedError
 
 
 def is_address(text: object) -> bool:
