@@ -90,6 +90,7 @@ class UdpFlows:
                 key = next((endpoint.key for endpoint in endpoints if endpoint.includes(flow)), None)
                 record = redirect_flow(flow, table[key]) if key and key in table else None
                 if record is not None:
-                    sender.sendto(next(sync.datagrams(daemon.syncid, [record], daemon.maxlen)), place)
+                    (datagram,) = sync.datagrams(daemon.syncid, [record], daemon.maxlen)
+                    sender.sendto(datagram, place)
                     self._watch_until = self._loop.now() + WATCH_TIME
                 yield False
