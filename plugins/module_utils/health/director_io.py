@@ -34,7 +34,7 @@ from . import (
     ruleset,
     server_checks,
 )
-from .records import WARNING, Finding, format_endpoint, identify_service, list_addresses
+from .records import WARNING, Finding, Member, format_endpoint, identify_service, list_addresses
 
 if TYPE_CHECKING:
     from ..service_key import ServiceKey
@@ -184,7 +184,7 @@ def _may_masquerade(facts: director_checks.Facts) -> bool:
 
 
 def _list_drained(expected: Requirements, status: Status | None) -> list[str]:
-    """List the drained servers as `service address`. status: the agent's; without it the play's records count."""
+    """List the drained servers as texts of `Member`. status: the agent's; without it the play's records count."""
     if status:
         checker = status.get("checker")
         names = {row["server"] for row in checker.get("drains") or ()} if checker else set()
@@ -198,7 +198,7 @@ def _list_drained(expected: Requirements, status: Status | None) -> list[str]:
         for server in service["servers"]:
             endpoint = network.format_endpoint(server["address"], server["port"])
             if names & {server["address"], endpoint, format_destination(key, endpoint)}:
-                drained.append(f"{service['name']} {format_endpoint(server['address'], server['port'])}")
+                drained.append(str(Member.of(service, server)))
     return drained
 
 
@@ -342,7 +342,7 @@ def _examine_servers(
 def _is_partly_dead(service: Service, table: dict[str, dict[str, int]], reasons: dict[str, str]) -> bool:
     """Whether clients go both to servers that fail and to servers that work."""
     used = (one for one in service["servers"] if server_checks.find_weight(table, service, one))
-    fails = [f"{service['name']} {format_endpoint(one['address'], one['port'])}" in reasons for one in used]
+    fails = [str(Member.of(service, one)) in reasons for one in used]
     return any(fails) and not all(fails)
 
 
@@ -365,5 +365,5 @@ def _find_reasons(expected: Requirements, table: dict[str, dict[str, int]], mess
         message = messages.get(endpoint) or messages.get(server["address"])  # the servers of a group have no port
         reason = f"port {server['check_port']}: {error}" if error else "" if is_up else message
         if reason:
-            reasons[f"{name} {endpoint}"] = reason
+            reasons[str(Member(name, endpoint))] = reason
     return reasons

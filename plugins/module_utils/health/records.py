@@ -8,7 +8,7 @@ Expectations and reports travel as JSON between the controller and the hosts, so
 
 from __future__ import annotations
 
-from typing import TypedDict
+from typing import NamedTuple, TypedDict
 
 from .. import network
 from ..problems import declaration, finding
@@ -224,8 +224,8 @@ class DirectorReport(_WithDnsServers):
 
     digest: that of its present file. configured: the virtual addresses that this file has. local: networks that it
     accepts by a route. table: the weights in the kernel, by service and server address. reasons: why a server fails, by
-    `service address`. overrides: the drains and run-time weights in words, None if no agent reports them.
-    drained: the drained servers, as `service address`. sysctls: those that were examined, by their path.
+    `str(Member)`. overrides: the drains and run-time weights in words, None if no agent reports them.
+    drained: the drained servers, as `str(Member)`. sysctls: those that were examined, by their path.
     admissions: see admission.py, by service. connections: the active ones, by service.
     """
 
@@ -287,6 +287,28 @@ def list_ports(service: Service) -> list[int]:
 def format_endpoint(address: str, port: int) -> str:
     """The text `address:port`, or the address alone for port 0."""
     return network.format_endpoint(address, port) if port else address
+
+
+class Member(NamedTuple):
+    """A real server within a service, both under their names in reports. Its text is only for JSON."""
+
+    service: str
+    endpoint: str
+
+    @classmethod
+    def of(cls, service: Service, server: Server) -> Member:
+        """Return the key of a configured server."""
+        return cls(service["name"], format_endpoint(server["address"], server["port"]))
+
+    @classmethod
+    def parse(cls, text: str) -> Member:
+        """Read the text that `str` gives."""
+        service, _space, endpoint = text.rpartition(" ")
+        return cls(service, endpoint)
+
+    def __str__(self) -> str:
+        """Format `SERVICE ENDPOINT`, such as `TCP 192.0.2.80:80 192.0.2.11:80`."""
+        return f"{self.service} {self.endpoint}"
 
 
 def identify_service(service: Service) -> ServiceKey:

@@ -9,6 +9,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from ..health import director_io, host_io, server_io
+from ..health.records import Member
 from ..paths import CONFIG_FILE
 from ..service_key import ServiceKey
 
@@ -67,7 +68,7 @@ def send_requests(params: dict[str, Any], report: Report) -> list[Measurement]:
         targets = client_probe.select_running(name, targets, director["running"], director["configured"])
     expected = cluster["directors"][host]
     vips = {item["address"] for router in expected["routers"] for item in router["addresses"]}
-    unsettled = {key.rpartition(" ")[0] for key in director["reasons"]}
+    unsettled = {Member.parse(key).service for key in director["reasons"]}
     return client_probe.measure(targets, report["links"], vips, Patience(SETTLE_TIME * params["wait"], unsettled))
 
 

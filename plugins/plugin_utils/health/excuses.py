@@ -17,7 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted, is_allow_list
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import EXPIRE_QUIESCENT
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint, list_addresses
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member, format_endpoint, list_addresses
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import DRAINED, is_checked_like_clients
 
@@ -89,7 +89,7 @@ def _may_bind_to_failing_server(
     for server in service["servers"]:
         endpoint = format_endpoint(server["address"], server["port"])
         _host, path = paths.get((service["name"], endpoint), ("", None))
-        passes_check = report["reasons"].get(f"{service['name']} {endpoint}", DRAINED) == DRAINED
+        passes_check = report["reasons"].get(str(Member.of(service, server)), DRAINED) == DRAINED
         if passes_check and is_checked_like_clients(service, server) and path and not path["findings"]:
             idle.discard(endpoint)
     return bool(idle)

@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     MASQUERADE,
     WARNING,
     Finding,
+    Member,
     format_endpoint,
     list_addresses,
 )
@@ -232,11 +233,11 @@ def _list_failures(survey: Survey, director: str, service: Service, paths: Paths
     needs_weight = {_name_server(server) for server in pool}
     for server in service["servers"]:
         endpoint = _name_server(server)
-        reason = report["reasons"].get(f"{service['name']} {endpoint}", "")
+        reason = report["reasons"].get(str(Member.of(service, server)), "")
         weight = find_weight(report["table"], service, server)
         if server["sorry"]:
             continue
-        if not weight and f"{service['name']} {endpoint}" in report["drained"]:
+        if not weight and str(Member.of(service, server)) in report["drained"]:
             failures[endpoint] = DRAINED
         elif reason or (endpoint in needs_weight and not weight):
             known = paths.get((service["name"], endpoint))

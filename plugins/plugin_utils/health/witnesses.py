@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import NOT_MEASURED, SERVED
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured, regressions, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
@@ -59,7 +60,7 @@ def plan_witnesses(
         witness = _choose_witness(survey, name, earlier, baseline[earlier]) if earlier else ""
         if not witness or (service and _may_bypass_master(survey, service, earlier, witness)):
             continue
-        failing = {key.rpartition(" ")[0] for report in survey.directors.values() for key in report["reasons"]}
+        failing = {Member.parse(key).service for report in survey.directors.values() for key in report["reasons"]}
         if name in failing and service and not service["weights"]:
             continue  # all requests of one source may go to the server that is down
         hints = [*select_warnings(service, warnings), *_list_lasting_faults(survey, name, paths)]
