@@ -10,7 +10,6 @@ hosts, or have another virtual host on the VIP, and still serve its clients. A p
 from __future__ import annotations
 
 import os
-import re
 from typing import TYPE_CHECKING
 
 from .page import PageError, PageReader
@@ -19,8 +18,6 @@ from .records import BAD_RESPONSE, CALL_ID, HALF_OPEN, HANDSHAKE, HTTP, PAGE, RE
 if TYPE_CHECKING:
     from .records import Request
 
-MAX_HEAD_SIZE = 65536
-_FINAL_STATUS = re.compile(rb"(?:\A|\n\r?\n)HTTP/\d\.\d +([2-9]\d\d)")
 _CAUSES_OF_STALL = "a slow server, or a wrong MTU"
 NO_RESPONSE, PORT_CLOSED, ICMP_ERROR = "no response", "connection refused", "rejected by ICMP"
 """The details of a request that has failed without a connection."""
@@ -37,7 +34,6 @@ class Dialogue:
         self.request = request
         self.outcome: Outcome | None = None
         self.is_connected = False
-        self._response = b""
         self._page = PageReader()
 
     @property
@@ -61,23 +57,19 @@ class Dialogue:
         """Take bytes of the response, and return bytes to send."""
         if self.request["kind"] == PAGE:
             self._read_page(data)
-            return b""
-        if self.request["kind"] != HTTP:
+        elif self.request["kind"] == HTTP:
+            self._read_status(data)
+        else:
             self.finish(SERVED)
-            return b""
-        self._response += data
-        status = _FINAL_STATUS.search(self._response)
-        if status:
-            self._judge_status(int(status[1]))
-        elif not b"HTTP/".startswith(self._response[:5]) or len(self._response) > MAX_HEAD_SIZE:
-            self.finish(BAD_RESPONSE, "the response is not HTTP")
         return b""
 
     def on_closed(self, *, is_reset: bool = False) -> None:
         """The server has closed or reset the connection, or acknowledged our FIN."""
+        if not is_reset:
+            self._page.feed_eof()
         if not self.is_connected:
             self.finish(REFUSED, PORT_CLOSED)
-        elif self.closes_at_once or (self._page.ends_at_close and not is_reset):
+        elif self.closes_at_once or self._page.is_complete:
             self.finish(SERVED)
         elif self._page.size:
             self.finish(BAD_RESPONSE, f"the response was cut off after {self._page.size} bytes")
@@ -96,6 +88,16 @@ class Dialogue:
             self.finish(TIMEOUT, f"no response after the handshake: {_CAUSES_OF_STALL}")
         is_stalled = protocol == "TCP" and self.is_connected
         self.finish(TIMEOUT, "no response after the handshake" if is_stalled else NO_RESPONSE)
+
+    def _read_status(self, data: bytes) -> None:
+        """For a check's request, nothing after the status line counts."""
+        try:
+            self._page.feed(data)
+        except PageError as error:
+            if not self._page.status:
+                self.finish(BAD_RESPONSE, str(error))
+        if self._page.status:
+            self._judge_status(self._page.status)
 
     def _read_page(self, data: bytes) -> None:
         try:

@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ..client_probe.page import PageError, PageReader
 from ..segment import socket_io
 from ..segment.loop import READ, WRITE
-from .http_response import Response, ResponseError
-from .new_connections import request, word
+from .new_connections import find_server_name, request, word
 
 if TYPE_CHECKING:
     import socket
@@ -38,7 +38,7 @@ class ConnectionSlot:
         self.requested_at: float | None = None
         self.started_at = 0.0
         self.established = False
-        self.response = Response()
+        self.response = PageReader()
 
     def open(self, _now: float) -> None:
         """Open a connection, unless the slot already has one."""
@@ -68,27 +68,32 @@ class ConnectionSlot:
                 self.job.log("open", socket_io.now(), k=self.key)
                 self.job.loop.watch(sock.fileno(), READ, self.ready)
                 return
-            data, when, _origin = socket_io.receive(sock, 65536)
-            if not data:
-                self._on_closed("closed", lost=True)
-                return
-            self.response.feed(data)
-            if self.response.complete:
-                self._on_response(when)
+            self._read(sock)
         except OSError as error:
             self._on_closed(word(error), lost=True)
-        except ResponseError as error:
+        except PageError as error:
             self._on_closed(str(error), lost=True)
+
+    def _read(self, sock: socket.socket) -> None:
+        data, when, _origin = socket_io.receive(sock, 65536)
+        if data:
+            self.response.feed(data)
+        else:
+            self.response.feed_eof()
+        if self.response.has_ended:
+            self._on_response(when)
+        if not data and self.socket is not None:
+            self._on_closed("closed", lost=True)
 
     def _on_response(self, now: float) -> None:
         response = self.response
         if self.requested_at is None:
             return
-        name = response.name(self.job.settings.name_header)
+        name = find_server_name(response, self.job.settings.name_header)
         rest = {"by": name} if name else {}
         self.job.log("held", self.requested_at, k=self.key, n=self.number, a=now, **rest)
         self.requested_at = None
-        if response.closes:
+        if response.closes_connection:
             # RFC 9112, 9.6: a regular end of the connection. Servers close it after a certain number of requests.
             self._on_closed("closed by the server in order", lost=False)
 
@@ -102,7 +107,7 @@ class ConnectionSlot:
             self._on_closed("timeout", lost=True)
         elif self.established and self.requested_at is None:
             self.number += 1
-            self.requested_at, self.response = socket_io.now(), Response()
+            self.requested_at, self.response = socket_io.now(), PageReader()
             try:
                 sock.send(self.job.request)
             except OSError as error:

@@ -12,10 +12,10 @@ from __future__ import annotations
 import errno
 from typing import TYPE_CHECKING
 
+from ..client_probe.page import PageError, PageReader
 from ..network import format_host
 from ..segment import socket_io
 from ..segment.loop import READ, WRITE
-from .http_response import Response, ResponseError
 
 if TYPE_CHECKING:
     import socket
@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from ..segment.loop import Loop
     from .settings import Settings
 
+MAX_NAME_LENGTH = 40
 ERRORS = {
     errno.ECONNREFUSED: "refused",
     errno.ECONNRESET: "reset",
@@ -46,6 +47,14 @@ def request(settings: Settings, close: bool) -> bytes:
     return f"GET {settings.path} HTTP/1.1\r\nHost: {host}\r\nUser-Agent: lvs-drill\r\n{last}\r\n".encode()
 
 
+def find_server_name(response: PageReader, header: str) -> str:
+    """The value of `header`, or without one the first line of the body, if that is plain text."""
+    if header:
+        return response.fields.get(header.lower().encode(), b"").decode("latin-1")[:MAX_NAME_LENGTH]
+    name = response.body_start.partition(b"\n")[0].decode("latin-1").strip()[:MAX_NAME_LENGTH]
+    return name if name.isprintable() and "<" not in name else ""
+
+
 class Attempt:
     """One connection, from its SYN to its answer, an error or a timeout."""
 
@@ -53,7 +62,7 @@ class Attempt:
         self.job, self.number, self.started_at = job, number, now
         self.connected: float | None = None
         self.answered: float | None = None
-        self.response = Response()
+        self.response = PageReader()
         self.socket: socket.socket | None = None
         self.source = 0
 
@@ -76,7 +85,7 @@ class Attempt:
                 self._read()
         except OSError as error:
             self.end(word(error))
-        except ResponseError as error:
+        except PageError as error:
             self.end(str(error))
 
     def _handshake(self) -> None:
@@ -101,16 +110,19 @@ class Attempt:
         data, when, _origin = socket_io.receive(sock, 65536)
         if data:
             self.response.feed(data)
-            if self.answered is None and self.response.status is not None:
-                self.answered = when
-        if self.response.complete or not data:
-            status = self.response.status
-            if status is None:
-                self.end("closed")
-            elif status not in self.job.settings.status_codes:
-                self.end(f"status {status}")
-            else:
-                self.end("")
+        else:
+            self.response.feed_eof()
+        status = self.response.status
+        if status and self.answered is None:
+            self.answered = when
+        if data and not self.response.is_complete:
+            return
+        if status and status not in self.job.settings.status_codes:
+            self.end(f"status {status}")
+        elif self.response.is_complete:
+            self.end("")
+        else:
+            self.end("closed")
 
     def end(self, error: str) -> None:
         """Write the record and close the socket."""
@@ -128,7 +140,7 @@ class Attempt:
         }
         if error:
             rest["x"] = error
-        name = self.response.name(self.job.settings.name_header)
+        name = find_server_name(self.response, self.job.settings.name_header)
         if name:
             rest["by"] = name
         self.job.log("new", self.started_at, **rest)
