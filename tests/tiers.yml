@@ -210,6 +210,7 @@ tiers:
   tests/playbooks/test_maintain.py: {"*": all, "test_failing_tasks_*[newest]": ci}
   tests/playbooks/test_peer_key.py: {"*[oldest]": all}
   tests/playbooks/test_repositories.py: {"*[oldest*": all}
+  tests/playbooks/test_variable_values.py: {"*[oldest]": all}
   tests/playbooks/test_variable_places.py: {"*[oldest*": all}
   tests/runner: ci
   tests/runner/test_jobs.py: quick

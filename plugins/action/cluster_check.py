@@ -12,10 +12,17 @@ from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, facts, offline, project
+from ansible_collections.lvs.cluster.plugins.plugin_utils import (
+    ansible_private,
+    facts,
+    offline,
+    project,
+    variable_values,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming, tags
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    advice,
     check,
     collisions,
     director_needs,
@@ -116,7 +123,8 @@ class ActionModule(ScopedAction):
                 return {"failed": True, "msg": f"{error.filename}: {error.strerror}; name another directory"}
             lines.append(f"the directors' files are in {dest}")
         warnings = [*unread, *checked["warnings"]]
-        return {"changed": changed, "lines": lines, "warnings": [*assumptions, *warnings], "warned": warnings}
+        notes = [*variable_values.warn_of_invalid_values(known), *advice.list_advice(known)]
+        return {"changed": changed, "lines": lines, "warnings": [*assumptions, *warnings, *notes], "warned": warnings}
 
     def _check_inventory(
         self, known: inventory.Inventory, variables: dict[str, Any], without_facts: list[str], *, is_partial: bool

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Notes that `lvs-agent check` adds to the findings. They change no exit status, and the log does not show them."""
+"""Advice that `lvs-agent check` adds to the findings. It changes no exit status, and the log does not show it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,15 @@ import sys
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import NOTE, Finding, files_io, model, placing
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import (
+    ERROR,
+    NOTE,
+    WARNING,
+    Finding,
+    files_io,
+    placing,
+    service_advice,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
 
 from ..config.comparison import note_obstacles
@@ -18,8 +26,6 @@ from ..system.addresses_io import list_addresses
 
 if TYPE_CHECKING:
     from ..config.load import Config
-
-DEFAULT_INTERVAL = "default-interval"
 
 
 def list_advice(config: Config, read_text: Callable[[str], str]) -> list[Finding]:
@@ -32,7 +38,7 @@ def list_advice(config: Config, read_text: Callable[[str], str]) -> list[Finding
         host = files_io.host_id(config.config_id)
         return placing.place(notes, read_text(config.file), config.file, opener, host, quote=False)
 
-    notes = _note_default_interval(config, place) + note_obstacles(config.document, config.file, place)
+    notes = _advise_on_services(config, place) + note_obstacles(config.document, config.file, place)
     if config.document.vrrp_instances:
         notes += place(_note_shared_rules(config))
     return notes
@@ -46,36 +52,25 @@ def _note_shared_rules(config: Config) -> list[Finding]:
         with contextlib.suppress(OSError):
             if methods := file_rules.list_local_methods(document, list_addresses()):
                 found += file_rules.check_local_node(document, methods, is_automatic=True)
-    texts = [(each.code, each.name_subject().cause, each.remedy) for each in found]
+    texts = []
+    for each in found:
+        # The other errors depend on the host, which may not be the file's director.
+        level = WARNING if each.level == ERROR and each.code == "vip-dropped" else NOTE
+        texts.append((level, each.code, each.name_subject().cause, each.remedy))
     if document.virtual_servers:
         from ansible_collections.lvs.cluster.plugins.module_utils.conf.cluster import context, lvs  # noqa: PLC0415
 
         cluster = context.Cluster([context.Director("", document)], None)
         lvs.check_gateways(cluster)
-        texts += [(each.code, each.message, each.help) for each in cluster.pending[:1]]
-    return [Finding(NOTE, code, message, remedy, config.file, 1, 0, "") for code, message, remedy in texts]
+        texts += [(NOTE, each.code, each.message, each.help) for each in cluster.pending[:1]]
+    return [Finding(*text, config.file, 1, 0, "") for text in texts]
 
 
-def _note_default_interval(config: Config, place: Callable[[list[Finding]], list[Finding]]) -> list[Finding]:
-    """One note for all virtual servers with health checks that run at the default delay_loop."""
-    slow = [service for service in config.document.virtual_servers if _has_default_interval(service)]
-    if not slow:
-        return []
-    first = slow[0]
-    name = f"fwmark {first.fwmark}" if first.fwmark else f"group {first.group}" if first.group else first.address
-    if first.port:
-        name = f"{name} {first.port}"
-    subject = f"virtual_server {name}" + (f" and {len(slow) - 1} more" if slow[1:] else "")
-    message = f"{subject}: health checks run every 60 s by default, so a dead server can get clients for a minute"
-    help_text = "set delay_loop in the virtual server, for example to 5"
-    note = Finding(NOTE, DEFAULT_INTERVAL, f"virtual_server {name}", help_text, config.file, 1, 0, "")
-    (note,) = place([note])
-    return [replace(note, message=message)]
-
-
-def _has_default_interval(service: model.VirtualServer) -> bool:
-    if service.delay_loop is not None:
-        return False
-    servers = [server for server in service.server_blocks if server.delay_loop is None]
-    checks = (check for server in servers for check in server.checks if isinstance(check, model.Check))
-    return any(check.delay_loop is None for check in checks)
+def _advise_on_services(config: Config, place: Callable[[list[Finding]], list[Finding]]) -> list[Finding]:
+    """Each advice stands once, at the first virtual server that it concerns."""
+    unplaced, messages = [], []
+    for advice, positions in service_advice.collect_advice(config.document).items():
+        first = service_advice.name_services(config.document, positions[:1])
+        unplaced.append(Finding(advice.level, advice.code, first, advice.remedy, config.file, 1, 0, ""))
+        messages.append(f"{service_advice.name_services(config.document, positions)}: {advice.harm}")
+    return [replace(finding, message=message) for finding, message in zip(place(unplaced), messages)]

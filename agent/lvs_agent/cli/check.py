@@ -12,6 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, files_io, fold
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import machine, scripts
 
 from ..config.load import Config, Unreadable, cluster, load
 from ..config.tls_files import excuse_missing_file
@@ -93,7 +94,7 @@ def check(arguments: list[str], tolerated_status: int = OK, *, is_own: bool = Fa
     """Check configuration files; return the exit status.
 
     --cluster: of the directors of one cluster, compared as well. tolerated_status: the status for mistakes that a start
-    skips, with --as-start. is_own: an interface that this host lacks is such a mistake.
+    skips, with --as-start. is_own: an interface or a tracked script that this host lacks is such a mistake.
     """
     p = parser("check", "Check configuration files; change nothing.")
     p.epilog = "exit status: 0 valid, 1 warnings (with --strict), 2 errors, 3 a file cannot be read"
@@ -159,6 +160,8 @@ def check(arguments: list[str], tolerated_status: int = OK, *, is_own: bool = Fa
 
 
 def _has_tolerated_mistake(config: Config, *, is_own: bool) -> bool:
+    if is_own and scripts.loses_tracked_script(config.document, machine.Machine()):
+        return True
     needs_interfaces = is_own and not config.document.net_namespace
     return any(one.tolerated or (needs_interfaces and one.code == "no-such-interface") for one in config.findings)
 

@@ -110,7 +110,7 @@ def _serve(options: SimpleNamespace) -> int:
 def _test(path: str, config_id: str | None, log: str, *, is_own: bool) -> int:
     """`run -t`: like `check`; findings go to the log file, if given.
 
-    is_own: fail for a missing interface, as keepalived does. Ansible's `validate` relies on that for a temporary file.
+    is_own: fail for a missing interface or tracked script, as keepalived does. Ansible's `validate` relies on that.
     """
     from .check import check  # noqa: PLC0415 - `keepalived -v` answers without the language
 

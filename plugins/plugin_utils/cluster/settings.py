@@ -15,15 +15,16 @@ import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
 
 _ROLES = Path(__file__).parents[3] / "roles"
-_OF_PLAYBOOKS = (
-    "lvs_clusters",
-    "lvs_ignore_findings",
-    "lvs_probe",
-    "lvs_probe_hosts",
-    "lvs_real_server",
-    "lvs_require_serving",
-    "lvs_verify_ports",
-)
+OF_PLAYBOOKS = {
+    "lvs_clusters": {"type": "list"},
+    "lvs_ignore_findings": {"type": "list"},
+    "lvs_probe": {"type": "bool"},
+    "lvs_probe_hosts": {"type": "list"},
+    "lvs_real_server": {"type": "dict"},
+    "lvs_require_serving": {"type": "bool"},
+    "lvs_verify_ports": {"type": "list"},
+}
+"""The settings that no role declares, in the form of an argument specification."""
 _MAX_EXTRA_LETTERS = 2
 
 
@@ -38,7 +39,7 @@ def read_options(role: str) -> dict[str, Any]:
 @functools.cache
 def list_names() -> frozenset[str]:
     """Return the names of all settings."""
-    return frozenset([*read_options("director"), *read_options("real_server"), *_OF_PLAYBOOKS])
+    return frozenset([*read_options("director"), *read_options("real_server"), *OF_PLAYBOOKS])
 
 
 def list_names_of_servers() -> list[str]:
@@ -70,10 +71,11 @@ def warn_of_misspelt_names(names: Collection[str]) -> Iterator[str]:
 @functools.cache
 def _find_meant_name(name: str) -> str | None:
     """A long shared prefix would make any two names similar, so only a slip of one or two letters counts."""
-    if name in list_names() or not name.lower().startswith(("lv", "lsv", "dir", "real")):
+    names = frozenset(read_options("drill")) if name.startswith("dril") else list_names()
+    if name in names or not name.lower().startswith(("lv", "lsv", "dir", "dri", "real")):
         return None
     similar = []
-    for known in sorted(list_names()):
+    for known in sorted(names):
         typed, meant = Counter(name.lower()), Counter(known)
         if sum((typed - meant).values()) + sum((meant - typed).values()) <= _MAX_EXTRA_LETTERS:
             similar.append(known)

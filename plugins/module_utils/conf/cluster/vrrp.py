@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
 # in seconds: if two backups become master within a shorter time, both send adverts
 _MIN_SKEW_DIFFERENCE = 0.01
+# The step of derived priorities. It suffices at any interval: a network that carries a short one delivers adverts fast.
+_ENOUGH_PRIORITY = 10
 _PASSWORD_LENGTH = 8
 
 
@@ -184,12 +186,13 @@ def priorities_differ(cluster: Cluster) -> None:
                 cluster.error("priority-equal", lower.director, path, message, help_text)
                 continue
             apart = (high - low) / 256 * _skew_unit(lower)
-            if len(members) > 2 and apart < _MIN_SKEW_DIFFERENCE and upper is not ranked[0]:
+            if high - low < _ENOUGH_PRIORITY and apart < _MIN_SKEW_DIFFERENCE and upper is not ranked[0]:
                 message = (
                     f"priority {low} is {high - low} below that of {upper.director.name}: without a master this one "
                     f"waits only {apart * 1000:.1f} ms longer (skew time), and both may become master"
                 )
-                cluster.warning("priority-close", lower.director, path, message, "leave 10 or more between backups")
+                help_text = f"leave {_ENOUGH_PRIORITY} or more between backups"
+                cluster.warning("priority-close", lower.director, path, message, help_text)
 
 
 def _skew_unit(member: Member) -> float:

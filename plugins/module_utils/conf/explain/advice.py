@@ -30,6 +30,169 @@ new connections until its next check and the retries have failed. Set delay_loop
 +     }
 + }
 
+@ no-health-check
+A real server without a check always counts as up. When it dies, it keeps its share of the clients.
+- virtual_server 10.0.0.1 80 {
+-     lvs_sched wlc
+-     lvs_method DR
+-     protocol TCP
+-     delay_loop 1
+-     real_server 10.0.0.2 80 {
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     lvs_sched wlc
++     lvs_method DR
++     protocol TCP
++     delay_loop 1
++     real_server 10.0.0.2 80 {
++         TCP_CHECK {
++         }
++     }
++ }
+
+@ short-timeout
+Under load all servers become slow together. If the check does not wait for them, they are all taken out, and a slow
+service becomes a dead one. A TCP_CHECK can have a short timeout, because the kernel of a busy server still accepts
+connections. With the agent, fail_open also keeps such a service up.
+- virtual_server 10.0.0.1 80 {
+-     lvs_sched wlc
+-     lvs_method DR
+-     protocol TCP
+-     delay_loop 1
+-     real_server 10.0.0.2 80 {
+-         HTTP_GET {
+-             connect_timeout 1
+-             url {
+-                 path /
+-             }
+-         }
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     lvs_sched wlc
++     lvs_method DR
++     protocol TCP
++     delay_loop 1
++     real_server 10.0.0.2 80 {
++         TCP_CHECK {
++             connect_timeout 1
++         }
++         HTTP_GET {
++             url {
++                 path /
++             }
++         }
++     }
++ }
+
+@ hash-ignores-hang
+A server that hangs collects open connections, so wlc soon avoids it. A hash keeps sending it clients until its check
+has timed out and been retried. With mh and sloppy_tcp, the agent avoids a server whose check is overdue; keepalived
+does not.
+- virtual_server 10.0.0.1 80 {
+-     lvs_sched mh
+-     lvs_method DR
+-     protocol TCP
+-     delay_loop 1
+-     real_server 10.0.0.2 80 {
+-         TCP_CHECK {
+-         }
+-     }
+-     real_server 10.0.0.3 80 {
+-         TCP_CHECK {
+-         }
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     lvs_sched wlc
++     lvs_method DR
++     protocol TCP
++     delay_loop 1
++     real_server 10.0.0.2 80 {
++         TCP_CHECK {
++         }
++     }
++     real_server 10.0.0.3 80 {
++         TCP_CHECK {
++         }
++     }
++ }
+
+@ no-connection-sync
+A new master can continue only the connections that it knows. The kernel's sync daemon copies them to the backups. In
+lvs_cluster, peer_link: true turns it on.
+- vrrp_instance VI_1 {
+-     interface eth0
+-     virtual_router_id 51
+-     virtual_ipaddress {
+-         10.0.0.1/24
+-     }
+- }
+- virtual_server 10.0.0.1 80 {
+-     lvs_sched wlc
+-     lvs_method DR
+-     protocol TCP
+-     delay_loop 1
+-     real_server 10.0.0.2 80 {
+-         TCP_CHECK {
+-         }
+-     }
+- }
++ global_defs {
++     lvs_sync_daemon eth0 VI_1
++ }
++ vrrp_instance VI_1 {
++     interface eth0
++     virtual_router_id 51
++     virtual_ipaddress {
++         10.0.0.1/24
++     }
++ }
++ virtual_server 10.0.0.1 80 {
++     lvs_sched wlc
++     lvs_method DR
++     protocol TCP
++     delay_loop 1
++     real_server 10.0.0.2 80 {
++         TCP_CHECK {
++         }
++     }
++ }
+
+@ standby-gets-clients
+Without alpha, all servers count as up when the director starts, including the standbys of a database. With
+inhibit_on_failure, a former primary keeps its connections. In both cases writes reach the wrong server.
+- virtual_server 10.0.0.1 80 {
+-     lvs_sched fo
+-     lvs_method DR
+-     protocol TCP
+-     delay_loop 1
+-     @lvs_agent standby_status 503
+-     real_server 10.0.0.2 80 {
+-         HTTP_GET {
+-             url {
+-                 path /primary
+-             }
+-         }
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     lvs_sched fo
++     lvs_method DR
++     protocol TCP
++     delay_loop 1
++     alpha
++     @lvs_agent standby_status 503
++     real_server 10.0.0.2 80 {
++         HTTP_GET {
++             url {
++                 path /primary
++             }
++         }
++     }
++ }
+
 @ not-compared
 Linked directors move a VIP to the one that serves more, together with every instance that its services may need. They
 do not where that could lose clients: with the address owner, with instances that would not fail back together or differ

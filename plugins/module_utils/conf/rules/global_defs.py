@@ -121,13 +121,6 @@ def scripts_are_guarded(context: RuleContext) -> None:
             return
 
 
-def weights_mean_something(context: RuleContext) -> None:
-    """`reverse` needs a weight."""
-    for script in context.document.vrrp_scripts:
-        if script.weight is not None and script.weight.reverse and script.weight.weight == 0:
-            context.warning("useless-option", "reverse means nothing with weight 0", script, "weight", word=2)
-
-
 def script_times_fit(context: RuleContext) -> None:
     """The timeout of a script should not exceed its interval."""
     for script in context.document.vrrp_scripts:
@@ -206,7 +199,6 @@ RULES = (
     peers_have_a_key,
     scripts_exist,
     scripts_are_guarded,
-    weights_mean_something,
     script_times_fit,
     processes_have_room,
     sessions_fit,

@@ -6,18 +6,17 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING
 
 from .. import model
 from ..model import effective
 from .global_defs import scripts
 from .machine import Machine, Refusal
+from .shell_operators import find_operator
 
 if TYPE_CHECKING:
     from .context import RuleContext
 
-_SHELL_OPERATOR = re.compile(r"\|\|?|&&|[12&]?>>?(?:&[12]|/\S*)?")
 _NEEDED_COMMANDS = {"acquire_timeout": "acquire", "acquire_attempts": "acquire", "verify_interval": "verify"}
 
 
@@ -43,10 +42,23 @@ def scripts_run_here(context: RuleContext) -> None:
         context.warning("unusable-script", message, glob, "script_user")
 
 
+def loses_tracked_script(document: model.Document, machine: Machine) -> bool:
+    """Return whether an instance or a sync group tracks a script that this host would leave out."""
+    glob = effective.global_defs(document)
+    tracked = {track.name for instance in document.vrrp_instances for track in instance.track_script}
+    tracked.update(track.name for group in document.vrrp_sync_groups for track in group.track_script)
+    for block in document.vrrp_scripts:
+        if block.name in tracked and block.script is not None and block.script.argv:
+            result = machine.runs(block.script, owner(glob, block), secure=bool(glob.enable_script_security))
+            if isinstance(result, Refusal):
+                return True
+    return False
+
+
 def scripts_need_no_shell(context: RuleContext) -> None:
     """A script is started without a shell, so a pipe or a redirection is an argument, and what follows does not run."""
     for block, word, script in scripts(context.document):
-        operator = next(filter(_SHELL_OPERATOR.fullmatch, script.argv[1:]), None) if script else None
+        operator = find_operator(script.argv) if script else None
         if script and operator:
             message = f"no shell runs this command: '{operator}' and what follows are arguments of {script.argv[0]}"
             help_text = "put the commands into a script, or pass them as one argument to /bin/sh -c"
