@@ -13,6 +13,14 @@
     ansible_connection: local
     ansible_become: false
   tasks:
+    - name: Read the variables
+      lvs.cluster.cluster_variables_info:
+      register: lvs_variables
+      run_once: true
+
+    - name: Find the real servers
+      ansible.builtin.import_tasks: tasks/servers.yml
+
     - name: Check every director's configuration
       lvs.cluster.cluster_check:
         offline: true

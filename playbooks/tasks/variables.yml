@@ -12,6 +12,9 @@
   when: lvs_variables.facts_of | length > 0
   run_once: true
 
+- name: Find the real servers
+  ansible.builtin.import_tasks: servers.yml
+
 # The filters that plan a change see only hostvars. Any other host may be left out, and keep the settings of an earlier import.
 - name: Note the settings of the import
   ansible.builtin.set_fact:

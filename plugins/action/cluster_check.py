@@ -30,6 +30,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     real_server_plan,
     render,
     settings,
+    source_lines,
     yaml_numbers_io,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
@@ -109,12 +110,15 @@ class ActionModule(ScopedAction):
     ) -> dict[str, object]:
         unread = project.check_layout(variables)
         stated = inventory.plain(variables.get(facts.STATED, {}))
-        assumptions = facts.warn_of_assumed_facts(facts.assume_facts(self.scope, known, stated))
+        network_hosts = facts.find_use(self.scope, known).network_hosts
+        assumed = facts.assume_facts(self.scope, known, stated)
+        assumptions = facts.warn_of_assumed_facts([host for host in assumed if host not in network_hosts])
         checked: dict[str, Any] = self._check_inventory(known, variables, [], is_partial=False)
         if checked.get("failed") or checked["left_out"]:
             errors = [checked["msg"]] if checked.get("failed") else checked["left_out"].values()
             return {"failed": True, "msg": "\n".join([*errors, *unread, *assumptions])}
         lines = offline.summarize(checked["expected"])
+        lines += offline.note_assumed_networks(known, assumed)
         changed = False
         if dest:
             try:
@@ -122,6 +126,8 @@ class ActionModule(ScopedAction):
             except OSError as error:
                 return {"failed": True, "msg": f"{error.filename}: {error.strerror}; name another directory"}
             lines.append(f"the directors' files are in {dest}")
+        elif any(map(known.is_short, known.every_director())):
+            lines.append("-e check_dest=DIRECTORY writes the long form and each director's files")
         warnings = [*unread, *checked["warnings"]]
         notes = [*variable_values.warn_of_invalid_values(known), *advice.list_advice(known)]
         return {"changed": changed, "lines": lines, "warnings": [*assumptions, *warnings, *notes], "warned": warnings}
@@ -192,6 +198,10 @@ class ActionModule(ScopedAction):
                 return [f"{host}: {name}: {error}\n  help: {_advise_on_undefined(name, str(error))}"]
         return []
 
+    def _add_line(self, error: str, directors: list[str]) -> str:
+        host = next((host for host in directors if error.startswith(f"{host}: ")), directors[0])
+        return source_lines.add_line(error, self.scope.read_raw(host))
+
     def _check_cluster(
         self, known: inventory.Inventory, hosts: list[str], skipped: Mapping[str, str], variables: dict[str, Any]
     ) -> _Checked:
@@ -209,6 +219,7 @@ class ActionModule(ScopedAction):
                 return checked
             check.merge(out, check.check_cluster(hosts, known, skipped))
             if out.errors:
+                out.errors[:] = [self._add_line(error, hosts) for error in out.errors]
                 return checked
             memberships, errors = check.all_memberships(out.documents, known)
             checked.memberships.update(memberships)

@@ -12,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptan
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import ending
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import PROTECT
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import of_task, plain
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory, of_task, plain
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import (
     handover,
     maintenance,
@@ -51,7 +51,7 @@ class ActionModule(ScopedAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, object] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
         if args["step"] == "text":
             return ending.show_result({}, args["show"] or {}, is_required=False)
@@ -63,6 +63,7 @@ class ActionModule(ScopedAction):
         reports = {host: report for host, report in reports.items() if host not in broken}
         engines = {host: args["results"][host]["engine"] for host in reports}
         surveys = _make_surveys(args, reports)
+        required = _list_required(surveys, args, of_task(task_vars or {}))
         if args["step"] == "preflight":
             result.update(_run_preflight(surveys, engines, args["warned"], is_partial=args["partial"]), broken=broken)
         elif args["step"] == "baseline":
@@ -73,15 +74,14 @@ class ActionModule(ScopedAction):
             result.update(_plan_handover(surveys, str((task_vars or {})["inventory_hostname"]), engines))
             result["election_time"] = 2 * estimate_election_time(args["expected"].values())  # with a failback
         else:
-            result.update(
-                _judge(surveys, args["baseline"], after_change=args["after_change"], is_required=args["required"])
-            )
+            result.update(_judge(surveys, args["baseline"], after_change=args["after_change"], required=required))
         if args["step"] == "maintenance":
             turns = {host: turn for survey in surveys for host, turn in maintenance.plan_turns(survey).items()}
             result["maintenance"] = {host: turn._asdict() for host, turn in turns.items()}
             result["probe_hosts"] = {host: of_task(task_vars or {}).list_probe_hosts(host) for host in turns}
         if args["show"] is not None:
-            return ending.show_result(result, args["show"], is_required=args["required"])
+            is_required = any(name in required for name in result.get("dark", ()))
+            return ending.show_result(result, args["show"], is_required=is_required)
         return {"changed": False, **result}
 
 
@@ -94,6 +94,21 @@ def _make_surveys(args: dict[str, Any], reports: dict[str, Any]) -> list[Survey]
             for survey in surveys:
                 survey.add_measurements(host, probed["measurements"], probed.get("probe_error", ""))
     return surveys
+
+
+def _list_required(surveys: list[Survey], args: dict[str, Any], known: Inventory) -> list[str]:
+    """Return the clusters that must serve. The short form asks for that by default."""
+    names = []
+    for survey in surveys:
+        director = next(iter(survey.expected))
+        if args["required"]:
+            names.append(survey.name)
+        elif args["show"] is not None and known.is_short(director):
+            variables = known.variables(director)
+            is_container = boolean(variables.get("lvs_container"), strict=False)  # type: ignore[no-untyped-call]
+            if "lvs_require_serving" not in variables and not is_container:
+                names.append(survey.name)
+    return names
 
 
 def _render(problems: list[Problem]) -> str:
@@ -147,7 +162,7 @@ def _judge_change(surveys: list[Survey], args: dict[str, Any], scope: Scope) -> 
             accepted = plain(scope.read(found[0].directors[0]).get(acceptance.VARIABLE) or [])
             if acceptance.find_error(accepted):  # a wrong value must not prevent a revert
                 accepted = []
-            is_protected = boolean(scope.read(found[0].directors[0]).get(PROTECT), strict=False)  # type: ignore[no-untyped-call]
+            is_protected = boolean(scope.read(found[0].directors[0]).get(PROTECT, survey.is_short), strict=False)  # type: ignore[no-untyped-call]
             rejections.update(regressions.format_rejections(found, accepted, is_protected=is_protected))
         if rejections.keys() & survey.directors.keys():
             to_revert += survey.directors
@@ -165,7 +180,7 @@ def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) ->
 
 
 def _judge(
-    surveys: list[Survey], baseline: dict[str, object], *, after_change: bool, is_required: bool
+    surveys: list[Survey], baseline: dict[str, object], *, after_change: bool, required: list[str]
 ) -> dict[str, object]:
     verdicts = {
         survey.name: verdict.judge_cluster(
@@ -174,10 +189,10 @@ def _judge(
         for survey in surveys
     }
     lines, warnings = [], []
-    for judged in verdicts.values():
+    for name, judged in verdicts.items():
         headline = judged.lines[0]
         findings = [line for problem in judged.problems for line in problem.render().splitlines()]
-        if judged.serves is False and is_required:  # the first line of an error is all that some programs show
+        if judged.serves is False and name in required:  # the first line of an error is all that some programs show
             headline += f": {findings[0]}"
         elif judged.serves is False:
             warnings.append(f"{headline}: {findings[0]}")

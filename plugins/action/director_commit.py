@@ -46,6 +46,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
     make_rejection,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import is_short
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 Values = dict[str, Any]
@@ -111,6 +112,7 @@ class ActionModule(ScopedAction):
         self.scope.agree_with_directors()
         try:
             config = configuration.read_configuration(self._task.args, variables)
+            config.require_facts()
         except configuration.ConfigurationError as error:
             raise TurnError(str(error)) from error
         options, change = self._options, self._options["change"]
@@ -205,7 +207,8 @@ class ActionModule(ScopedAction):
         return answer
 
     def _is_protected(self) -> bool:
-        value = self._templar.template((self._variables or {}).get(losses.PROTECT) or False)
+        default = is_short(self._task.args.get("description"))
+        value = self._templar.template((self._variables or {}).get(losses.PROTECT, default) or False)
         try:
             return bool(boolean(value))  # type: ignore[no-untyped-call]
         except TypeError as error:

@@ -27,6 +27,7 @@ class ActionModule(ScopedAction):
             self.scope.agree_with_directors()
             try:
                 config = configuration.read_configuration(self._task.args, variables)
+                config.require_facts()
             except configuration.ConfigurationError as error:
                 return {**result, "failed": True, "msg": str(error)}
             text, findings = config.text, [*config.notes, *config.warnings]

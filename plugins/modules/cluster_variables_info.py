@@ -51,6 +51,11 @@ subsets:
   type: list
   elements: str
   returned: unless the tags leave the playbook out
+servers:
+  description: The hosts that short forms name as real servers, if the inventory has no group of real servers.
+  type: list
+  elements: str
+  returned: success
 imported:
   description: The settings in C(vars) of the playbook's import, by host, without configurations and scripts.
   type: dict

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.plugin_utils import project
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fact_use import FactUse
 
 if TYPE_CHECKING:
@@ -34,6 +35,12 @@ def find_use(scope: Scope, known: inventory.Inventory, ignored: Collection[str] 
                 scope.require_defined(host, known.name_description(host))
         except AnsibleError:
             use.hosts.update(known.list_members())
+    if "lvs_cluster" not in ignored:
+        for host in set(known.every_director()) - use.hosts:
+            with suppress(AnsibleError):  # cluster_check reports it
+                if derive.needs_facts(host, known):
+                    use.network_hosts.add(host)
+        use.hosts.update(use.network_hosts)
     return use
 
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -17,12 +17,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import K
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, check, director_needs
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, check, derive, director_needs
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import export
 
 if TYPE_CHECKING:
-    from ansible.plugins.action import ActionBase
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Description
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
 def summarize(clusters: Mapping[str, Description]) -> list[str]:
@@ -40,7 +41,27 @@ def summarize(clusters: Mapping[str, Description]) -> list[str]:
     return lines
 
 
-def list_files(action: ActionBase, known: Inventory) -> dict[str, str]:
+def note_assumed_networks(known: Inventory, assumed: Collection[str]) -> list[str]:
+    """Return a line if the networks of some directors are not known. assumed: the hosts without facts."""
+    hosts = [host for host in known.every_director() if host in assumed and derive.needs_facts(host, known)]
+    note = (
+        f"interfaces and prefix lengths are assumed here, and a play reads them from {', '.join(hosts)}. For files that"
+        " you install yourself, write `interface: NAME` and `vip: ADDRESS/LENGTH`"
+    )
+    return [note] if hosts else []
+
+
+def _format_long_form(action: ScopedAction, known: Inventory, host: str) -> str:
+    name, description = known.name_description(host), known.description(host)
+    variables = {
+        name: derive.expand(description, host, known).config,
+        "lvs_protect_services": known.protects_services(host),
+        "lvs_require_serving": known.requires_serving(host),
+    }
+    return export.format_variables(variables, action.scope.read_raw(host)[name], description)
+
+
+def list_files(action: ScopedAction, known: Inventory) -> dict[str, str]:
     """Return the texts of a valid inventory by HOST/PATH. The secrets of keepalived.conf and BIRD are masked."""
     outcome = check.check_all(known)
     files = {}
@@ -50,6 +71,8 @@ def list_files(action: ActionBase, known: Inventory) -> dict[str, str]:
         kernel = director.kernel(modules, {**needs.sysctls, **(variables.get("director_sysctls") or {})})
         own = {setting.name: text for setting, text in kernel.items() if setting.kind is Kind.FILE}
         own[CONFIG_FILE] = output.masked(outcome.texts[host])
+        if known.is_short(host):
+            own["long-form.yml"] = _format_long_form(action, known, host)
         bird = bird_config.of_host(document, host, known)
         if bird:
             own[bird_io.PATHS[0]] = bird_io.hidden(bird)

@@ -41,7 +41,8 @@ if TYPE_CHECKING:
     from ..status_types import Status
     from .records import DirectorReport, Instance, Link, Neighbours, Requirements, Service
 
-LISTEN_TIME, NEW_ADDRESS_LISTEN_TIME, MAX_ADVERT_LISTEN_TIME = 0.1, 0.6, 5.0
+LISTEN_TIME, NEW_ADDRESS_LISTEN_TIME, MAX_ADVERT_LISTEN_TIME = 0.1, 1.2, 5.0
+"""Seconds. Before a new VIP or VRID, there is time to hear each router that has the default interval."""
 CONNECT_TIMEOUT, DOWN_CONNECT_TIMEOUT = 7.5, 0.3
 """Seconds for a server that gets clients (enough for three lost SYNs), and for one that is known to be down."""
 ELECTION_MARGIN, MAX_ELECTION_TIME, POLL_INTERVAL = 3.0, 30.0, 0.3
@@ -71,7 +72,8 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     virtual = [item["address"] for router in expected["routers"] for item in router["addresses"]]
     configured = [address for address in virtual if address in words]
     engine = next((ENGINE_PROGRAMS[name] for name in facts_io.list_engines() if name in ENGINE_PROGRAMS), "")
-    new = set(virtual) - set(configured)
+    vrids = facts_io.parse_vrids(host_io.read_text(options.path)) if engine else {}
+    new = (set(virtual) - set(configured)) | _list_renumbered(expected, vrids)
     neighbours, links, holds, table = _await_election(expected, options.peers, new, wait=options.wait and bool(engine))
     status = _read_status(wait=options.wait) if engine == "agent" else None
     from_dns = dns_servers.read_servers(expected, status)
@@ -99,6 +101,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "digest": digest,
         "holds": holds,
         "configured": configured,
+        "vrids": vrids,
         "local": [] if is_floating else host_io.read_local_networks(),
         "announced": _list_announced() if expected["routed"] and engine_state.reaches_routers(status) else [],
         "instances": instances,
@@ -115,6 +118,15 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "dns_servers": from_dns,
         "findings": findings,
     }
+
+
+def _list_renumbered(expected: Requirements, vrids: Mapping[str, int]) -> set[str]:
+    renumbered = set()
+    for router in expected["routers"]:
+        for item in router["addresses"]:
+            if vrids.get(item["address"]) not in (None, router["vrid"]):
+                renumbered.add(item["address"])
+    return renumbered
 
 
 def check_boot(engine: str) -> list[Finding]:
@@ -138,7 +150,7 @@ def _await_election(
 ) -> tuple[Neighbours, dict[str, Link], list[str], dict[str, dict[str, int]]]:
     """Return the neighbours, the interfaces, this host's VIPs and the weights.
 
-    new: the VIPs that the present file lacks.
+    new: the VIPs that the present file lacks, or has with another VRID.
     wait: give each virtual router time to get one master, and each service a server.
     """
     interval = max((router["advert_int"] for router in expected["routers"]), default=0.0)

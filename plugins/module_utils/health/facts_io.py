@@ -103,6 +103,20 @@ def _list_service_words(text: str) -> set[str]:
     return words
 
 
+def parse_vrids(text: str) -> dict[str, int]:
+    """Return the VRID of each VIP that stands plainly in a file. The whole reader would slow every play down."""
+    vrids = {}
+    for instance in re.split(r"\bvrrp_instance\s", re.sub(r"[#!].*", "", text))[1:]:
+        number = re.search(r"\bvirtual_router_id\s+([0-9]+)", instance)
+        if number is None:
+            continue
+        for lines in re.findall(r"\bvirtual_ipaddress\w*\s*\{([^}]*)", instance):
+            for word in re.findall(r"^\s*([0-9a-fA-F.:]+)", lines, re.MULTILINE):
+                with contextlib.suppress(ValueError):
+                    vrids[str(ipaddress.ip_address(word))] = int(number[1])
+    return vrids
+
+
 def list_engines() -> list[str]:
     """The ENGINES that run in this network namespace."""
     running = {_identify_process(f"/proc/{pid}") for pid in os.listdir("/proc") if pid.isdigit()}

@@ -12,13 +12,10 @@ import selectors
 import socket
 import time
 from collections.abc import Collection, Mapping
-from typing import TYPE_CHECKING
 
 from ..segment import frames
 from ..segment.socket_io import Segment
-
-if TYPE_CHECKING:
-    from .records import Neighbours
+from .records import HeardRouter, Neighbours
 
 REQUEST_INTERVAL = 0.25
 MAX_ADDRESSES, MAX_CONNECTIONS = 256, 512
@@ -61,6 +58,11 @@ def _collect(segment: Segment, result: Neighbours) -> None:
         seen = None if is_own else frames.read(frame)
         if isinstance(seen, frames.Advert) and (seen.mac, seen.source, seen.vrid) not in result["adverts"]:
             result["adverts"].append((seen.mac, seen.source, seen.vrid))
+            result.setdefault("routers", []).append(
+                HeardRouter(
+                    interface=segment.interface, source=seen.source, vrid=seen.vrid, addresses=list(seen.addresses)
+                )
+            )
         elif isinstance(seen, frames.Sighting) and seen.how == "reply":
             macs = result["answers"].get(seen.address)
             if macs is not None and seen.mac not in macs:

@@ -161,7 +161,12 @@ class Requirements(TypedDict):
     namespace: str
 
 
-class Description(TypedDict):
+class _OfShortForm(TypedDict, total=False):
+    derived_vrids: list[str]
+    """The VIPs for which the user has chosen no VRID."""
+
+
+class Description(_OfShortForm):
     """One cluster. directors: what each expects, in the inventory's order. addresses: their own addresses. digests:
     those of the files that the description gives them, if known."""
 
@@ -189,7 +194,20 @@ class Instance(TypedDict):
     failed: list[str]
 
 
-class Neighbours(TypedDict):
+class HeardRouter(TypedDict):
+    """A virtual router whose adverts arrive."""
+
+    interface: str
+    source: str
+    vrid: int
+    addresses: list[str]
+
+
+class _WithRouters(TypedDict, total=False):
+    routers: list[HeardRouter]
+
+
+class Neighbours(_WithRouters):
     """answers: the MAC addresses of other hosts that answered, by IP address. adverts: (MAC address, source, VRID)."""
 
     answers: dict[str, list[str]]
@@ -214,12 +232,14 @@ class RunningService(TypedDict):
     is_removed: bool
 
 
-class _WithDnsServers(TypedDict, total=False):
+class _OptionalReport(TypedDict, total=False):
     dns_servers: dict[str, list[Server]]
     """The servers that the agent has from DNS, by service."""
+    vrids: dict[str, int]
+    """Those of the running file, by VIP."""
 
 
-class DirectorReport(_WithDnsServers):
+class DirectorReport(_OptionalReport):
     """The state of a director.
 
     digest: that of its present file. configured: the virtual addresses that this file has. local: networks that it

@@ -217,9 +217,16 @@ CODES = (
         "let IP protocol 112 pass; look for a firewall or IGMP snooping",
     ),
     Code(
+        "vrid-changes",
+        ERROR,
+        Source.PREFLIGHT,
+        "The short form would give a running VIP another virtual_router_id.",
+        "write virtual_router_id beside vip",
+    ),
+    Code(
         "vrid-clash",
         ERROR,
-        Source.SEGMENT,
+        Source.SEGMENT | Source.PREFLIGHT,
         "Another router uses the same virtual_router_id for other addresses.",
         "give one of them another virtual_router_id",
     ),

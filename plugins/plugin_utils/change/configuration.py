@@ -37,6 +37,15 @@ class Configuration(NamedTuple):
     document: model.Document
     notes: list[str]
     warnings: list[str]
+    lacks_facts: bool = False
+
+    def require_facts(self) -> None:
+        """Raise ConfigurationError if the interfaces in the file are guesses."""
+        if self.lacks_facts:
+            raise ConfigurationError(
+                "the interface and the prefix length of the VIP come from the host's facts, which were not gathered\n"
+                "  help: set `gather_facts: true` in the play, or write `interface: NAME` and `vip: ADDRESS/LENGTH`"
+            )
 
     def find_needs(self, variables: Values) -> dict[str, Any]:
         """Return the kernel modules, sysctls and firewall rules that the task's host needs for this file."""
@@ -85,4 +94,6 @@ def read_configuration(args: Values, variables: Values) -> Configuration:
     checked = director_needs.check(rendered.text, get_path(args), config_id, engine, rendered.render_finding)
     if checked.document is None:
         raise ConfigurationError("\n".join([*checked.errors, *checked.warnings]))
-    return Configuration(rendered.text, checked.document, list(rendered.notes), list(checked.warnings))
+    return Configuration(
+        rendered.text, checked.document, list(rendered.notes), list(checked.warnings), rendered.lacks_facts
+    )

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
@@ -15,7 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, render
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, inventory, render
 
 if TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
@@ -38,6 +39,8 @@ def name_revision(action: ActionBase, task_vars: Mapping[str, Any], texts: Mappi
     what 1.1 has left out goes into the last four digits.
     """
     known = inventory.of_task(task_vars)
+    if any(derive.needs_facts(host, known) for host in texts):
+        texts = _render_without_facts(known, texts)
     parts = {}
     for host, text in texts.items():
         values = {name: inventory.plain(known.variables(host).get(name, value)) for name, value in SETTINGS.items()}
@@ -47,6 +50,16 @@ def name_revision(action: ActionBase, task_vars: Mapping[str, Any], texts: Mappi
     plain_id = file_io.checksum(json.dumps([parts, version], sort_keys=True).encode())[:12]
     firewalls = {host: [known.opens_ports(host), known.marks(host)] for host in texts}
     return stretch_id(plain_id) + file_io.checksum(json.dumps(firewalls, sort_keys=True).encode())[:4]
+
+
+def _render_without_facts(known: inventory.Inventory, texts: Mapping[str, str]) -> dict[str, str]:
+    """Return the files of all directors, so that the id is the same when one of them does not tell its networks."""
+    blind = known._replace(uses_facts=False)
+    rendered = {}
+    for host in known.clusters()[known.cluster_name(next(iter(texts)))]:
+        with suppress(AnsibleError):  # a template needs the facts too
+            rendered[host] = render.of_host(known.description(host) or "", host, blind, "lvs_cluster").text or ""
+    return rendered
 
 
 def name_alone(action: ActionBase, task_vars: Mapping[str, Any], text: str) -> str:

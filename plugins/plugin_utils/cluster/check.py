@@ -144,6 +144,9 @@ def check_cluster(directors: Sequence[str], inventory: Inventory, skipped: Colle
             for host in directors:
                 inventory.marks(host)
                 inventory.opens_ports(host)
+                if inventory.is_short(host):
+                    inventory.protects_services(host)
+                    inventory.requires_serving(host)
                 inventory.list_probe_hosts(host)
                 if mistake := acceptance.find_error(inventory.variables(host).get(acceptance.VARIABLE) or []):
                     raise ValueError(mistake)

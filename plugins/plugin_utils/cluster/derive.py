@@ -27,11 +27,14 @@ The description can also have these entries, for which keepalived has no keyword
   {by_director: {d1: ..., d2: ...}}   in place of any value or list item (conf/mapping/directors.py)
   announce                         the routers to which all directors announce the virtual addresses (announce.py)
   peer_link                        true: a peer_key that the roles manage, and lvs_sync_daemon (peer_link.py)
+  vrrp_instances[].interface       `auto`, also as a VIP's prefix length: from the director's facts (networks.py)
+  virtual_servers[].weight         `by_order`: each real server has a lower weight than the one before it
+  vip, gateway, services, track    the short form, which first becomes all of the above (short_form/expansion.py)
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING, mapping, model
@@ -46,27 +49,38 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
     summarize_groups,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, unknown_key
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, peer_link, port_lists, server_names
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    announce,
+    networks,
+    peer_link,
+    port_lists,
+    server_names,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import expansion, keys
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 OWN = "lvs_real_server"
 Block = dict[str, Any]
+Places = Sequence[Mapping[str, str]]
+"""For each step back to the description, the earlier path of the values that have moved."""
+_HIGHEST_WEIGHT = 100
 CONSISTENT_HASHING: Block = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True, "inhibit_on_failure": True}
 """With these, every director chooses the same real server for a connection, whatever failed before: a server that is
 down keeps its place in the list of mh, and only its own clients go elsewhere."""
 
 
 class Derivation(NamedTuple):
-    """config: a mapping with keywords of keepalived only. findings: errors in the description.
-    places: for values that moved, their path in config and their path in the description.
+    """config: a mapping with keywords of keepalived only, or None if there are errors in the short form.
+    findings: errors in the description. lacks_facts: its interfaces are guesses, so no director may get it.
     """
 
     config: Any
     findings: list[mapping.PathFinding]
-    places: dict[str, str]
+    places: Places = ()
+    lacks_facts: bool = False
 
 
 def derive(description: object, host: str, inventory: Inventory, path: str, engine: str | None = None) -> Derivation:
@@ -76,17 +90,51 @@ def derive(description: object, host: str, inventory: Inventory, path: str, engi
     engine: the director's engine, if it is not that of the inventory.
     """
     if not isinstance(description, dict):
-        return Derivation(description, [], {})
+        return Derivation(description, [])
+    selected, findings, moved_paths = directors.select(description, host, path, inventory.directors(host))
+    if not isinstance(selected, dict):
+        return Derivation(selected, findings, [moved_paths])
+    expanded = _expand_selected(selected, host, inventory, path, engine)
+    if expanded.errors:
+        return Derivation(None, [*findings, *(placed(error, [moved_paths]) for error in expanded.errors)])
     deriving = _Deriving(host, inventory, engine or inventory.variables(host).get("director_engine"))
-    selected, findings, moved_paths = directors.select(description, host, path, deriving.order)
-    config = deriving.derive_config(selected, path) if isinstance(selected, dict) else selected
-    places = {**moved_paths, **{new: place(old, moved_paths) for new, old in deriving.places.items()}}
-    return Derivation(config, [*findings, *(placed(finding, moved_paths) for finding in deriving.findings)], places)
+    config = deriving.derive_config(expanded.config, path)
+    places = [expanded.places, moved_paths]
+    findings += [placed(finding, places) for finding in deriving.findings]
+    return Derivation(config, findings, [deriving.places, *places], deriving.lacks_facts)
 
 
-def placed(finding: mapping.PathFinding, places: Mapping[str, str]) -> mapping.PathFinding:
+def expand(description: object, host: str, inventory: Inventory) -> expansion.Expansion:
+    """Return a director's long form, in which nothing is derived yet. That of a text is empty."""
+    selected = directors.select(description, host)[0]
+    return _expand_selected(selected if isinstance(selected, dict) else {}, host, inventory, "", None)
+
+
+def needs_facts(host: str, inventory: Inventory) -> bool:
+    """Return whether a director's file depends on its networks."""
+    return networks.needs_facts(expand(inventory.description(host), host, inventory).config)
+
+
+def _expand_selected(
+    selected: Block, host: str, inventory: Inventory, path: str, engine: str | None
+) -> expansion.Expansion:
+    """Directors must agree on timers and schedulers, so one with keepalived decides for all."""
+    engines = [engine]
+    if keys.is_short(selected):
+        engines += [inventory.variables(director).get("director_engine") for director in inventory.directors(host)]
+    return expansion.expand(selected, path, has_keepalived="keepalived" in engines)
+
+
+def locate(path: str, places: Places) -> str:
+    """Return the path in the description for a path in the derived mapping."""
+    for step in places:
+        path = place(path, step)
+    return path
+
+
+def placed(finding: mapping.PathFinding, places: Places) -> mapping.PathFinding:
     """A finding about the derived mapping, moved to the place in the description where the value comes from."""
-    where = place(finding.path, places)
+    where = locate(finding.path, places)
     return mapping.PathFinding(finding.level, finding.code, finding.message, finding.help, where)
 
 
@@ -99,11 +147,19 @@ class _Deriving:
         self.findings: list[mapping.PathFinding] = []
         self.places: dict[str, str] = {}
         self.groups: dict[str, Block] = {}
+        self.networks: dict[str, networks.Network] = {}
+        self.lacks_facts = False
 
     def derive_config(self, description: Block, path: str) -> Block:
         description = drop_empty_keys(description, model.Document, path, self.findings)
         if habits.truth(description.get("global_defs")) is False:
             del description["global_defs"]
+        if networks.needs_facts(description):
+            facts = self.inventory.read_facts(self.host)
+            resolver = networks.Resolver(self.host, facts, description)
+            description = resolver.resolve(path)
+            self.findings.extend(resolver.findings)
+            self.networks, self.lacks_facts = resolver.networks, not networks.has_facts(facts)
         config, findings = peer_link.expand(description, self.host, path)
         self.findings.extend(findings)
         self.groups = summarize_groups(description)
@@ -176,13 +232,23 @@ class _Deriving:
         for word, value in directors.router_defaults(router, order.index(self.host)).items():
             router.setdefault(word, value)
         if habits.as_list(router.get("unicast_peer")) == ["directors"]:
-            family = _router_family(router)
-            others = [self._address(one, family, f"{path}.unicast_peer") for one in order if one != self.host]
+            others = [self._find_peer(one, router, f"{path}.unicast_peer") for one in order if one != self.host]
             router["unicast_peer"] = [one for one in others if one]
-            own_address = self._address(self.host, family, f"{path}.unicast_peer")
+            own_address = self._find_peer(self.host, router, f"{path}.unicast_peer")
             if own_address:
                 router.setdefault("unicast_src_ip", own_address)
         return router
+
+    def _find_peer(self, host: str, router: Block, path: str) -> str | None:
+        """Return a director's address for unicast adverts. A management address would not get them."""
+        network = self.networks.get(str(router.get("name")))
+        if network is None:
+            return self._address(host, _router_family(router), path)
+        address = networks.select_address(self.inventory.addresses(host), network)
+        if address is None:
+            message = f"the inventory has no address of {host} in {network}, where the adverts are sent"
+            self._report_error("no-address", message, f"add it to lvs_address of {host}, which can be a list", path)
+        return address
 
     def _order(self, order: object, path: str) -> list[str]:
         if order is None:
@@ -205,9 +271,11 @@ class _Deriving:
             del service[key]
             bad = unknown_key(key, CHECKS)
             self.findings.append(mapping.PathFinding(ERROR, "unknown-keyword", bad.message, bad.help, f"{path}.{key}"))
-        for word in ("real_server", "real_servers", "backup_real_server", "backup_real_servers"):
+        for word in keys.SERVER_LISTS:
             if word in service:
                 service[word] = self._real_servers(service, service[word], f"{path}.{word}", checks)
+        if service.get("weight") == keys.BY_ORDER:
+            _rank_servers(service)
         self.places.update(give_checks_to_pool(service, checks, path))
         return service
 
@@ -295,6 +363,15 @@ class _Deriving:
 
     def _report_error(self, code: str, message: str, help_text: str, path: str) -> None:
         self.findings.append(mapping.PathFinding(ERROR, code, message, help_text, path))
+
+
+def _rank_servers(service: Block) -> None:
+    """Among equal weights, `fo` takes the server that was added last, which differs between the directors."""
+    del service["weight"]
+    for word in keys.SERVER_LISTS:
+        for position, server in enumerate(habits.as_list(service.get(word))):
+            if isinstance(server, dict):
+                server.setdefault("weight", max(1, _HIGHEST_WEIGHT - position))
 
 
 def _has_port(item: Any) -> bool:

@@ -50,6 +50,8 @@ class FactUse:
         self._seen_files: set[tuple[str, str]] = set()
         self.hosts: set[str] = set()
         """Those whose facts are used."""
+        self.network_hosts: set[str] = set()
+        """Those of them whose facts only tell the networks of the VIPs."""
         self.words: set[str] = set()
         """All names in the templates."""
         servers = list(known.groups.get(known.real_servers_group, ()))

@@ -17,6 +17,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import fwmarks
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
 
 DIRECTORS, REAL_SERVERS = "directors", "real_servers"
 DIRECTORS_GROUP, REAL_SERVERS_GROUP = "lvs_directors_group", "lvs_real_servers_group"
@@ -34,6 +35,7 @@ class Inventory(NamedTuple):
     variables: Callable[[str], Mapping[str, Any]]
     directors_group: str = DIRECTORS
     real_servers_group: str = REAL_SERVERS
+    uses_facts: bool = True
 
     def every_director(self) -> list[str]:
         """The hosts of the directors' group."""
@@ -124,7 +126,22 @@ class Inventory(NamedTuple):
 
     def protects_services(self, director: str) -> bool:
         """Return whether lvs_protect_services is true for a director. Raises ValueError."""
-        return self._read_switch(director, "lvs_protect_services", default=False)
+        return self._read_switch(director, "lvs_protect_services", default=self.is_short(director))
+
+    def requires_serving(self, director: str) -> bool:
+        """Return whether lvs_require_serving is true for a director. Raises ValueError."""
+        return self._read_switch(director, "lvs_require_serving", default=self.is_short(director))
+
+    def is_short(self, director: str) -> bool:
+        """Return whether a director's configuration has the short form. A rollback works without reading it."""
+        try:
+            return keys.is_short(self.variables(director).get(self.name_description(director)))
+        except _list_template_errors():
+            return False
+
+    def read_facts(self, host: str) -> Mapping[str, Any]:
+        """Return the facts that Ansible has of a host."""
+        return (self.variables(host).get("ansible_facts") or {}) if self.uses_facts else {}
 
     def is_probed(self, director: str) -> bool:
         """Return whether lvs_probe is true for a director's cluster. Raises ValueError."""

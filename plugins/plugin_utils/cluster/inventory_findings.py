@@ -18,6 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import
 from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import lower_to_warning
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import real_server_plan
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import is_short
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -50,6 +51,8 @@ def warn_of_stray_keys(host: str, name: str, description: object, inventory: Inv
     if not isinstance(description, dict) or "content" in description:
         return
     keys = [keyword.attribute for keyword in spec(model.Document).keywords if "_" in keyword.attribute]
+    if is_short(description):
+        keys += ["services", "track", "virtual_router_id", "unicast_peer"]
     for key in ("peer_link", "announce", *keys):
         if key in inventory.variables(host) and not {key, key.removesuffix("s")} & set(description):
             yield (

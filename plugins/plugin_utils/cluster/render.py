@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, mapping
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import place
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, includes
 
@@ -31,6 +30,7 @@ class Rendering(NamedTuple):
     notes: list[str]
     origins: mapping.Origins | None = None
     lines: Sequence[includes.Line] = ()
+    lacks_facts: bool = False
 
     def render_finding(self, finding: Finding, host: str = "") -> str:
         """A finding about the text, reported at the place in the YAML where the user wrote the value. host: its
@@ -47,7 +47,7 @@ def render_description(config: object, path: str) -> Rendering:
     """The file for a mapping of keywords. A text is returned unchanged. path: the name of the description in errors."""
     if isinstance(config, dict) and includes.has_includes(config):
         return _join_parts(config, None, path)
-    return _render_derived(derive.Derivation(config, [], {}), path)
+    return _render_derived(derive.Derivation(config, []), path)
 
 
 def of_host(description: object, host: str, inventory: Inventory, path: str, engine: str | None = None) -> Rendering:
@@ -72,13 +72,15 @@ def _join_parts(description: Mapping[str, object], config_id: str | None, path: 
 def _render_derived(derived: derive.Derivation, path: str) -> Rendering:
     if isinstance(derived.config, str):
         return Rendering(derived.config, [], [])
+    if derived.config is None and derived.findings:
+        return Rendering(None, [finding.render() for finding in derived.findings], [])
     rendered = mapping.described(derived.config, path)
     findings = [*derived.findings, *(derive.placed(finding, derived.places) for finding in rendered.findings)]
     # An error in a host's own variables is reported once, even if the host is in several services.
     errors = list(dict.fromkeys(finding.render() for finding in findings if finding.level == conf.ERROR))
     notes = list(dict.fromkeys(finding.render() for finding in findings if finding.level != conf.ERROR))
-    origins = rendered.origins.translated(lambda path: place(path, derived.places))
-    return Rendering(None if errors else rendered.text, errors, notes, origins)
+    origins = rendered.origins.translated(lambda path: derive.locate(path, derived.places))
+    return Rendering(None if errors else rendered.text, errors, notes, origins, lacks_facts=derived.lacks_facts)
 
 
 def between(rendered: Mapping[str, Rendering], documents: Mapping[str, model.Document]) -> tuple[list[str], list[str]]:

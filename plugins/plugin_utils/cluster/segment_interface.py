@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, routers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, derive, networks, routers
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -33,6 +33,10 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
         document = check.document([host] if host in directors else directors, inventory)
         interfaces = _interfaces(document, addresses) if document else set()
         if len(interfaces) == 1 and host in directors:
+            if networks.has_auto_interface(
+                derive.expand(inventory.description(host), host, inventory).config, addresses
+            ):
+                return Place("", list(addresses))
             return Place(interfaces.pop(), [])
         if len(interfaces) == 1:
             return Place("", [*(address for one in directors for address in inventory.addresses(one)), *addresses])

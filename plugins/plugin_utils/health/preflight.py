@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import PREREQUISITES
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover, vrids
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import STRANGER, Problem, Survey
 
 if TYPE_CHECKING:
@@ -36,6 +36,7 @@ def check_cluster(survey: Survey, engines: Mapping[str, str]) -> list[Problem]:
         if finding.code in PREREQUISITES
     ]
     problems += _check_new_addresses(survey)
+    problems += vrids.check_vrids(survey)
     for host in survey.directors:
         refusal = handover.plan_handover(survey, host, engines.get(host, "agent"), engines).refusal
         problems += [Problem(host, refusal)] if refusal else []

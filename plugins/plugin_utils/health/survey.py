@@ -12,6 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import dns_serv
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Finding, list_addresses
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
@@ -50,7 +51,7 @@ def describe_clusters(
     documents: Mapping[str, model.Document], inventory: Inventory, digests: Mapping[str, str] | None = None
 ) -> dict[str, Description]:
     """The description of each cluster by its name. digests: those of the directors' files."""
-    return {
+    clusters: dict[str, Description] = {
         name: {
             "directors": {host: expectations.derive(documents[host]) for host in hosts},
             "addresses": {host: inventory.addresses(host) for host in hosts},
@@ -59,6 +60,12 @@ def describe_clusters(
         for name, hosts in inventory.clusters().items()
         if all(host in documents for host in hosts)
     }
+    for cluster in clusters.values():
+        # A skipped director has no digest, and its configuration may be unreadable.
+        host = next((host for host, digest in cluster["digests"].items() if digest), None)
+        if host is not None and inventory.is_short(host):
+            cluster["derived_vrids"] = derive.expand(inventory.description(host), host, inventory).derived_vrids
+    return clusters
 
 
 class Survey:
@@ -74,6 +81,8 @@ class Survey:
         self.name, self.reports, self.ignored = name, reports, ignored
         self.expected, self.addresses = description["directors"], description["addresses"]
         self.digests = description.get("digests", {})
+        self.is_short = "derived_vrids" in description
+        self.derived_vrids = description.get("derived_vrids", [])
         examined = {host: reports[host]["director"] for host in self.expected if host in reports}
         self.directors: dict[str, DirectorReport] = {host: report for host, report in examined.items() if report}
         for report in self.directors.values():

@@ -152,8 +152,8 @@ argument_specs:
         description:
           - Refuse a change that takes away a working VIP or service, unless C(lvs_accept_regressions) names it.
             Otherwise such a change only gets a warning.
+          - The default is V(true) with the short form of O(lvs_cluster), and otherwise V(false).
         type: bool
-        default: false
       lvs_accept_regressions:
         description:
           - VIPs, services and real servers that a change may remove or take out of service. A name is a service

@@ -10,10 +10,19 @@
   vars:
     director_differs: "{{ director_inspection.differs if director_change is defined else ['agent', 'announce'] }}"
     director_manages_key: >-
-      {{ (director_description.peer_link | default(false) | bool and director_description.global_defs.peer_key is not defined)
+      {{ (director_description.peer_link | default(director_description.vip is defined or director_description.services is defined) | bool
+      and director_description.global_defs.peer_key is not defined)
       or 'file:/var/lib/lvs-cluster/peer.key' in director_description | string }}
     director_needs_key: "{{ director_change.lacks_key | default(false) if director_change is defined else director_manages_key }}"
   block:
+    - name: Gather the facts that tell the network of the VIP
+      ansible.builtin.setup:
+        gather_subset: [min, network]
+      when:
+        - ansible_facts.interfaces is not defined
+        - director_description is mapping
+        - director_description.vip is defined or director_description | string is search("['/]auto[' ]")
+
     - name: Provide the key of the peer link
       ansible.builtin.include_tasks: peer_key.yml
       when: director_needs_key | bool

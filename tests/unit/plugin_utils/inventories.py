@@ -37,3 +37,25 @@ def inventory_of_pages(description):
     """The hosts that the manual's examples name: those of `inventory`, and a third real server."""
     groups = {name: hosts if name == "directors" else [*hosts, "r3"] for name, hosts in GROUPS.items()}
     return inventory(description, groups, r3={"lvs_address": ["192.0.2.13", "2001:db8::13"]})
+
+
+def make_facts(**interfaces):
+    """Ansible's facts of a host with these addresses by interface."""
+    facts = {"interfaces": ["lo", *interfaces], "lo": {"device": "lo"}}
+    for name, texts in interfaces.items():
+        entries = [dict(zip(("address", "prefix"), text.split("/"))) for text in texts]
+        ipv4 = [entry for entry in entries if "." in entry["address"]]
+        device = {"device": name, "ipv6": [entry for entry in entries if entry not in ipv4]}
+        if ipv4:
+            device.update(ipv4=ipv4[0], ipv4_secondaries=ipv4[1:])
+        facts[name.replace("-", "_")] = device
+    return facts
+
+
+def with_networks(description, **variables):
+    """The inventory with the directors' facts, and more variables for both of them."""
+    directors = {}
+    for last in (1, 2):
+        facts = make_facts(eth0=[f"192.0.2.{last}/24", f"2001:db8::a{last}/64"], eth1=[f"10.0.0.10{last}/16"])
+        directors[f"d{last}"] = {"ansible_facts": facts, **variables}
+    return inventory(description, **directors)

@@ -262,7 +262,7 @@ def test_a_text_stays_as_it_is():
 CODES = sorted(set(re.findall(r'_report_error\("([a-z-]+)"', Path(source.__file__).read_text())))
 
 
-@pytest.mark.parametrize("code", CODES)
+@pytest.mark.parametrize("code", [*CODES, "unknown-network"])
 def test_the_explained_examples(code):
     explanation = explain.explain(code)
     known = inventory(groups={**GROUPS, "all": [*GROUPS["all"], "r3"]}, r3={})

@@ -19,6 +19,13 @@ be the wrong inventory. Nothing is changed, because the service would have fewer
 +     port: 80
 +     real_servers: real_servers
 
+@ unknown-network
+The interface of a VIP is the one on which the director has an address in the same network. Here no interface has
+one, or several have. The VIP may be mistyped. If a router sends it to the directors, name the interface.
+- vip: fe80::80
++ vip: fe80::80
++ interface: eth0
+
 @ unknown-director
 A virtual router is assigned to a host that is not a director of this cluster. The host is not in the group
 directors, or it has another lvs_cluster_name.

@@ -49,7 +49,7 @@ def expand_without_inventory(description: Block, director: str | None, path: str
     empty: list[PathFinding] = []
     config = drop_empty_keys(config, model.Document, path, empty)
     findings += [replace(finding, path=place(finding.path, places)) for finding in empty]
-    for key in ("announce", "content", "includes"):
+    for key in ("announce", "content", "includes", "vip", "services"):
         if key in config:
             raise NeedsPlayError(f"{path}.{key} is resolved by the roles")
     if habits.truth(config.get("peer_link", False)) is not False:
@@ -85,6 +85,8 @@ def _list_blocks(config: Block, keyword: str, block_class: type, path: str) -> I
 
 
 def _expand_router(router: Block, director: str | None, path: str) -> None:
+    if router.get("interface") == "auto" or "/auto" in str(router.get("virtual_ipaddress")):
+        raise NeedsPlayError(f"{path} needs the director's facts for `auto`")
     if habits.as_list(router.get("unicast_peer")) == ["directors"]:
         raise NeedsPlayError(f"{path}.unicast_peer needs the inventory")
     order = [str(name) for name in habits.as_list(router.pop("directors", None))]

@@ -1,0 +1,163 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes the health checks of a service or a tracked port from its type and from keys such as `path`; pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import is_on, override
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES, ServiceType
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading
+
+PATRONI_PORT = 8008
+_BLOCKS = {check.keyword: check for check in model.CHECKS}
+_FRONT_PAGE_STATUSES = ("200-399", 401)
+"""Unlike a health page, the front page of a working site may redirect, or ask for a login."""
+_ANY_DNS_RESPONSE = {
+    "payload": "4c5601000001000000000000096c6f63616c686f73740000010001",
+    "require_reply": "4c56",
+    "max_reply_length": 512,
+}
+"""Asks for the address of localhost, and compares only the ID. DNS_CHECK needs a name that the server has, and
+resolvers and authoritative servers have none in common."""
+_OPTIONS = {
+    "path": ("HTTP_GET.url[0].path", "SSL_GET.url[0].path"),
+    "status_code": ("HTTP_GET.url[0].status_code", "SSL_GET.url[0].status_code"),
+    "query": ("DNS_CHECK.name",),
+    "patroni": ("HTTP_GET.connect_port",),
+    "login": ("PGSQL_CHECK.login", "MYSQL_CHECK.login"),
+    "password": ("PGSQL_CHECK.passwd", "MYSQL_CHECK.passwd"),
+    "database": ("PGSQL_CHECK.database", "MYSQL_CHECK.database"),
+}
+"""Where each key ends up."""
+
+
+def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None:
+    """Return the type that a block names, and refuse the keys that do not fit it."""
+    name = str(written.get("type", "")).lower()
+    if name not in TYPES:
+        meant = nearest(name, tuple(TYPES))
+        remedy = f"did you mean '{meant}'?" if meant else f"write one of {', '.join(TYPES)}"
+        if name:
+            reading.refuse("bad-value", f"{path}.type", f"{name!r} is not a type of service", remedy)
+        else:
+            reading.refuse("missing-keyword", f"{path}.type", "it is missing", remedy)
+        return None
+    kind = TYPES[name]
+    for key in keys.OF_CHECK:
+        if key in written and key not in kind.check_keys:
+            fitting = " or ".join(other for other in TYPES if key in TYPES[other].check_keys)
+            reading.refuse("unknown-keyword", f"{path}.{key}", f"the type {name} has no {key}", f"it is for {fitting}")
+    if kind.primary_query:
+        _require_primary_check(reading, kind, written, path)
+    return kind
+
+
+def _require_primary_check(reading: Reading, kind: ServiceType, written: Block, path: str) -> None:
+    """A check that passes on a replica would send it the writes."""
+    own = list_own_checks(written)
+    ways = "`patroni: true`, or " if "patroni" in kind.check_keys else ""
+    if reading.has_keepalived and ("login" in written or own == [kind.check]):
+        message = f"keepalived does not run {kind.check}, so a replica would get the writes"
+        remedy = f"use director_engine: agent, or {ways}a MISC_CHECK that passes only on the primary"
+        reading.refuse("agent-only", path, message, remedy)
+    elif "login" not in written and ("password" in written or "database" in written):
+        reading.refuse("missing-keyword", f"{path}.login", "it is missing", "add the account's name as `login`")
+    elif not own and "login" not in written and not is_on(written.get("patroni")):
+        remedy = (
+            f"add {ways}the `login` and `password` of any account. If every server may get writes, add"
+            f" `{kind.check}: {{}}`"
+        )
+        reading.refuse("missing-keyword", path, "the check needs a way to tell the primary from a replica", remedy)
+
+
+def list_own_checks(written: Block) -> list[str]:
+    """Return the keywords of the user's checks. A TCP_CHECK does not count, because it examines only the host."""
+    own = [word for word in CHECKS if word in written and word != "TCP_CHECK"]
+    return [word for word in own if habits.truth(written[word]) is not False]
+
+
+def make_application_check(kind: ServiceType, written: Block) -> Block:
+    """Return the type's check with the keywords that belong to it, unless the user has chosen another kind of check."""
+    own = list_own_checks(written)
+    if own and kind.check not in own and written.keys().isdisjoint(kind.check_keys):
+        return {}
+    if kind.primary_query:
+        return _make_primary_check(kind, written)
+    if kind.check in ("HTTP_GET", "SSL_GET"):
+        return {kind.check: _make_page_check(kind, written)}
+    if kind.check == "DNS_CHECK" and "query" in written:
+        return {"DNS_CHECK": {"type": "SOA", "name": written["query"]}}
+    if kind.check == "DNS_CHECK" and kind.check not in written:
+        return {"UDP_CHECK": dict(_ANY_DNS_RESPONSE)}
+    if kind.check == "UDP_CHECK" and not own:  # a closed port refuses the datagram, but a dead host refuses nothing
+        return {"UDP_CHECK": {}, "PING_CHECK": {}}
+    return {}
+
+
+def _make_page_check(kind: ServiceType, written: Block) -> Block:
+    url = {"path": written.get("path", "/")}
+    if "status_code" in written:
+        url["status_code"] = written["status_code"]
+    elif "path" not in written:
+        url["status_code"] = list(_FRONT_PAGE_STATUSES)
+    if kind.check == "SSL_GET" and "virtualhost" in written:
+        return {"enable_sni": True, "url": [url]}
+    return {"url": [url]}
+
+
+def _make_primary_check(kind: ServiceType, written: Block) -> Block:
+    keywords: Block = {}
+    if is_on(written.get("patroni")):
+        port = PATRONI_PORT if habits.truth(written["patroni"]) else written["patroni"]
+        keywords.update(HTTP_GET={"connect_port": port, "url": [{"path": "/primary"}]}, standby_status=503)
+    if "login" in written:
+        check = {"login": written["login"], "request": kind.primary_query}
+        if "password" in written:
+            check["passwd"] = written["password"]
+        if "database" in written or kind.check == "PGSQL_CHECK":
+            check["database"] = written.get("database", "postgres")
+        keywords.update({kind.check: check, "no_row_is_standby": True})
+    return keywords
+
+
+def merge_keywords(defaults: Block, written: Block, block: type) -> Block:
+    """Return the defaults with the user's keywords. A check keeps the options that the user has not written."""
+    merged = override(defaults, written, block)
+    for word in CHECKS:
+        if word not in defaults:
+            continue
+        options = written.get(word)
+        if habits.truth(options) is False or (word not in written and "checks" in written):
+            del merged[word]
+        elif isinstance(options, dict):
+            merged[word] = override(defaults[word], options, _BLOCKS[word])
+        elif options is None or habits.truth(options):
+            merged[word] = defaults[word]
+    return merged
+
+
+def set_port(keywords: Block, port: object) -> Block:
+    """Return the keywords with this port in each check that needs one."""
+    completed = dict(keywords)
+    for word in CHECKS:
+        if word in keywords and word != "PING_CHECK":
+            completed[word] = {"connect_port": port, **keywords[word]}
+    return completed
+
+
+def note_places(reading: Reading, written: Block, path: str, long_path: str) -> None:
+    """Let the findings about a check's options point to the keys that they come from."""
+    for key in written.keys() & _OPTIONS.keys():
+        for option in _OPTIONS[key]:
+            reading.places[f"{long_path}.{option}"] = f"{path}.{key}"

@@ -1,0 +1,127 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Expands the short form of a cluster configuration into the long form; pure.
+
+    vip: 192.0.2.80
+    services:
+      - {type: http, real_servers: web}
+
+The result depends only on the configuration and the engine, never on a host. It has `auto` for what only a director
+knows, which derive.py fills in together with the values from the inventory.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys, services, tracking, vips
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
+    Reading,
+    is_on,
+    list_items,
+    list_keywords,
+)
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+
+_LONG_FORM_KEYS = ("peer_link", "announce", *list_keywords(model.Document))
+_GROUP = "VIPS"
+_FAST_ADVERTS, _USUAL_ADVERTS = 0.2, 1
+"""Seconds. Fast adverts cause needless failovers, which are harmless only while the agents hand connections over."""
+
+
+class Expansion(NamedTuple):
+    """The long form, which is incomplete if there are errors."""
+
+    config: Block
+    errors: list[PathFinding]
+    places: dict[str, str]
+    """The path in the short form, by the path in the long form."""
+    derived_vrids: list[str]
+    """The addresses for which the user has chosen no VRID."""
+
+
+def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
+    """Return the long form. path: the variable's name. has_keepalived: that is the engine of some director."""
+    if not keys.is_short(description):
+        return Expansion(description, [], {}, [])
+    reading = Reading(path, has_keepalived=has_keepalived)
+    config, common = _split_keywords(reading, description)
+    addresses = vips.read_vips(reading, description, "vip", common)
+    gateways = vips.read_vips(reading, description, "gateway", common)
+    if addresses or _has_blocks(config, "vrrp_instance"):
+        config = {"peer_link": True, **config}
+    if addresses:
+        _add_routers(reading, config, description, [*addresses, *gateways])
+    elif not reading.findings and not description.keys().isdisjoint(("vip", "gateway", "track")):
+        reading.refuse("missing-keyword", f"{path}.vip", "the cluster has no VIP", "write `vip: ADDRESS`")
+    served = [str(vip.address) for vip in addresses]
+    for service, place in list_items(description.get("services"), f"{path}.services"):
+        services.add_service(reading, config, service, place, served, "NAT" if gateways else "DR")
+    derived = [str(vip.address) for vip in (*addresses, *gateways) if "virtual_router_id" not in vip.keywords]
+    return Expansion(config, reading.findings, reading.places, derived)
+
+
+def _split_keywords(reading: Reading, description: Block) -> tuple[Block, Block]:
+    """Return the keys of the long form, and the keywords for the instances of `vip`."""
+    reading.check_keys(description, reading.root, keys.OF_CLUSTER, [*_LONG_FORM_KEYS, *vips.INSTANCE_KEYS])
+    config, common = {}, {}
+    for key, value in description.items():
+        if key in vips.INSTANCE_KEYS and "vip" in description:
+            common[key] = value
+        elif key not in keys.OF_CLUSTER:
+            config[key] = value
+    return config, common
+
+
+def _has_blocks(config: Block, keyword: str) -> bool:
+    return bool(config.get(keyword) or config.get(f"{keyword}s"))
+
+
+def _add_routers(reading: Reading, config: Block, description: Block, addresses: Sequence[vips.Vip]) -> None:
+    track: Block = {}
+    if is_on(description.get("track")):
+        track = tracking.read_track(reading, description["track"])
+    balances = bool(description.get("services")) or _has_blocks(config, "virtual_server")
+    syncs = balances and is_on(config["peer_link"])
+    hands_over = syncs and not track and not reading.has_keepalived
+    defaults: Block = {"version": 3, "advert_int": _FAST_ADVERTS if hands_over else _USUAL_ADVERTS}
+    has_preferences = any("directors" in vip.own or "priority" in vip.own for vip in addresses)
+    # Each move breaks the connections of a floating IP. But weights and preferences work only by preemption.
+    if not balances and not has_preferences and not _may_have_weights(description, track):
+        defaults["nopreempt"] = True
+    tracked = tracking.add_tracker(reading, config, track) if track else {}
+    instances = vips.add_instances(reading, config, addresses, {**defaults, **tracked})
+    for word in tracked.keys() & {"track_check", "track_script"}:  # a list of the user's has replaced it
+        for instance in instances:
+            if instance[word] != tracked[word]:
+                instance[word] = [*habits.as_list(instance[word]), *tracked[word]]
+    is_shared = any(is_on(instance.get("active_active")) for instance in instances)
+    if len(instances) > 1 and not has_preferences and not is_shared:
+        _add_sync_group(reading, config, instances, has_weights=_may_have_weights(description, track))
+        if syncs and not _has_blocks(description, "vrrp_instance") and "directors" not in description:
+            _add_sync_daemon(config, instances[0])
+
+
+def _may_have_weights(description: Block, track: Block) -> bool:
+    return "weight" in track or any(key.startswith("track_") for key in description)
+
+
+def _add_sync_group(reading: Reading, config: Block, instances: Sequence[Block], *, has_weights: bool) -> None:
+    group: Block = {"name": _GROUP, "group": [instance["name"] for instance in instances]}
+    if has_weights:
+        group["sync_group_tracking_weight"] = True
+    reading.append_block(config, "vrrp_sync_group", group, f"{reading.root}.vip")
+
+
+def _add_sync_daemon(config: Block, instance: Block) -> None:
+    """Let the daemon follow the group. For several instances, peer_link would make each director send and receive."""
+    settings = config.get("global_defs") or {}
+    if isinstance(settings, dict):
+        daemon = {"interface": instance["interface"], "instance": instance["name"], "id": instance["virtual_router_id"]}
+        config["global_defs"] = {"lvs_sync_daemon": daemon, **settings}

@@ -1,0 +1,64 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Declares the keys that only the short form has. Beside them, each place takes the keywords of one long-form block."""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+
+Block = dict[str, Any]
+AUTO = "auto"
+"""In place of an instance's interface or a VIP's prefix length: that of the director's network (networks.py)."""
+BY_ORDER = "by_order"
+"""In place of a virtual server's weight: each real server gets a lower one than the server before it."""
+SERVER_LISTS = ("real_server", "real_servers", "backup_real_server", "backup_real_servers")
+
+
+class Key(NamedTuple):
+    """types: those of JSON Schema."""
+
+    types: tuple[str, ...]
+    help: str
+
+
+OF_CLUSTER = {
+    "vip": Key(("string", "object", "array"), "the VIP, or a list of them; each may be a mapping with `address`"),
+    "gateway": Key(("string", "object", "array"), "for NAT: the address that the real servers use as their gateway"),
+    "services": Key(("object", "array"), "the services to balance"),
+    "track": Key(("string", "integer", "object"), "the systemd unit or the port that the VIP's host must have"),
+}
+"""The other keys are those of the long form, and with `vip` the keywords of vrrp_instance."""
+
+OF_VIP = {"address": Key(("string",), "the address, with or without a prefix length")}
+"""The other keys are the keywords of vrrp_instance."""
+
+OF_CHECK = {
+    "path": Key(("string",), "the page that the check requests"),
+    "status_code": Key(("string", "integer", "array"), "the HTTP statuses of a healthy server"),
+    "query": Key(("string",), "the domain whose SOA record the check requests"),
+    "patroni": Key(("boolean", "integer"), "ask Patroni for the primary: true, or the port of its REST API"),
+    "login": Key(("string",), "the account with which the check asks whether a server accepts writes"),
+    "password": Key(("string",), "the password of that account"),
+    "database": Key(("string",), "the database that the check connects to"),
+}
+"""Each type lists those that it takes."""
+
+OF_SERVICE = {
+    "type": Key(("string",), "the kind of service"),
+    "vip": Key(("string", "array"), "the VIPs of this service (default: all)"),
+    **OF_CHECK,
+}
+"""The other keys are the keywords of virtual_server."""
+
+OF_TRACK = {
+    "type": Key(("string",), "the kind of service on the port (default: http with `path`, otherwise tcp)"),
+    "port": Key(("integer",), "the port on 127.0.0.1"),
+    **OF_CHECK,
+}
+"""The other keys are the keywords of vrrp_track_check."""
+
+
+def is_short(description: object) -> bool:
+    """Return whether a cluster configuration uses the short form."""
+    return isinstance(description, dict) and not OF_CLUSTER.keys().isdisjoint(description)

@@ -1,0 +1,32 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the real servers of an inventory that has no group for them; pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import SERVER_LISTS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import is_on
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+
+def list_named_servers(director: str, known: Inventory) -> list[str]:
+    """Return the hosts that a director's short form names as real servers, and that need settings for that."""
+    if not known.is_short(director):
+        return []
+    config = derive.expand(known.description(director), director, known).config
+    hosts: list[str] = []
+    for service in (*habits.as_list(config.get("virtual_server")), *habits.as_list(config.get("virtual_servers"))):
+        if not isinstance(service, dict) or is_on(service.get("snat")):
+            continue
+        for key in SERVER_LISTS:
+            for item in habits.as_list(service.get(key)):
+                name = str(item.get("host") or item.get("group") if isinstance(item, dict) else item)
+                hosts += known.hosts(name) or known.hosts(habits.split_endpoint(name)[0]) or ()
+    return list(dict.fromkeys(hosts))

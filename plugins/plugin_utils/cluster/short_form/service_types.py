@@ -1,0 +1,81 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The types of service, each with the keywords that lost the fewest requests in the fault matrix.
+
+docs/howto/services.md gives the reason for each keyword. Users rely on these values, so a release does not change them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import BY_ORDER
+
+Keywords = Mapping[str, object]
+
+
+class ServiceType(NamedTuple):
+    """One value of `type`."""
+
+    port: int | None
+    """None: the user has to name it."""
+    keywords: Mapping[str, Keywords]
+    """Those of each virtual server, by protocol. The first one also gets the check of the application."""
+    check: str = ""
+    """The keyword of that check; checks.py has its options."""
+    check_keys: tuple[str, ...] = ()
+    """Those of keys.OF_CHECK."""
+    primary_query: str = ""
+    """For a database: gives a row only on a server that accepts writes."""
+
+
+_HASH: Keywords = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True}
+_TIMERS: Keywords = {"delay_loop": 1, "delay_before_retry": 0.2}
+_HOST_CHECK: Keywords = {"TCP_CHECK": {"connect_timeout": 1}}
+_CONNECTIONS: Keywords = {
+    **_HASH,
+    "sloppy_tcp": True,
+    **_TIMERS,
+    "inhibit_on_failure": True,
+    "redispatch": True,
+    "fail_open": True,
+    **_HOST_CHECK,
+}
+_FLOWS: Keywords = {**_HASH, **_TIMERS, "connect_timeout": 2, "fail_open": True}
+_QUERIES: Keywords = {"lvs_sched": "rr", "ops": True, **_TIMERS, "connect_timeout": 2, "retry": 1, "fail_open": True}
+_ONE_PRIMARY: Keywords = {
+    "lvs_sched": "fo",
+    "weight": BY_ORDER,
+    "sloppy_tcp": True,
+    "alpha": True,
+    "delay_loop": 1,
+    "delay_before_retry": 1,
+    "reset_connections": True,
+}
+_PAGE = ("path", "status_code")
+_ACCOUNT = ("login", "password", "database")
+
+TYPES = {
+    "http": ServiceType(80, {"TCP": _CONNECTIONS}, "HTTP_GET", _PAGE),
+    "https": ServiceType(443, {"TCP": _CONNECTIONS}, "SSL_GET", _PAGE),
+    "tcp": ServiceType(None, {"TCP": _CONNECTIONS}),
+    "udp": ServiceType(None, {"UDP": _FLOWS}, "UDP_CHECK"),
+    "dns": ServiceType(53, {"UDP": _QUERIES, "TCP": _CONNECTIONS}, "DNS_CHECK", ("query",)),
+    "postgresql": ServiceType(
+        5432,
+        {"TCP": {**_ONE_PRIMARY, **_HOST_CHECK}},
+        "PGSQL_CHECK",
+        ("patroni", *_ACCOUNT),
+        "select 1 where not pg_is_in_recovery()",
+    ),
+    # It has no TCP_CHECK, because MySQL blocks a host that connects without logging in.
+    "mysql": ServiceType(
+        3306,
+        {"TCP": {**_ONE_PRIMARY, "connect_timeout": 3}},
+        "MYSQL_CHECK",
+        _ACCOUNT,
+        "select 1 from dual where concat(@@global.read_only) in ('0', 'OFF')",
+    ),
+}

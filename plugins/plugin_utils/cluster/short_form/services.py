@@ -1,0 +1,132 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Expands the items of `services` into virtual servers; pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
+    Reading,
+    get_attribute,
+    is_on,
+    list_items,
+    list_keywords,
+)
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import ServiceType
+
+_OF_HASH = ("mh_port", "mh_fallback")
+_ONLY_FOR = {
+    "UDP": ("ops", "DNS_CHECK", "UDP_CHECK"),
+    "TCP": ("TCP_CHECK", "sloppy_tcp", "redispatch", "reset_connections", "inhibit_on_failure"),
+}
+"""In a type with both protocols, these keywords go to only one of them."""
+
+
+def add_service(reading: Reading, config: Block, written: object, path: str, vips: Sequence[str], method: str) -> None:
+    """Add a virtual server for each VIP and protocol of a service. method: the cluster's default of lvs_method."""
+    if not isinstance(written, dict):
+        remedy = "write a mapping such as {type: http, real_servers: web}"
+        reading.refuse("bad-value", path, f"{shape_of(written)} does not belong here", remedy)
+        return
+    reading.check_keys(written, path, keys.OF_SERVICE, [*list_keywords(model.VirtualServer), *CHECKS])
+    kind = checks.read_type(reading, written, path)
+    if kind is None:
+        return
+    _require_values(reading, kind, written, path)
+    protocols = list(kind.keywords)
+    if "protocol" in written:
+        chosen = str(written["protocol"]).upper()
+        protocols = [chosen if chosen in protocols else protocols[0]]
+    for head, origin in _list_addresses(reading, written, path, vips):
+        for protocol in protocols:
+            own = _select_keywords(written, [other for other in protocols if other != protocol])
+            defaults = {**head, **_list_defaults(kind, protocol, written, method)}
+            _adapt_defaults(defaults, own, has_keepalived=reading.has_keepalived)
+            service = checks.merge_keywords(defaults, own, model.VirtualServer)
+            long_path = reading.append_block(config, "virtual_server", service, path)
+            for word in defaults.keys() - own.keys() - set(CHECKS):
+                reading.places[f"{long_path}.{word}"] = origin if word == "address" else path
+            checks.note_places(reading, written, path, long_path)
+
+
+def _require_values(reading: Reading, kind: ServiceType, written: Block, path: str) -> None:
+    if kind.port is None and written.keys().isdisjoint(("port", "ports", "fwmark", "group")):
+        remedy = "add the port that clients connect to"
+        reading.refuse("missing-keyword", f"{path}.port", "this type has no default port", remedy)
+    if not any(written.get(key) for key in ("real_servers", "real_server", "dns_pool")):
+        remedy = "add the name of a group of the inventory, or a list of hosts or addresses"
+        reading.refuse("missing-keyword", f"{path}.real_servers", "the service has no servers", remedy)
+
+
+def _list_addresses(reading: Reading, written: Block, path: str, vips: Sequence[str]) -> list[tuple[Block, str]]:
+    """Return the key `address` of each virtual server, with the place that it comes from."""
+    if "vip" in written and "address" in written:
+        reading.refuse("duplicate-keyword", f"{path}.address", "there is vip already", "keep one of them")
+    if "address" in written or "group" in written or ("fwmark" in written and "ports" not in written):
+        return [({}, path)]
+    addresses = list_items(written["vip"], f"{path}.vip") if "vip" in written else [(vip, path) for vip in vips]
+    if not addresses and not reading.findings:
+        remedy = "add `vip: ADDRESS` beside `services`"
+        reading.refuse("missing-keyword", path, "the service has no address", remedy)
+    return [({"address": str(address).partition("/")[0]}, origin) for address, origin in addresses]
+
+
+def _select_keywords(written: Block, other_protocols: Sequence[str]) -> Block:
+    left_out = set(keys.OF_SERVICE)
+    for protocol in other_protocols:
+        left_out.update(_ONLY_FOR[protocol])
+    return {key: value for key, value in written.items() if key not in left_out}
+
+
+def _list_defaults(kind: ServiceType, protocol: str, written: Block, method: str) -> Block:
+    defaults = {"protocol": protocol, "lvs_method": method, **kind.keywords[protocol]}
+    if protocol == next(iter(kind.keywords)):
+        defaults.update(checks.make_application_check(kind, written))
+    if written.keys().isdisjoint(("ports", "fwmark", "group")):
+        return {"port": kind.port, **defaults}
+    # The servers of several ports are listed without one, so their checks need it.
+    ports = [int(number) for number in re.findall("[0-9]+", str(written.get("ports")))]
+    port = kind.port if kind.port in ports or not ports else ports[0]
+    return checks.set_port(defaults, port) if port else defaults
+
+
+def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) -> None:
+    """Change the defaults that would do harm beside the user's keywords, or with keepalived."""
+    chosen = {get_attribute(key, model.VirtualServer): value for key, value in written.items() if is_on(value)}
+    unfit: list[str] = []
+    if "snat" in chosen:
+        defaults["lvs_method"] = "NAT"
+    if str(chosen.get("lvs_method", defaults["lvs_method"])).upper() == "NAT":
+        unfit.append("ops")  # the response needs the entry of its query
+    if has_keepalived:
+        unfit += ["fail_open", "sloppy_tcp"]
+    # keepalived does not limit a server that hangs. With snat or dns_pool, a hash would not save a connection.
+    hash_is_useless = has_keepalived or "snat" in chosen or "dns_pool" in chosen
+    if hash_is_useless and defaults["protocol"] == "TCP" and defaults["lvs_sched"] == "mh":
+        defaults["lvs_sched"] = "wlc"
+    scheduler = chosen.get("lvs_sched", defaults["lvs_sched"])
+    if scheduler != "mh":
+        unfit += _OF_HASH
+    if scheduler != "fo":
+        unfit.append("weight")
+    if scheduler not in ("mh", "fo"):
+        unfit.append("sloppy_tcp")
+    if "persistence_timeout" in chosen:
+        unfit.append("mh_port")
+    if "reset_connections" in chosen:
+        unfit.append("inhibit_on_failure")
+    if "sorry_server" in chosen:
+        unfit.append("fail_open")
+    for word in unfit:
+        defaults.pop(word, None)

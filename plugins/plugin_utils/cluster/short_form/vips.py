@@ -1,0 +1,129 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Expands `vip` and `gateway` into VRRP instances; pure.
+
+Each address has an instance of its own, whose name and VRID follow from that address alone. So adding, removing or
+reordering addresses leaves the other virtual routers as they are.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import zlib
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
+    Reading,
+    list_items,
+    list_keywords,
+    override,
+)
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+
+INSTANCE_KEYS = ("directors", *list_keywords(model.VrrpInstance))
+_FOR_ALL = ("directors", "state", "priority", "version", "advert_int", "nopreempt", "preempt_delay", "unicast_peer")
+"""What a gateway takes from the keywords beside `vip`. The others concern the VIP's network, or must act only once."""
+_HIGHEST_VRID = 255
+_LINK_LOCAL = ipaddress.IPv6Address("fe80::5e:0:0")
+
+
+class Vip(NamedTuple):
+    """An item of `vip` or `gateway`. own, inherited: the keywords in that item, and those from beside `vip`."""
+
+    address: ipaddress.IPv4Address | ipaddress.IPv6Address
+    prefix: str
+    own: Block
+    inherited: Block
+    path: str
+
+    @property
+    def keywords(self) -> Block:
+        """All that the user has written for its instance."""
+        return override(self.inherited, self.own, model.VrrpInstance)
+
+
+def read_vips(reading: Reading, description: Block, key: str, common: Block) -> list[Vip]:
+    """Return the valid items of `vip` or `gateway`. common: the keywords of vrrp_instance beside them."""
+    if key == "gateway":
+        common = {word: value for word, value in common.items() if word in _FOR_ALL}
+    vips = []
+    for item, path in list_items(description.get(key), f"{reading.root}.{key}"):
+        own = dict(item) if isinstance(item, dict) else {"address": item}
+        reading.check_keys(own, path, keys.OF_VIP, INSTANCE_KEYS)
+        text = str(own.pop("address", "")).strip()
+        try:
+            parsed = ipaddress.ip_interface(text)
+        except ValueError:
+            remedy = "write an address such as 192.0.2.80 or 192.0.2.80/24, and several of them as a list"
+            reading.refuse("bad-value", path, f"{text!r} is not a valid IP address", remedy)
+            continue
+        prefix = str(parsed.network.prefixlen) if "/" in text else keys.AUTO
+        vips.append(Vip(parsed.ip, prefix, own, common, path))
+        if "virtual_ipaddress" in vips[-1].keywords:
+            remedy = f"list all addresses in {key}"
+            reading.refuse("duplicate-keyword", path, f"{key} takes the place of virtual_ipaddress", remedy)
+    return vips
+
+
+def derive_vrid(address: ipaddress.IPv4Address | ipaddress.IPv6Address) -> int:
+    """Return the last byte of the address, which no other VIP of a /24 has. A VRID cannot be 0."""
+    return address.packed[-1] or _HIGHEST_VRID
+
+
+def add_instances(reading: Reading, config: Block, vips: Sequence[Vip], defaults: Block) -> list[Block]:
+    """Add the instances of these addresses, and return them."""
+    instances: list[Block] = []
+    for members in _group_by_instance(vips):
+        first = members[0]
+        vrid = derive_vrid(first.address)
+        addresses = [_format_address(vip) for vip in members]
+        origins = [vip.path for vip in members]
+        if first.address.version == 6 and not first.address.is_link_local:  # RFC 9568, 5.2.9
+            addresses.insert(0, str(_LINK_LOCAL + zlib.crc32(first.address.packed)))
+            origins.insert(0, first.path)
+        derived = {"name": f"VIP_{first.address}", "interface": keys.AUTO, "virtual_router_id": vrid, **defaults}
+        instance = override(_adapt_defaults(derived, first.keywords), first.keywords, model.VrrpInstance)
+        instance["virtual_ipaddress"] = addresses
+        if any(other["name"] == instance["name"] for other in instances):
+            instance["name"] = f"{instance['name']}_{first.address}"
+        path = reading.append_block(config, "vrrp_instance", instance, first.path)
+        for word in instance.keys() - first.own.keys():
+            reading.places[f"{path}.{word}"] = f"{reading.root}.{word}" if word in first.inherited else first.path
+        for number, origin in enumerate(origins):
+            reading.places[f"{path}.virtual_ipaddress[{number}]"] = origin
+        instances.append(instance)
+    return instances
+
+
+def _group_by_instance(vips: Sequence[Vip]) -> list[list[Vip]]:
+    """Addresses of one family share an instance only if the user has given them one VRID and the same keywords."""
+    groups: dict[object, list[Vip]] = {}
+    for vip in vips:
+        if "virtual_router_id" in vip.keywords:
+            groups.setdefault((vip.address.version, repr(sorted(vip.keywords.items()))), []).append(vip)
+        else:
+            groups[vip.path] = [vip]
+    return list(groups.values())
+
+
+def _format_address(vip: Vip) -> str:
+    if vip.address.version == 6:  # as the source of the master's checks, it would get no response from a DR server
+        return f"{vip.address}/{vip.prefix} preferred_lft 0"
+    return f"{vip.address}/{vip.prefix}"
+
+
+def _adapt_defaults(defaults: Block, written: Block) -> Block:
+    """Return the defaults without those that contradict the user's keywords."""
+    adapted = dict(defaults)
+    if "authentication" in written or str(written.get("version")) == "2":  # version 2 counts whole seconds
+        adapted.update(version=2, advert_int=1)
+    if "preempt_delay" in written or "state" in written or habits.truth(written.get("preempt")):
+        adapted.pop("nopreempt", None)
+    return adapted
