@@ -211,6 +211,7 @@ tiers:
   tests/playbooks/test_peer_key.py: {"*[oldest]": all}
   tests/playbooks/test_repositories.py: {"*[oldest*": all}
   tests/playbooks/test_variable_values.py: {"*[oldest]": all}
+  tests/playbooks/test_short_form_check.py: {"*[oldest]": all}
   tests/playbooks/test_variable_places.py: {"*[oldest*": all}
   tests/runner: ci
   tests/runner/test_jobs.py: quick

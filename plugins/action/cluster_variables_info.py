@@ -49,6 +49,6 @@ def _list_ungrouped_servers(known: inventory.Inventory) -> list[str]:
         return []
     hosts: list[str] = []
     for director in known.every_director():
-        with suppress(AnsibleError):  # cluster_check reports it
+        with suppress(AnsibleError, ValueError):  # cluster_check reports it
             hosts += members.list_named_servers(director, known)
     return list(dict.fromkeys(hosts))

@@ -18,7 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FI
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, check, derive, director_needs
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import export
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import export, keys
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Description
@@ -53,11 +53,8 @@ def note_assumed_networks(known: Inventory, assumed: Collection[str]) -> list[st
 
 def _format_long_form(action: ScopedAction, known: Inventory, host: str) -> str:
     name, description = known.name_description(host), known.description(host)
-    variables = {
-        name: derive.expand(description, host, known).config,
-        "lvs_protect_services": known.protects_services(host),
-        "lvs_require_serving": known.requires_serving(host),
-    }
+    switches = {switch: known.is_on(host, switch) for switch in keys.SWITCHES}
+    variables = {name: derive.expand(description, host, known).config, **switches}
     return export.format_variables(variables, action.scope.read_raw(host)[name], description)
 
 

@@ -20,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     real_server_plan,
     render,
 )
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import SWITCHES
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -145,8 +146,8 @@ def check_cluster(directors: Sequence[str], inventory: Inventory, skipped: Colle
                 inventory.marks(host)
                 inventory.opens_ports(host)
                 if inventory.is_short(host):
-                    inventory.protects_services(host)
-                    inventory.requires_serving(host)
+                    for switch in SWITCHES:
+                        inventory.is_on(host, switch)
                 inventory.list_probe_hosts(host)
                 if mistake := acceptance.find_error(inventory.variables(host).get(acceptance.VARIABLE) or []):
                     raise ValueError(mistake)

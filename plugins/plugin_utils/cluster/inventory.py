@@ -126,11 +126,11 @@ class Inventory(NamedTuple):
 
     def protects_services(self, director: str) -> bool:
         """Return whether lvs_protect_services is true for a director. Raises ValueError."""
-        return self._read_switch(director, "lvs_protect_services", default=self.is_short(director))
+        return self.is_on(director, "lvs_protect_services")
 
-    def requires_serving(self, director: str) -> bool:
-        """Return whether lvs_require_serving is true for a director. Raises ValueError."""
-        return self._read_switch(director, "lvs_require_serving", default=self.is_short(director))
+    def is_on(self, director: str, switch: str) -> bool:
+        """Return the value of one of the variables that the short form turns on. Raises ValueError."""
+        return self._read_switch(director, switch, default=self.is_short(director))
 
     def is_short(self, director: str) -> bool:
         """Return whether a director's configuration has the short form. A rollback works without reading it."""

@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import ne
 _ROLES = Path(__file__).parents[3] / "roles"
 OF_PLAYBOOKS = {
     "lvs_clusters": {"type": "list"},
+    "lvs_find_real_servers": {"type": "bool"},
     "lvs_ignore_findings": {"type": "list"},
     "lvs_probe": {"type": "bool"},
     "lvs_probe_hosts": {"type": "list"},

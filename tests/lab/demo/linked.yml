@@ -6,32 +6,11 @@ all:
   vars:
     persistence_timeout: 0
     lvs_cluster:
-      peer_link: true
-      vrrp_instances:
-        - name: VI_1
-          interface: eth0
-          virtual_router_id: 51
-          version: 3
-          advert_int: "{{ 1 if director_engine | default('agent') == 'keepalived' else 0.2 }}"
-          virtual_ipaddress: [192.168.140.140/24]
-      virtual_servers:
-        - address: 192.168.140.140
-          port: 80
-          protocol: TCP
-          lvs_sched: mh
-          mh_port: "{{ not persistence_timeout | int }}"
-          mh_fallback: true
-          sloppy_tcp: true
-          lvs_method: DR
-          persistence_timeout: {by_director: {others: "{{ persistence_timeout | int or none }}"}}
+      vip: 192.168.140.140
+      services:
+        - type: http
           real_servers: real_servers
-          delay_loop: 1
-          delay_before_retry: 0.2
-          TCP_CHECK: {connect_timeout: 1}
-          HTTP_GET: {url: [{path: /}]}
-          inhibit_on_failure: true
-          redispatch: true
-          fail_open: true
+          persistence_timeout: "{{ persistence_timeout | int or false }}"
   children:
     directors:
       hosts:

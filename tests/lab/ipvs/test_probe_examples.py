@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
+import re
 import socket
 import ssl
 import subprocess
@@ -36,7 +37,7 @@ EXAMPLES = {
     f"{page}-{number}": block.text.replace("{{ vault_peer_key }}", "k" * 32)
     for page in PAGES
     for number, block in enumerate(pages.blocks(pages.HOWTO / f"{page}.md"))
-    if "lvs_cluster:" in block.text and "virtual_servers:" in block.text
+    if "lvs_cluster:" in block.text and re.search("virtual_servers:|services:\n", block.text)
 }
 
 

@@ -67,6 +67,8 @@ def list_problems(cluster, name):
 def test_one_play_loses_no_request(cluster, user):
     assert read_sysctls(cluster) == ["0", "0"]
     user.paste(QUICK_START)
+    with (user.folder / "group_vars/all.yml").open("a") as variables:
+        variables.write("  virtual_router_id: 51\n")
     load = Load(cluster, user.home / "load.json", RATE)
     try:
         output = user.type(SITE)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import re
 import subprocess
@@ -11,6 +12,7 @@ import sys
 from pathlib import Path
 
 import yaml
+from long_form import write_out
 
 ROOT = Path(__file__).parents[3]
 MOLECULE = ("molecule", "test")
@@ -41,7 +43,7 @@ class Project:
             page = {"readme": "README.md", "haproxy": "docs/howto/floating-address.md"}[example]
             self.inventory, self.variables = read_blocks(page)[:2]
         scenario, converge = read_blocks("docs/howto/molecule.md")[:2]
-        self.cluster, self.settings = self.variables["lvs_cluster"], converge[0]["vars"]
+        self.settings = converge[0]["vars"]
         self.files = {
             "inventory.yml": self.inventory,
             "group_vars/all.yml": self.variables,
@@ -49,6 +51,12 @@ class Project:
             "molecule/default/converge.yml": converge,
         }
         self.output = ""
+
+    @functools.cached_property
+    def cluster(self):
+        """The configuration, which is in the long form from here on."""
+        self.variables["lvs_cluster"] = write_out(self.variables["lvs_cluster"])
+        return self.variables["lvs_cluster"]
 
     def write(self):
         for name, content in self.files.items():

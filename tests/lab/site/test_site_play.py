@@ -265,7 +265,7 @@ def user(cluster, tmp_path_factory):
 def test_the_quick_start_as_it_is_written_makes_a_cluster_that_serves(cluster, before, user):
     files = {block.caption: block.text for block in pages.blocks(QUICK_START) if block.caption}
     assert files == {block.caption: block.text for block in pages.blocks(README) if block.caption}
-    assert len(files["group_vars/all.yml"].splitlines()) <= 29
+    assert len(files["group_vars/all.yml"].splitlines()) <= 5
     plays = [line for line in pages.commands(QUICK_START) if line.startswith("ansible-playbook")]
     assert len(plays) == 2
     output = [user.type(line) for line in plays]

@@ -14,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, peer_link, render
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 from failover_pair import AGENT, Director
+from long_form import write_out
 from netns import Host, bridge, plug
 
 SERVERS = {"r1": 11, "r2": 12}
@@ -22,9 +23,9 @@ SWITCHES = ("br0", "br1")
 
 
 def read_example() -> dict:
-    """The README's `lvs_cluster`."""
+    """The README's `lvs_cluster`, in the long form."""
     (text,) = (block.text for block in pages.blocks(pages.ROOT / "README.md") if block.caption == "group_vars/all.yml")
-    return yaml.safe_load(text)["lvs_cluster"]
+    return write_out(yaml.safe_load(text)["lvs_cluster"])
 
 
 def set_cables(hosts: list[Host], *, connected: bool) -> None:

@@ -18,7 +18,7 @@ from existing_pair import PAIR, holders, write
 from netns import wait
 from pages import blocks, installed
 from recipe_clients import time_failover
-from recipes import ACCESS_RULES, ADDRESSES, DATABASE_SETTINGS, PAGE, PROXY, description, render_file
+from recipes import ACCESS_RULES, ADDRESSES, DATABASE_SETTINGS, PAGE, PROXY, description, find_recipe, render_file
 from service_servers import AS_POSTGRES, PGBIN, POSTGRESQL
 
 PROXY_UNIT_FILE = "/etc/systemd/system/haproxy.service"
@@ -42,7 +42,7 @@ def paste_recipe(check):
         cluster = Cluster.up(Path(name, "lab"), PAIR, ttl=3600)
         try:
             user = installed(cluster, Path(name, "home"), blocks(PAGE)[0].text)
-            recipe = next(block for block in blocks(PAGE) if f"- name: {check}\n" in block.text)
+            recipe = find_recipe(check)
             (user.folder / recipe.caption).write_text(recipe.text)
             yield user
         finally:

@@ -16,7 +16,8 @@ from ipaddress import ip_address
 from pathlib import Path
 
 import yaml
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, render
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, peer_link, render
+from long_form import write_out
 from netns import Host, bridge, plug, wait
 from pages import HOWTO, blocks, shown
 from service_servers import AS_POSTGRES, PGBIN
@@ -46,14 +47,17 @@ SCRIPTS = {
     "primary": IS_PRIMARY,
     "apiserver": "curl -fsk https://127.0.0.1:6443/readyz",
 }
+MARKS = {"proxy": "unit: haproxy", "primary": "login: vip", "leader": "patroni: true", "apiserver": "/readyz"}
+
+
+def find_recipe(check):
+    return next(block for block in blocks(PAGE) if MARKS[check] in block.text)
 
 
 def description(check, script=None, address=VIP):
     """The page's description with that check, without its unit. script: track that instead, with the usual times."""
-    text = next(block.text for block in blocks(PAGE) if f"- name: {check}\n" in block.text)
-    description = yaml.safe_load(text.replace("{{ vault_vip_password }}", "secret").replace(VIP, address))[
-        "lvs_cluster"
-    ]
+    text = find_recipe(check).text.replace("{{ vault_vip_password }}", "secret").replace(VIP, address)
+    description = write_out(yaml.safe_load(text)["lvs_cluster"])
     description["vrrp_track_checks"][0].pop(
         "unit", None
     )  # namespaces have no systemd; test_page_floating_address.py has
@@ -63,7 +67,8 @@ def description(check, script=None, address=VIP):
             {"name": check, "script": script, "interval": 2, "timeout": 20, "fall": 2, **weight}
         ]
         instance = description["vrrp_instances"][0]
-        instance.update(track_script=instance.pop("track_check"), advert_int=1)
+        del instance["track_check"]
+        instance.update(track_script=[check], advert_int=1)
     return description
 
 
@@ -72,7 +77,7 @@ def render_file(cluster, name):
     known = inventory.Inventory({"directors": list(ADDRESSES)}, lambda host: {"lvs_address": ADDRESSES[host]})
     rendering = render.of_host(cluster, name, known, "lvs_cluster")
     assert (rendering.errors, rendering.notes) == ([], [])
-    return rendering.text
+    return rendering.text.replace(peer_link.MANAGED_KEY, "k" * 32)
 
 
 class Site:

@@ -41,7 +41,7 @@ def test_a_cluster_that_is_shown_has_no_mistake(text):
 
 
 def test_the_recipe_for_ipv6_gets_no_warning():
-    (text,) = (block.text for block in pages.blocks(pages.HOWTO / "services.md") if "WEB6" in block.text)
+    (text,) = (block.text for block in pages.blocks(pages.HOWTO / "services.md") if "2001:db8::80" in block.text)
     outcome = check.check_all(inventory(yaml.safe_load(text)["lvs_cluster"]))
     assert [*outcome.cluster_warnings, *(one for each in outcome.warnings.values() for one in each)] == []
 

@@ -27,6 +27,7 @@ ONLY_IN_PLAYS = {
     "it judges the inventory or a variable": (
         "fwmark-addresses fwmark-variable loopback-address misplaced-keyword unknown-ports unknown-real-server"
         " unprepared-real-server unused-real-server no-address unknown-host unknown-variable unread-variables"
+        " unknown-network vrid-changes"
     ),
     "it judges the choice of keepalived as engine": "agent-only announced-engine",
     "it judges the play itself": "include-not-read not-root probe-host-failed yaml-syntax",

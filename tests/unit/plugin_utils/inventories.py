@@ -36,6 +36,7 @@ def inventory(description=None, groups=GROUPS, **variables):
 def inventory_of_pages(description):
     """The hosts that the manual's examples name: those of `inventory`, and a third real server."""
     groups = {name: hosts if name == "directors" else [*hosts, "r3"] for name, hosts in GROUPS.items()}
+    groups["web"] = groups["real_servers"]
     return inventory(description, groups, r3={"lvs_address": ["192.0.2.13", "2001:db8::13"]})
 
 

@@ -12,7 +12,7 @@ TEXT = "vrrp_instance V {\n    interface eth0\n    virtual_router_id 51\n    vir
 
 
 def test_a_text_is_taken_as_it_is():
-    assert render_description("anything", "x") == ("anything", [], [], None, ())
+    assert render_description("anything", "x") == ("anything", [], [], None, (), False)
 
 
 def test_a_mapping_becomes_the_file():
@@ -20,7 +20,7 @@ def test_a_mapping_becomes_the_file():
 
 
 def test_every_mistake_has_its_path():
-    text, errors, notes, _origins, _lines = render_description(
+    text, errors, notes, *_rest = render_description(
         {"vrrp_instances": [{**ROUTER, "priority": 300, "state": "SLAVE"}], "virtul_servers": []}, "config"
     )
     assert text is None

@@ -12,6 +12,8 @@ AUTO = "auto"
 """In place of an instance's interface or a VIP's prefix length: that of the director's network (networks.py)."""
 BY_ORDER = "by_order"
 """In place of a virtual server's weight: each real server gets a lower one than the server before it."""
+SWITCHES = ("lvs_protect_services", "lvs_require_serving", "lvs_find_real_servers")
+"""The variables that are true by default."""
 SERVER_LISTS = ("real_server", "real_servers", "backup_real_server", "backup_real_servers")
 
 

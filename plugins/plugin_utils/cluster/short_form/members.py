@@ -17,8 +17,8 @@ if TYPE_CHECKING:
 
 
 def list_named_servers(director: str, known: Inventory) -> list[str]:
-    """Return the hosts that a director's short form names as real servers, and that need settings for that."""
-    if not known.is_short(director):
+    """Return the hosts that a director's services name, and that need settings for that. Raises ValueError."""
+    if not known.is_on(director, "lvs_find_real_servers"):
         return []
     config = derive.expand(known.description(director), director, known).config
     hosts: list[str] = []
