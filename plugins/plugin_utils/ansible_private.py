@@ -10,9 +10,12 @@ describes, or fails with an error that has the remedy. An AnsibleError, such as 
 from __future__ import annotations
 
 import contextlib
+import shlex
+import tempfile
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.plugins import loader as loaders
 from ansible.release import __version__ as ansible_version
@@ -68,12 +71,21 @@ def pipe_into_command(action: Any, command: str, data: bytes) -> Output | None:
     try:
         if not action._is_pipelining_enabled("new"):
             return None
-        result = action._low_level_execute_command(f"{action._compute_environment_string()} {command}", in_data=data)
+        result = action._low_level_execute_command(f"{_format_environment(action)} {command}", in_data=data)
         return Output(result["stdout"], result["stderr"])
     except AnsibleError:
         raise
     except Exception:  # noqa: BLE001 - Mitogen raises AssertionError, another signature TypeError
         return None
+
+
+def _format_environment(action: Any) -> str:
+    """Return the task's keyword `environment` as assignments of a shell."""
+    layers = action._task.environment or []
+    merged = {}
+    for layer in layers if isinstance(layers, list) else [layers]:
+        merged.update(action._templar.template(layer) or {})
+    return " ".join(f"{name}={shlex.quote(str(value))}" for name, value in merged.items())
 
 
 def run_command(action: Any, command: str, variables: object = None, *, become: bool = True) -> Output:
@@ -98,29 +110,27 @@ def send_file(action: Any, data: bytes, name: str) -> str:
     if not shell.tmpdir:
         action._make_tmp_path()
     path: str = shell.join_path(shell.tmpdir, name)
-    action._transfer_data(path, data)
+    with tempfile.NamedTemporaryFile(dir=constants.DEFAULT_LOCAL_TMP) as file:  # type: ignore[attr-defined]
+        file.write(data)
+        file.flush()
+        action._connection.put_file(file.name, path)
     action._fixup_perms2((shell.tmpdir, path))
     return path
 
 
 @_explain_failure("read the connection of a delegated task")
-def list_connection_plugins(action: Any) -> list[tuple[str, str, Any]]:
-    """Return the type, name and instance of each plugin by which the task reaches its host."""
+def list_connection_plugins(action: Any) -> list[Any]:
+    """Return the plugins by which the task reaches its host."""
     connection = action._connection
-    plugins = {"connection": connection, "become": connection.become, "shell": connection._shell}
-    return [(kind, plugin._load_name, plugin) for kind, plugin in plugins.items() if hasattr(plugin, "_load_name")]
+    return [plugin for plugin in (connection, connection.become, connection._shell) if plugin]
 
 
 @_explain_failure("choose the connection of a delegated task", _USE_PLAIN_VALUES)
 def load_connection_plugins(action: Any, connection: str | None, become: str | None) -> None:
-    """Give the action these plugins, with no options from variables. connection: None keeps its type."""
-    context = action._play_context
+    """Give the action these plugins, without their options. connection: None keeps its type."""
     if connection and not action._connection.matches_name([connection]):
-        action._connection = _load_plugin(loaders.connection_loader, connection, context, None)
+        action._connection = _load_plugin(loaders.connection_loader, connection, action._play_context, None)
     action._connection.set_become_plugin(_load_plugin(loaders.become_loader, become) if become else None)
-    passwords = {"password": context.password, "become_pass": context.become_pass}  # of -k and -K
-    for _kind, _name, plugin in list_connection_plugins(action):
-        plugin.set_options(task_keys={**read_keywords(action), **passwords})
 
 
 def find_displaced_connection(action: Any) -> str | None:
@@ -132,7 +142,7 @@ def find_displaced_connection(action: Any) -> str | None:
         task = action._task
         if not task.loop or not action._connection.matches_name(["local"]):
             return None
-        name = action._templar.template(task._ds.get("connection") or task._parent.connection)
+        name = action._templar.template(task.get_ds().get("connection") or task._parent.connection)
         return None if action._connection.matches_name([name]) else str(name)
     except (AttributeError, TypeError):
         return None
@@ -148,7 +158,10 @@ def _load_plugin(loader: Any, name: str, *arguments: object) -> Any:
 @_explain_failure("read the keywords of a delegated task")
 def read_keywords(action: Any) -> dict[str, Any]:
     """Return the task's keywords for the plugins of its connection, where `timeout` and `retries` mean other things."""
-    keywords = {**action._task.dump_attrs(), "timeout": action._play_context.timeout}
+    context = action._play_context
+    keywords = {**action._task.dump_attrs(), "timeout": context.timeout}
+    passwords = {"password": context.password, "become_pass": context.become_pass}  # of -k and -K
+    keywords.update({name: value for name, value in passwords.items() if value})
     keywords.pop("retries", None)
     return keywords
 

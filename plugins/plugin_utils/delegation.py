@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible.constants import config
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
@@ -38,7 +37,7 @@ class DelegatedAction(ScopedAction):
         return result
 
     def _correct_plugins(self, own: Mapping[str, object]) -> bool:
-        """Return whether the plugins were chosen anew. They then have no option from a variable yet."""
+        """Return whether the plugins were chosen anew. They then have no options yet."""
         displaced = None if "ansible_connection" in own else ansible_private.find_displaced_connection(self)
         if not displaced and not _has_template(own, _PLUGIN_CHOICES):
             return False
@@ -50,15 +49,11 @@ class DelegatedAction(ScopedAction):
         return True
 
     def _correct_options(self, own: Mapping[str, object], *, has_new_plugins: bool) -> None:
-        for kind, name, plugin in ansible_private.list_connection_plugins(self):
-            definitions = config.get_configuration_definitions(kind, name)  # type: ignore[no-untyped-call]
-            for option, definition in definitions.items():
-                defined = [entry["name"] for entry in definition.get("vars", ()) if entry["name"] in own]
-                if (defined and has_new_plugins) or _has_template(own, defined):
-                    values = ansible_private.evaluate_variables(self, own, defined)
-                    keys = ansible_private.read_keywords(self)
-                    value = config.get_config_value(option, None, kind, name, keys=keys, variables=values)
-                    plugin.set_option(option, value)
+        for plugin in ansible_private.list_connection_plugins(self):
+            names = [entry["name"] for option in plugin.option_definitions.values() for entry in option.get("vars", ())]
+            if has_new_plugins or _has_template(own, names):
+                values = ansible_private.evaluate_variables(self, own, names)
+                plugin.set_options(task_keys=ansible_private.read_keywords(self), var_options=values)
 
 
 class DelegatedModule(DelegatedAction):

@@ -15,6 +15,9 @@ import pytest
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
+from test_change_plays import VERSIONS
+
+from testrun.oldest_ansible import build_playbook_command
 
 PLUGINS = pathlib.Path(__file__).parents[2] / "plugins"
 DOCUMENTED = {"_execute_module", "_task", "_templar", "_loader", "_display", "_supports_check_mode", "_supports_async"}
@@ -28,6 +31,36 @@ assert [finding.message for finding in schema.validate(rule, {}, "")[1]] == ["po
 assert not [path for path in (*sys.path, *sys.path_importer_cache) if ".whl" in path]
 print(sys.modules.get("voluptuous") is schema.vol, sum(name.startswith("voluptuous.") for name in sys.modules) > 0)
 """
+READ_BACK = """
+from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        path = ansible_private.send_file(self, b"sent ", "name")
+        command = f"sh -c 'printenv OUTER INNER NUMBER; cat {path} -' >{self._task.args['dest']}"
+        return {"failed": not ansible_private.pipe_into_command(self, command, b"piped")}
+"""
+PLAY = """
+- hosts: localhost
+  gather_facts: false
+  vars: {ansible_pipelining: true, outer: {OUTER: "it's $HOME", INNER: replaced}}
+  environment: "{{ outer }}"
+  tasks:
+    - read_back: {dest: "{{ playbook_dir }}/output"}
+      environment: {INNER: "{{ inventory_hostname }}", NUMBER: 1}
+"""
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_a_command_gets_the_environment_a_file_and_its_input(tmp_path, oldest):
+    (tmp_path / "action_plugins").mkdir()
+    (tmp_path / "action_plugins/read_back.py").write_text(READ_BACK)
+    (tmp_path / "play.yml").write_text(PLAY)
+    environment = {**os.environ, "PYTHONPATH": "", "ANSIBLE_REMOTE_TMP": str(tmp_path)}
+    command = [*build_playbook_command(oldest=oldest), "play.yml"]
+    subprocess.run(command, cwd=tmp_path, env=environment, stdin=subprocess.DEVNULL, check=True)
+    assert (tmp_path / "output").read_text() == "it's $HOME\nlocalhost\n1\nsent piped"
 
 
 def test_one_file_uses_private_parts_of_ansible():
