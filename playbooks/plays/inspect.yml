@@ -8,3 +8,5 @@
   tasks:
     - name: Inspect the director
       ansible.builtin.import_tasks: ../tasks/look.yml
+      vars:
+        director_earlier: "{{ health_first.inspection | default({}) }}"

@@ -46,6 +46,7 @@
         ports: "{{ health_ports }}"
         modules: "{{ [] if health_in_container | bool else director_kernel_modules | default(omit) }}"
         requests: running
+        director: "{{ site_check.directors[inventory_hostname] | default(omit) }}"
         real_server: "{{ health_real_server }}"
       register: health_first
 

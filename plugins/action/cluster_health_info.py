@@ -12,6 +12,7 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.common.validation import check_type_bool, check_type_list
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import probe_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, real_server_options, steps
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import inspection
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import witnesses
@@ -44,10 +45,13 @@ class ActionModule(DelegatedAction):
                 "changed": False,
                 **self._watch(args, as_director.get("targets", []) + as_client, variables),
             }
-        wanted = args.pop("real_server", None)
+        wanted, checked = args.pop("real_server", None), args.pop("director", None)
         result.update(changed=False, engine=args.get("engine", "agent"))
         if args.get("report"):
             result["report"] = args["report"]
+        elif checked and not _is_no_director(args):
+            options, shows_diff = {**args, **as_director}, bool(self._task.diff)
+            result.update(inspection.examine_and_inspect(self, options, checked, variables, reads_table=shows_diff))
         elif not _is_no_director(args):
             result.update(steps.run_reading(self, probe_io, {**args, **as_director}, task_vars))
         elif args.get("requests", "none") == "none" or _is_managed(known, host):

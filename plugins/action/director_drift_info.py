@@ -19,7 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_ahea
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, guard, inspection
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.running import runs_confirmed
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
@@ -46,7 +46,9 @@ class ActionModule(ScopedAction):
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result
-        result.update(steps.run_reading(self, look_ahead_io, args, task_vars, {"reads_table": bool(self._task.diff)}))
+        earlier, shows_diff = args.pop("earlier", None), bool(self._task.diff)
+        reused = inspection.reuse_result(earlier, args, reads_table=shows_diff)
+        result.update(reused or steps.run_reading(self, look_ahead_io, args, task_vars, {"reads_table": shows_diff}))
         result.pop("invocation", None)
         if "differs" not in result:
             return result

@@ -53,6 +53,10 @@ options:
   real_server:
     description: Options of M(lvs.cluster.real_server). A host that is no director also says whether they change it.
     type: dict
+  director:
+    description: This host's entry in RV(lvs.cluster.cluster_check#module:directors). It asks for RV(inspection).
+    type: dict
+    version_added: 1.3.0
   version:
     description: The version of the agent in this collection. A director that has it is not sent the module's code.
     type: str
@@ -101,6 +105,11 @@ engine:
   description: The value of O(engine).
   type: str
   returned: success
+inspection:
+  description: A value for O(lvs.cluster.director_drift_info#module:earlier). Its keys are internal.
+  type: dict
+  returned: with O(director), if the director has O(version) and no pending change, and the connection has pipelining
+  version_added: 1.3.0
 measurements:
   description: The results of the requests, for M(lvs.cluster.cluster_verdict). Their keys are internal.
   type: list

@@ -61,6 +61,12 @@ options:
     description: The path of the file on the director.
     type: path
     default: /etc/keepalived/keepalived.conf
+  earlier:
+    description:
+      - The return value RV(lvs.cluster.cluster_health_info#module:inspection).
+      - If it is at most five seconds old and was made with the same options, the director is not asked again.
+    type: dict
+    version_added: 1.3.0
   needs:
     description: The kernel modules, sysctls and firewall rules that the file needs.
     type: dict

@@ -48,9 +48,8 @@ def run_installed(
     """
     if not re.fullmatch("[0-9a-f]+", str(version or "")):
         return None
-    checked = ArgumentSpecValidator(step.OPTIONS).validate(inventory.plain(args))  # type: ignore[no-untyped-call]
-    options = checked.validated_parameters
-    if checked.error_messages or re.search("[~$]", str(args.get("path", ""))):  # only the host can expand a path
+    options = validate_options(step, args)
+    if options is None or re.search("[~$]", str(args.get("path", ""))):  # only the host can expand a path
         return None
     request = json.dumps({"options": {**options, **(extra or {})}, "check_mode": bool(action._task.check_mode)})  # noqa: SLF001
     program = f"{layout.version_directory(str(version))}/{layout.STEP_PROGRAM}"
@@ -58,6 +57,12 @@ def run_installed(
     # `cat` takes a request that was not read, because ssh would count that as a lost connection.
     output = ansible_private.pipe_into_command(action, f"{program} {name} || cat >/dev/null", request.encode())
     return parse_output(*output) if output else None
+
+
+def validate_options(step: Any, args: Values) -> Values | None:
+    """Return the options of a step with their types and defaults, or None if they are invalid."""
+    checked = ArgumentSpecValidator(step.OPTIONS).validate(inventory.plain(args))  # type: ignore[no-untyped-call]
+    return None if checked.error_messages else dict(checked.validated_parameters)
 
 
 def unpack_piped(action: ActionBase, compressed: bytes, digest: str) -> bool:

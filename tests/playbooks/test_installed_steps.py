@@ -18,7 +18,13 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout, unpack_io
-from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io, look_ahead_io, look_io, probe_io
+from ansible_collections.lvs.cluster.plugins.module_utils.steps import (
+    commit_io,
+    look_ahead_io,
+    look_io,
+    preflight_io,
+    probe_io,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import RESULT, STARTED
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
@@ -37,9 +43,8 @@ class Action:
     """An action plugin whose host is this machine."""
 
     def __init__(self, *, pipelining=True):
-        self._task = SimpleNamespace(check_mode=True)
+        self._task = SimpleNamespace(check_mode=True, environment=None)
         self._is_pipelining_enabled = lambda _style: pipelining
-        self._compute_environment_string = lambda: ""
         self.commands = []
 
     def _low_level_execute_command(self, command, in_data):
@@ -119,9 +124,7 @@ def test_a_step_that_has_started_is_not_run_again(installed):
     assert result["msg"] == "the step crash has failed: KeyError: 'why'"
 
 
-@pytest.mark.parametrize(
-    "method", ["_is_pipelining_enabled", "_compute_environment_string", "_low_level_execute_command"]
-)
+@pytest.mark.parametrize("method", ["_is_pipelining_enabled", "_low_level_execute_command"])
 @pytest.mark.parametrize("error", [AssertionError("should never be called"), AttributeError("gone"), TypeError()])
 def test_the_module_is_run_if_a_private_method_fails(installed, method, error):
     action = Action()
@@ -140,7 +143,7 @@ def test_a_step_that_was_killed_has_failed():
     assert "Killed" in steps.parse_output(f'{STARTED}\r\n{{"{RESULT}": {{"a": {{}}, ', "Killed")["msg"]
 
 
-@pytest.mark.parametrize("step", [commit_io, look_ahead_io, look_io, probe_io])
+@pytest.mark.parametrize("step", [commit_io, look_ahead_io, look_io, preflight_io, probe_io])
 def test_each_step_is_imported_without_ansible(installed, step):
     code = f"import sys; sys.path.insert(0, sys.argv[1]); import {step.__name__}"
     done = subprocess.run([sys.executable, "-ISBc", code, installed], capture_output=True, text=True, check=False)

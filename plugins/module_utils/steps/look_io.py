@@ -39,6 +39,7 @@ OPTIONS: Values = {
     "service_manager": {"type": "str", "choices": ["systemd", "none", "container"], "default": "systemd"},
     "scripts": {"type": "list", "elements": "dict", "default": []},
     "path": {"type": "path", "default": CONFIG_FILE},
+    "earlier": {"type": "dict"},  # the action plugin returns it
     # Set by the action plugin, from the description.
     "needs": {"type": "dict", "default": {}},
     "digest": {"type": "str", "default": ""},

@@ -26,6 +26,7 @@ OPTIONS: Values = {
     "modules": {"type": "list", "elements": "str"},
     "report": {"type": "dict"},  # the action plugin returns it
     "real_server": {"type": "dict"},  # for real_server_health_info
+    "director": {"type": "dict"},  # the action plugin runs preflight_io.py with it
     "version": {"type": "str", "default": ""},
     "wait": {"type": "bool", "default": False},
     "path": {"type": "path", "default": CONFIG_FILE},

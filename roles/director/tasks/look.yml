@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # For playbooks that skip a director that needs no change. It changes nothing.
 # director_known is the result of cluster_check for this director. A playbook sets it if it has checked all directors at
-# once; without it, the description is read here.
+# once; without it, the description is read here. director_earlier is what the preflight has already found.
 - name: Check whether the director needs a change
   lvs.cluster.director_drift_info:
     description: "{{ omit if director_known is defined or director_state != 'present' else director_description }}"
@@ -18,4 +18,5 @@
     firewall: "{{ director_firewall }}"
     service_manager: "{{ director_service_manager }}"
     scripts: "{{ director_scripts }}"
+    earlier: "{{ director_earlier | default(omit) }}"
   register: director_inspection
