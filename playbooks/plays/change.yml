@@ -55,7 +55,6 @@
   gather_facts: false
   strategy: ansible.builtin.linear
   tags: always
-  vars_files: [../vars/health.yml, ../vars/change.yml]
   tasks:
     - name: Plan the order of the directors
       ansible.builtin.set_fact:
@@ -123,7 +122,7 @@
   strategy: ansible.builtin.linear
   ignore_unreachable: true
   tags: always
-  vars_files: [../vars/health.yml, ../vars/change.yml]
+  vars_files: [../vars/change.yml]
   tasks:
     - name: Plan which directors go first
       ansible.builtin.set_fact:
@@ -182,7 +181,7 @@
   ignore_unreachable: true
   serial: 1
   tags: always
-  vars_files: [../vars/health.yml, ../vars/change.yml]
+  vars_files: [../vars/change.yml]
   tasks:
     - name: Plan the revert
       ansible.builtin.set_fact:
@@ -237,7 +236,7 @@
   strategy: ansible.builtin.linear
   max_fail_percentage: 0
   tags: always
-  vars_files: [../vars/health.yml, ../vars/change.yml]
+  vars_files: [../vars/health.yml]
   tasks:
     - name: Collect the results
       ansible.builtin.set_fact:

@@ -48,7 +48,7 @@ from lvs_agent.convert import conversion, names
 from lvs_agent.dns_pool.records import LOOKUP_TIMEOUT
 from lvs_agent.ipvs import restore
 from lvs_agent.ipvs.diff import Verb
-from lvs_agent.plan import changed_checks, checks, devices, dns_pools, probe_targets, table_diff, vrrp
+from lvs_agent.plan import changed_checks, checks, devices, dns_pools, probe_targets, table_diff
 
 __all__ = [
     "LOOKUP_TIMEOUT",
@@ -66,7 +66,6 @@ __all__ = [
     "run_checks_once",
     "table_diff",
     "unsupported",
-    "vrrp",
 ]
 
 

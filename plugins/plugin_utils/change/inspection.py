@@ -53,7 +53,8 @@ def examine_and_inspect(
     options["reads_table"] = reads_table
     result = steps.run_reading(action, preflight_io, args, variables, {"inspection": options})
     if "inspection" in result:
-        result["inspection"] = {"result": result["inspection"], "digest": _digest_options(options), "time": time.time()}
+        text = json.dumps(result["inspection"])  # Ansible would walk through a mapping at each use of the report
+        result["inspection"] = {"result": text, "digest": _digest_options(options), "time": time.time()}
     return result
 
 
@@ -64,7 +65,7 @@ def reuse_result(earlier: Mapping[str, Any] | None, args: Values, *, reads_table
     options = steps.validate_options(look_io, args)
     if options is None or _digest_options({**options, "reads_table": reads_table}) != earlier["digest"]:
         return None
-    return dict(inventory.plain(earlier["result"]))
+    return dict(json.loads(earlier["result"]))
 
 
 def _predict_options(action: ActionBase, checked: Mapping[str, Any], variables: Values) -> Values | None:

@@ -38,12 +38,16 @@ def read_inventory(hostvars: HostVariables, groups: Groups) -> inventory.Invento
     return scope.read_inventory(hostvars, groups)
 
 
+def _read_run(hostvars: HostVariables, groups: Groups) -> Run:
+    return Run(read_inventory(hostvars, groups), getattr(hostvars, "raw_get", hostvars.__getitem__))
+
+
 def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> list[str]:
     """Return the pattern for the hosts of a play. --syntax-check and --list-hosts have no hostvars."""
     if hostvars is None:
         usual = [name for name in (inventory.DIRECTORS, inventory.REAL_SERVERS) if name in groups]
         return (usual if play == EXAMINE else []) or NOBODY
-    run = Run(read_inventory(hostvars, groups))
+    run = _read_run(hostvars, groups)
     if play == EXAMINE:
         return run.list_examined_hosts() or NOBODY
     if play == INSPECT:
@@ -55,7 +59,7 @@ def dump_plan(
     hostvars: HostVariables, groups: Groups, play: str, position: int = 0, hosts: Sequence[str] | None = None
 ) -> dict[str, Any]:
     """Return the next stage of a play, as the filter change_plan documents it."""
-    run = Run(read_inventory(hostvars, groups))
+    run = _read_run(hostvars, groups)
     change = run.read_change()
     plan = stages.plan_next(change, stages.Play(play), int(position), hosts)
     values: dict[str, Any] = {"play": play, "position": plan.position, "requests": {}, "serial": "1"}

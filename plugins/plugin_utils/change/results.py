@@ -21,7 +21,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Callable
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
@@ -63,9 +63,13 @@ REMOVAL_RESULTS = {
 
 
 class Run:
-    """The variables of the latest change. Hosts that --limit leaves out have none, or those of an earlier change."""
+    """The variables of the latest change. Hosts that --limit leaves out have none, or those of an earlier change.
 
-    def __init__(self, inventory: Inventory) -> None:
+    read_raw: returns a host's variables without templating. Results have no templates, and the search for some in the
+    large results of a director would take most of the planner's time.
+    """
+
+    def __init__(self, inventory: Inventory, read_raw: Callable[[str], Variables]) -> None:
         self._inventory = inventory
         self._directors = inventory.every_director()
         self._servers = list(inventory.groups.get(inventory.real_servers_group, ()))
@@ -74,7 +78,9 @@ class Run:
         begun = {host: inventory.variables(host).get("lvs_change") or {} for host in hosts}
         self._begun: Variables = max(begun.values(), key=lambda change: float(change.get("time", 0)), default={})
         self._selected = {
-            host: inventory.variables(host) for host in hosts if begun[host] and begun[host] == self._begun
+            host: read_raw(host) if host in self._directors else inventory.variables(host)
+            for host in hosts
+            if begun[host] and begun[host] == self._begun
         }
         self.kind = Kind(self._begun.get("kind", Kind.SITE.value))
         self._named = parse_names(self._begun.get("clusters"))
