@@ -1,0 +1,3 @@
+---
+minor_changes:
+  - site, upgrade - a director is examined and inspected in one ssh command instead of two.
