@@ -42,6 +42,8 @@ def play(cluster: Cluster, checkout: Path, weight: int, *, probe: bool) -> tuple
     command += ["-e", json.dumps({"weight": weight, "director_confirm_within": 90, "ansible_pipelining": True})]
     command += ["-e", json.dumps({"lvs_probe": probe})]
     environment = {**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_COLLECTIONS_PATH": f"{checkout}/.ansible/collections"}
+    for name in cluster.hosts:  # or only a checkout that has waited longer than ControlPersist would pay for logins
+        cluster.ssh(name, "true")
     began, before = time.monotonic(), sum(os.times()[2:4])
     done = subprocess.run(
         cluster.inside(command), cwd=checkout, env=environment, capture_output=True, text=True, check=False
