@@ -39,7 +39,7 @@ def read_inventory(hostvars: HostVariables, groups: Groups) -> inventory.Invento
 
 
 def _read_run(hostvars: HostVariables, groups: Groups) -> Run:
-    return Run(read_inventory(hostvars, groups), getattr(hostvars, "raw_get", hostvars.__getitem__))
+    return Run(read_inventory(hostvars, groups), getattr(hostvars, "raw_get", None))
 
 
 def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> list[str]:

@@ -69,7 +69,7 @@ class Run:
     large results of a director would take most of the planner's time.
     """
 
-    def __init__(self, inventory: Inventory, read_raw: Callable[[str], Variables]) -> None:
+    def __init__(self, inventory: Inventory, read_raw: Callable[[str], Variables] | None = None) -> None:
         self._inventory = inventory
         self._directors = inventory.every_director()
         self._servers = list(inventory.groups.get(inventory.real_servers_group, ()))
@@ -78,7 +78,7 @@ class Run:
         begun = {host: inventory.variables(host).get("lvs_change") or {} for host in hosts}
         self._begun: Variables = max(begun.values(), key=lambda change: float(change.get("time", 0)), default={})
         self._selected = {
-            host: read_raw(host) if host in self._directors else inventory.variables(host)
+            host: read_raw(host) if read_raw and host in self._directors else inventory.variables(host)
             for host in hosts
             if begun[host] and begun[host] == self._begun
         }
