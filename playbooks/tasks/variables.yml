@@ -13,7 +13,9 @@
   run_once: true
 
 - name: Find the real servers
-  ansible.builtin.import_tasks: servers.yml
+  ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/servers.yml"
+  when: lvs_variables.servers | length > 0
+  run_once: true
 
 # The filters that plan a change see only hostvars. Any other host may be left out, and keep the settings of an earlier import.
 - name: Note the settings of the import
