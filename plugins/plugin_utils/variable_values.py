@@ -15,8 +15,6 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.habits import as_list
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
-from ansible_collections.lvs.cluster.plugins.module_utils.host.connection_table import MAX_BITS, MIN_BITS
-from ansible_collections.lvs.cluster.plugins.module_utils.real_server import request
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import settings
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory, plain
 from jinja2 import UndefinedError
@@ -30,20 +28,15 @@ _FORMS = {
 }
 
 
-def list_options(role: str) -> dict[str, Any]:
-    """Return a role's argument specification, with the limits that only its modules declare."""
-    limits: dict[str, dict[str, object]] = {
-        "director_conn_tab_bits": {"choices": [0, *range(MIN_BITS, MAX_BITS + 1)]},
-        "real_server_load_agent_settings": request.OPTIONS["load_agent"],
-    }
-    return {name: {**option, **limits.get(name, {})} for name, option in settings.read_options(role).items()}
-
-
 def warn_of_invalid_values(inventory: Inventory) -> Iterator[str]:
     """Yield each mistake once, with the first host that has it. No value is shown, as it may be a secret."""
     groups = {
-        inventory.directors_group: {**list_options("drill"), **list_options("director"), **settings.OF_PLAYBOOKS},
-        inventory.real_servers_group: list_options("real_server"),
+        inventory.directors_group: {
+            **settings.list_options("drill"),
+            **settings.list_options("director"),
+            **settings.OF_PLAYBOOKS,
+        },
+        inventory.real_servers_group: settings.list_options("real_server"),
     }
     first_hosts: dict[str, str] = {}
     for group, options in groups.items():

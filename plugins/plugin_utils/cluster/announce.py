@@ -151,6 +151,8 @@ _COMMON = {
         _explain_password,
     ),
 }
+SESSION_KEYS = (*map(str, _AS), *_COMMON)
+"""The keys that both `announce` and each router have."""
 _ADDRESS = schema.expect(
     vol.All(vol.Coerce(str), vol.Match(r"[^%]*\Z"), ipaddress.ip_address, vol.Coerce(str)), _explain_address
 )

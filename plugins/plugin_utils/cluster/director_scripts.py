@@ -143,6 +143,7 @@ _FIELDS: Mapping[str, object] = {
         schema.expect(vol.Match(r"(0o)?0*[0-7]{1,4}\Z"), lambda mode: InvalidValue(f"'{mode}' is no mode", _MODE_HELP)),
     ),
 }
+KEYS = tuple(_FIELDS)
 _SCRIPT = vol.All(
     schema.expect_type(dict, "a mapping, as src: check.sh"),
     _without_unset,

@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 VARIABLE = "lvs_fwmarks"
 PROTOCOLS = ("tcp", "udp", "sctp")
-_KEYS = ("fwmark", "addresses", "protocol", "ports")
+KEYS = ("fwmark", "addresses", "protocol", "ports")
 
 
 class Mark(NamedTuple):
@@ -46,8 +46,8 @@ def _read_mark(entry: object, place: str) -> Mark:
     if not isinstance(entry, dict):
         raise _error(place, "it must be a mapping")
     for key in entry:
-        if key not in _KEYS:
-            raise _error(f"{place}.{key}", f"the keys are {', '.join(_KEYS)}")
+        if key not in KEYS:
+            raise _error(f"{place}.{key}", f"the keys are {', '.join(KEYS)}")
     if not re.fullmatch(r"[1-9][0-9]*", str(entry.get("fwmark"))):
         raise _error(f"{place}.fwmark", "the number of the mark is required")
     protocol = str(entry.get("protocol", "tcp")).lower()

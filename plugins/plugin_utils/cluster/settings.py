@@ -13,6 +13,8 @@ from typing import Any
 
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
+from ansible_collections.lvs.cluster.plugins.module_utils.host.connection_table import MAX_BITS, MIN_BITS
+from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import service as load_agent
 
 _ROLES = Path(__file__).parents[3] / "roles"
 OF_PLAYBOOKS = {
@@ -35,6 +37,16 @@ def read_options(role: str) -> dict[str, Any]:
     text = (_ROLES / role / "meta/argument_specs.yml").read_text(encoding="utf-8")
     loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     return dict(yaml.load(text, loader)["argument_specs"]["main"]["options"])  # noqa: S506 - both are safe
+
+
+def list_options(role: str) -> dict[str, Any]:
+    """Return a role's argument specification, with the limits that only its code knows."""
+    limits: dict[str, dict[str, object]] = {
+        "director_conn_tab_bits": {"choices": [0, *range(MIN_BITS, MAX_BITS + 1)]},
+        "real_server_load_agent_settings": {"options": load_agent.OPTIONS},
+        "lvs_open_ports": {"type": "bool"},
+    }
+    return {name: {**option, **limits.get(name, {})} for name, option in read_options(role).items()}
 
 
 @functools.cache

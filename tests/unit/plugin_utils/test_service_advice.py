@@ -11,6 +11,7 @@ import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import advice, check
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES
 
 from lvs_agent.cli.main import main
 
@@ -120,3 +121,17 @@ def test_derived_priorities_get_no_warning(interval):
     description = {"vrrp_instances": [{**ROUTER, "version": 3, "advert_int": interval}]}
     known = inventory(description, {"all": GROUPS["all"], "directors": GROUPS["all"]})
     assert check.check_all(known).cluster_warnings == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "engine"),  # keepalived has no MYSQL_CHECK
+    [(kind, "agent") for kind in TYPES] + [(kind, "keepalived") for kind in TYPES if kind != "mysql"],
+)
+def test_a_type_of_the_short_form_gets_no_advice(kind, engine):
+    service = {"type": kind, "port": 5000, "real_servers": "real_servers"}
+    if kind == "postgresql":
+        service["patroni"] = True
+    elif kind == "mysql":
+        service["login"] = "check"
+    description = {"vip": "192.0.2.80/24", "interface": "eth0", "services": [service]}
+    assert list_codes(description, director_engine=engine) == []
