@@ -192,10 +192,11 @@ def _judge(
     for name, judged in verdicts.items():
         headline = judged.lines[0]
         findings = [line for problem in judged.problems for line in problem.render().splitlines()]
+        extent = f" ({judged.extent})" if judged.extent else ""
         if judged.serves is False and name in required:  # the first line of an error is all that some programs show
-            headline += f": {findings[0]}"
+            headline += f": {findings[0]}{extent}"
         elif judged.serves is False:
-            warnings.append(f"{headline}: {findings[0]}")
+            warnings.append(f"{headline}: {findings[0]}{extent}")
         lines += [headline, *judged.lines[1:], *findings]
     return {
         "serves": bool(verdicts) and all(one.serves for one in verdicts.values()),

@@ -26,7 +26,7 @@ from ..control import unix
 from ..problem import make_finding
 from .check import ERRORS, OK, UNREADABLE, WARNED, choose_file, print_findings, print_folded, read
 from .doctor_connections import list_hanging_connections
-from .doctor_requests_io import add_measurements
+from .doctor_requests_io import NOTE, add_measurements
 from .doctor_rules import apply_rules
 from .operate import request_parser
 from .parser import add_format
@@ -36,7 +36,6 @@ if TYPE_CHECKING:
 
     from ..config.load import Config
 
-NOTE = "note"
 _HOST_FAULTS = ("missing-script", "unusable-script", "no-packet-filter")
 """The findings of `lvs-agent check` that are faults of the host and not of the file."""
 

@@ -8,23 +8,27 @@ import os
 import time
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import paths_io, rounds_io
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import judge, servers_io
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients, add_agent_view
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import HALF_OPEN, HANDSHAKE
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.sockets_io import SocketTransport
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
-from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, format_endpoint, list_addresses
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden, is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.health import agent_view, host_io
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+    ERROR,
+    format_endpoint,
+    list_addresses,
+    name_service,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
 
 from ..ipvs.netlink_io import Ipvs
-from ..ipvs.table import Forward, Tunnel
-from ..measure import clients, failures, judge
-from ..measure.host_io import Prober, make_result, sample_connections
+from ..ipvs.table import Forward
+from ..measure import clients, failures
+from ..measure.host_io import Prober, make_path, make_result, sample_connections
 from ..measure.plan import Pool
 from ..problem import Finding, lower_to_warning, make_finding
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Target
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
@@ -33,10 +37,13 @@ if TYPE_CHECKING:
     from ..ipvs.table import Destination, ServiceKey
     from ..measure.messages import Result
     from ..measure.plan import Probe
+    from ..measure.record import Failure
 
 COUNTER_TIME = 4.5
 """Seconds between two readings of the counters, which the kernel updates every two."""
 MAX_NAMES = 4
+NOTE = "note"
+"""The level of a finding that does not affect the exit status."""
 _INFERRED = "not measured, only inferred"
 
 
@@ -48,11 +55,12 @@ def add_measurements(
         return known, [f"{_INFERRED}: there is no virtual service"]
     if not os.path.exists("/proc/thread-self/net/ip_vs"):  # a request to IPVS would load its module
         return known, [f"{_INFERRED}: the kernel has no IPVS table"]
-    survey = _Survey(document)
+    survey = _Survey(document, status)
     try:
-        survey.probe_master(status)
+        survey.probe_master()
         survey.probe_servers()
         survey.compare_counters()
+        survey.find_one_way_udp()
     except OSError as error:
         survey.note(_INFERRED, "the remaining services", str(error))
     listed = {(finding.code, finding.subject) for finding in known}
@@ -61,7 +69,8 @@ def add_measurements(
 
 
 class _Survey:
-    def __init__(self, document: model.Document) -> None:
+    def __init__(self, document: model.Document, status: Status | None) -> None:
+        self._view = agent_view.read_view(status)
         self.findings: list[Finding] = []
         self._notes: dict[tuple[str, str], list[str]] = {}
         self._document, self._links = document, host_io.read_links()
@@ -83,10 +92,8 @@ class _Survey:
             lines.append(f"{heading}: {', '.join(names[:MAX_NAMES])}{more} ({remark})")
         return lines
 
-    def probe_master(self, status: Status | None) -> None:
-        """Our own table and firewall stand for the master's, unless the link has brought its verdict."""
-        peers = status.get("peers") if status else None
-        verdict = peers["probes"]["targets"] if peers and "probes" in peers else {}
+    def probe_master(self) -> None:
+        """Our own table and firewall stand for the master's."""
         counts = {}
         for name, pool in self._pools.items():
             target = self._plan.probes[name].target
@@ -96,8 +103,6 @@ class _Survey:
                 self.note(_INFERRED, name, "peer_probe is off")
             elif pool.obstacle:
                 self.note(_INFERRED, name, pool.obstacle)
-            elif name in verdict and verdict[name]["state"] == judge.State.EXCUSED.value:
-                self.note(_INFERRED, name, verdict[name]["text"])
             else:
                 counts[name] = target["count"]
         if not counts:
@@ -109,10 +114,8 @@ class _Survey:
         for name, result in results.items():
             probe = prober.plan.probes[name]
             if not self._note_result("measured through the master", name, probe, result):
-                failure = failures.explain_failure(probe, self._pools[name], result, firewall, new)
-                if name in verdict and verdict[name]["state"] in (judge.State.SERVED.value, judge.State.FAILED.value):
-                    failure = failure._replace(doubt="")
-                self._note_failure("not-served", name, failure)
+                failure = failures.describe_failure(probe, self._pools[name], result, self._links, firewall, new)
+                self._note_failure("not-served", name, probe, failure)
 
     def probe_servers(self) -> None:
         paths: dict[str, tuple[Probe, Destination]] = {}
@@ -124,54 +127,62 @@ class _Survey:
                 self.note(_INFERRED, name, pool.obstacle)
             for server in pool.servers:
                 path = f"{name} -> {format_endpoint(*server.key)}"
-                if obstacle := self._find_obstacle(probe, server):
+                if obstacle := servers_io.find_obstacle(make_path(probe, server), self._links):
                     self.note(_INFERRED, path, obstacle)
                 else:
                     paths[path] = (probe, server)
-        results = self._send_to_servers(paths)
-        new = self._list_new() if any(result.served < result.sent for result in results.values()) else []
-        for path, result in results.items():
-            probe, server = paths[path]
-            if not self._note_result("measured from here to the server", path, probe, result):
-                failure = failures.explain_failure(probe, Pool((server,)), result, (), new)
-                if self._is_neighbour(server) or server.forward is Forward.MASQ:
-                    failure = failure._replace(doubt="")
-                self._note_failure("path-failed", path, failure)
+        vips = self._plan.vips | {key.address for key in self._plan.keys}
+        measurements = servers_io.measure([make_path(*path) for path in paths.values()], self._links, vips)
+        new = [] if all(measurement["served"] for measurement in measurements) else self._list_new()
+        responding = {measurement["service"] for measurement in measurements if measurement["served"]}
+        for (path, (probe, server)), measurement in zip(paths.items(), measurements):
+            if not self._note_result("measured from here to the server", path, probe, make_result(measurement)):
+                failure = failures.describe_server_failure(probe, Pool((server,)), measurement, self._links, new)
+                facts = failure.facts._replace(is_partial=measurement["service"] in responding)
+                self._note_failure("path-failed", path, probe, failure._replace(facts=facts))
         if paths:
             self.note(_INFERRED, "the way from clients to this director and back", "that needs another host")
 
     def compare_counters(self) -> None:
         """Find servers whose responses do not reach real clients. A SYN flood alone gets responses with NAT."""
-        before, suspects = self._read_counters(), []
+        before, suspects = self._read_counters("TCP", "FWM"), []
         services = {key for key, _server in before}
         own = {key: clients.select_clients(self._sample, key.address, key.port) for key in services}
         for (key, server), counters in before.items():
             stuck = [connection for connection in own[key] if connection.state == clients.STUCK_STATE]
-            if clients.judge_server(stuck, server) is judge.Clients.STUCK:
+            if clients.judge_server(stuck, server) is Clients.STUCK:
                 suspects.append((key, server))
-            elif counters.inpkts and clients.judge_server(own[key], server) is judge.Clients.SERVED:
+            elif counters.inpkts and clients.judge_server(own[key], server) is Clients.SERVED:
                 self.note(
                     "measured by the kernel", f"{key} -> {format_endpoint(*server.key)}", "clients have connected"
                 )
         if not suspects:
             return
         time.sleep(COUNTER_TIME)
-        after, new = self._read_counters(), self._list_new()
+        after, new = self._read_counters("TCP", "FWM"), self._list_new()
         for key, server in suspects:
             first, last = before[key, server], after.get((key, server), before[key, server])
             path = f"{key} -> {format_endpoint(*server.key)}"
             seen = clients.judge_server(clients.select_clients(new, key.address, key.port), server)
-            is_one_way = last.outpkts == first.outpkts and (seen is judge.Clients.STUCK or not last.outpkts)
+            is_one_way = last.outpkts == first.outpkts and (seen is Clients.STUCK or not last.outpkts)
             if server.forward is Forward.MASQ and last.inpkts and is_one_way:
                 packets = last.inpkts - first.inpkts if last.outpkts else last.inpkts
-                cause = f"{path}: the kernel has counted {packets} packets to this NAT server, and none back"
+                cause = _describe_one_way(path, packets)
                 self.findings.append(make_finding("no-way-back", path, cause))
-            elif seen is judge.Clients.STUCK and all(finding.subject != path for finding in self.findings):
+            elif seen is Clients.STUCK and all(finding.subject != path for finding in self.findings):
                 cause = f"{path}: most handshakes of clients do not complete: responses are lost, or it is a SYN flood"
                 self.findings.append(lower_to_warning(make_finding("path-failed", path, cause)))
 
-    def _read_counters(self) -> dict[tuple[ServiceKey, Destination], Counters]:
-        keys = {key for key in self._plan.keys if key.kind in ("TCP", "FWM") and self._is_held(key.address)}
+    def find_one_way_udp(self) -> None:
+        """Find NAT servers that have never replied through this director. It is a note: syslog looks the same."""
+        for (key, server), counters in self._read_counters("UDP").items():
+            if server.forward is Forward.MASQ and counters.inpkts and not counters.outpkts:
+                path = f"{key} -> {format_endpoint(*server.key)}"
+                cause = f"{_describe_one_way(path, counters.inpkts)}; that is a fault if its clients expect replies"
+                self.findings.append(make_finding("no-way-back", path, cause)._replace(level=NOTE))
+
+    def _read_counters(self, *kinds: str) -> dict[tuple[ServiceKey, Destination], Counters]:
+        keys = {key for key in self._plan.keys if key.kind in kinds and self._is_held(key.address)}
         with Ipvs() as ipvs:
             services = ipvs.stats(keys)
         counters = {}
@@ -180,20 +191,6 @@ class _Survey:
                 if row.destination.weight and not self._is_local(row.destination):
                     counters[service.service.key, row.destination] = row.counters
         return counters
-
-    def _send_to_servers(self, paths: dict[str, tuple[Probe, Destination]]) -> dict[str, Result]:
-        links, vips = self._links, self._plan.vips | {key.address for key in self._plan.keys}
-        transports: dict[Forward, rounds_io.OpenTransport] = {
-            Forward.DR: lambda batch, timeout: paths_io.DirectTransport(links, vips, batch, timeout),
-            Forward.TUN: lambda batch, _timeout: paths_io.TunnelTransport(links, vips, batch),
-            Forward.MASQ: lambda _batch, _timeout: SocketTransport(links, []),
-        }
-        results = {}
-        for method, open_transport in transports.items():
-            targets = [_aim(path, probe, server) for path, (probe, server) in paths.items() if server.forward is method]
-            for measurement in rounds_io.measure(targets, open_transport, rounds_io.Patience()):
-                results[measurement["service"]] = make_result(measurement)
-        return results
 
     def _note_result(self, heading: str, name: str, probe: Probe, result: Result) -> bool:
         """Return False, and note nothing, if a request has failed."""
@@ -207,18 +204,16 @@ class _Survey:
             self.note(heading, name, "requests served")
         return True
 
-    def _note_failure(self, code: str, name: str, failure: judge.Failure) -> None:
-        if excuse := judge.find_excuse(judge.note_clients(judge.Record(), failure.clients, 0.0), failure, 0.0):
-            self.note(_INFERRED, name, f"requests failed, but {excuse}")
-        else:
+    def _note_failure(self, code: str, name: str, probe: Probe, failure: Failure) -> None:
+        service = name_service(probe.key) if probe.key else ""
+        excuse = judge.find_excuse(add_agent_view(failure.facts, self._view, service, probe.target["service"]))
+        if excuse is None:
             self.findings.append(make_finding(code, name, f"{name}: {failure.text}"))
-
-    def _find_obstacle(self, probe: Probe, server: Destination) -> str:
-        if self._is_local(server):
-            return "this director is the server"
-        if server.tunnel_type is not Tunnel.IPIP or (":" in server.address) != (":" in probe.target["address"]):
-            return "only a check with data_path takes this kind of tunnel"
-        return ""
+            return
+        reason = f"requests failed, but this director {excuse.text}"
+        self.note(_INFERRED, name, reason)
+        if excuse.remedy:
+            self.findings.append(make_finding("probe-inconclusive", name, reason, excuse.remedy)._replace(level=NOTE))
 
     def _is_held(self, address: str) -> bool:
         """Return whether no other director gets the clients instead. A real server has its VIPs on lo."""
@@ -229,15 +224,11 @@ class _Survey:
     def _is_local(self, server: Destination) -> bool:
         return server.address in self._own or server.address.startswith("127.")
 
-    def _is_neighbour(self, server: Destination) -> bool:
-        return any(is_within(server.address, link["addresses"]) for link in self._links.values())
-
     def _list_new(self) -> list[Connection]:
-        return clients.list_new(self._sample, sample_connections(self._plan.keys))
+        return clients.list_new(
+            clients.take_sample(self._sample), clients.take_sample(sample_connections(self._plan.keys))
+        )
 
 
-def _aim(path: str, probe: Probe, server: Destination) -> Target:
-    target: Target = {**probe.target, "service": path, "servers": [server.address], "count": 1}
-    if server.forward is Forward.MASQ:
-        return {**paths_io.aim_at_server(target), "port": server.port or target["port"]}
-    return target
+def _describe_one_way(path: str, packets: int) -> str:
+    return f"{path}: the kernel has counted {packets} packets to this NAT server, and none back"

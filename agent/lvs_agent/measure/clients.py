@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import SOURCE_PORTS
 
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.table import Forward
-from .judge import Clients
 
 if TYPE_CHECKING:
     from ..ipvs.connections import Connection
@@ -24,13 +24,30 @@ STUCK_STATE = "SYN_RECV"
 _COMPLETE = ("ESTABLISHED", "FIN_WAIT", "TIME_WAIT", "CLOSE_WAIT", "LAST_ACK")
 
 
-def list_new(before: Sequence[Connection], after: Sequence[Connection]) -> list[Connection]:
+class Sample(NamedTuple):
+    """Connections in the order of the kernel's table. is_cut: the table was too long to be read to its end."""
+
+    connections: Sequence[Connection]
+    is_cut: bool
+
+
+def take_sample(table: Sequence[Connection], vip: str = "", port: int = 0) -> Sample:
+    """Return the part of the table's first entries that goes to a port of a VIP. Without a VIP, return all."""
+    is_cut = len(table) >= MAX_QUICK_LINES
+    if not vip:
+        return Sample(table, is_cut)
+    return Sample([entry for entry in table if entry.virtual_port == port and entry.virtual == vip], is_cut)
+
+
+def list_new(before: Sample, after: Sample) -> list[Connection]:
     """List the connections that have begun between two samples. Older ones may have begun before an outage."""
-    known = {connection[:5] for connection in before}
-    if len(before) >= MAX_QUICK_LINES:  # what lies behind the first sample's end may be old
-        end = max((index for index, connection in enumerate(after) if connection[:5] in known), default=len(after))
-        after = after[:end]
-    return [connection for connection in after if connection[:5] not in known]
+    known = set(map(_identify, before.connections))
+    connections = after.connections
+    if before.is_cut:  # what lies behind the first sample's end may be old
+        positions = [index for index, connection in enumerate(connections) if _identify(connection) in known]
+        if positions:
+            connections = connections[: positions[-1]]
+    return [connection for connection in connections if _identify(connection) not in known]
 
 
 def select_clients(connections: Iterable[Connection], vip: str, port: int) -> list[Connection]:
@@ -46,15 +63,38 @@ def select_clients(connections: Iterable[Connection], vip: str, port: int) -> li
 
 def judge_server(connections: Iterable[Connection], server: Destination) -> Clients:
     """Return what the connections of a service show about one of its servers."""
-    is_nat = server.forward is Forward.MASQ
-    states: Counter[str] = Counter()
-    for connection in connections:
-        if connection.destination == server.address and (not is_nat or server.port in (0, connection.destination_port)):
-            states[connection.state] += 1
+    states = Counter(connection.state for connection in _select_server(connections, server))
     complete = sum(states[state] for state in _COMPLETE)
     # With NAT, CLOSE may also be the server's refusal. Either way a response has passed.
     if states[STUCK_STATE] >= MIN_STUCK * max(1, complete + states["CLOSE"]):
         return Clients.STUCK
-    if not is_nat:
+    if server.forward is not Forward.MASQ:
         complete += states["CLOSE"]
     return Clients.SERVED if complete > states[STUCK_STATE] else Clients.UNKNOWN
+
+
+def find_stuck_server(connections: Sequence[Connection], servers: Sequence[Destination], *, is_sticky: bool) -> str:
+    """Return the address of a server to which no client can connect while another server works, or ''.
+
+    A SYN flood hits all servers. is_sticky: that of a single source does not, so several sources must be stuck.
+    """
+    for server in servers:
+        own = _select_server(connections, server)
+        if any(connection.state != STUCK_STATE for connection in own):
+            continue
+        count = len({connection.client for connection in own}) if is_sticky else len(own)
+        if count >= MIN_STUCK:
+            works_elsewhere = any(judge_server(connections, other) is Clients.SERVED for other in servers)
+            return server.address if works_elsewhere else ""
+    return ""
+
+
+def _select_server(connections: Iterable[Connection], server: Destination) -> list[Connection]:
+    own = [connection for connection in connections if connection.destination == server.address]
+    if server.forward is Forward.MASQ and server.port:
+        return [connection for connection in own if connection.destination_port == server.port]
+    return own
+
+
+def _identify(connection: Connection) -> tuple[str, str, int, str, int]:
+    return connection.protocol, connection.client, connection.client_port, connection.virtual, connection.virtual_port

@@ -1,61 +1,87 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adds to failed requests what a director's firewall, table and clients say about them. Pure."""
+"""Collects the facts about failed requests from a director's firewall, table and clients. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.dialogue import (
-    ICMP_ERROR,
-    NO_RESPONSE,
-    PORT_CLOSED,
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import (
+    Clients,
+    Facts,
+    ReturnPath,
+    ServerFacts,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
     BAD_RESPONSE,
     NO_MASTER,
     SOURCE_PORTS,
+    format_detail,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_neighbour
 
 from ..ipvs.table import Forward
 from . import clients
-from .judge import Clients, Failure
+from .record import Failure
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Link
+
     from ..ipvs.connections import Connection
+    from ..ipvs.table import Destination
     from .messages import Result
     from .plan import Pool, Probe
 
-AT_SERVER = " at the server "
-"""In a result's detail, before the address of a server that was asked directly."""
 
-
-def explain_failure(
-    probe: Probe, pool: Pool, result: Result, firewall: Sequence[ruleset.Table] | None, new: Sequence[Connection]
+def describe_failure(
+    probe: Probe,
+    pool: Pool,
+    result: Result,
+    links: Mapping[str, Link],
+    firewall: Sequence[ruleset.Table] | None,
+    new: Sequence[Connection],
 ) -> Failure:
-    """Return a failure for the judge. firewall None: it cannot be read. new: the connections since the last look."""
+    """Describe requests through the master. firewall None: it cannot be read. new: connections since the last look."""
     source = result.source.partition("/")[0]
-    text = f"{result.sent - result.served} of {result.sent} requests from {source} failed ({result.detail})"
-    if result.outcome == BAD_RESPONSE:
-        return Failure(text, is_certain=True)
-    seen = judge_clients(probe, pool, new, needs_all=bool(result.served))
+    text = _format_failure(result.sent, result.served, source, result.detail)
     if result.outcome == NO_MASTER:
-        return _explain_silent_vip(probe, text)
-    if seen is Clients.SERVED and result.detail.partition(AT_SERVER)[0] not in (NO_RESPONSE, PORT_CLOSED, ICMP_ERROR):
-        seen = Clients.UNKNOWN  # the probe's handshakes complete too
-    if firewall and not result.served:
-        packet = _make_packet(probe)
-        if table := ruleset.find_dropping_table(firewall, "input", packet):
-            is_closed = bool(ruleset.find_dropping_table(firewall, "input", packet._replace(iif="")))
-            return Failure(f"{text}; {table} drops them", clients=seen, is_certain=is_closed)
-        if not admission.is_admitted(source, admission.describe_admission(firewall, packet)):
-            return Failure(text, excuse=f"the firewall does not admit {source}", clients=seen)
-    doubt = _find_doubt(probe, pool, result)
-    if firewall is None and not result.served:
-        doubt = "the firewall cannot be read, and may admit only clients"
-    return Failure(text, doubt=doubt, clients=seen)
+        # Clients prove nothing here: they are served until their router forgets the MAC address.
+        is_elsewhere = probe.router is not None and probe.router["interface"] != probe.target["interface"]
+        network = "a network that passes no ARP between the directors"
+        return Failure(text, Facts(NO_MASTER, result.detail, unseen_filter=network, may_be_disconnected=is_elsewhere))
+    facts = _make_facts(probe, result.outcome, result.detail, is_partial=bool(result.served))._replace(
+        clients=judge_clients(probe, pool, new, needs_all=bool(result.served)),
+        servers=tuple(_describe_server(probe, server, links) for server in pool.servers),
+    )
+    if firewall is None:
+        return Failure(text, facts._replace(unseen_filter="the master's firewall, which cannot be read"))
+    if result.served or result.outcome == BAD_RESPONSE:
+        return Failure(text, facts)
+    packet = _make_packet(probe)
+    if table := ruleset.find_dropping_table(firewall, "input", packet):
+        is_closed = bool(ruleset.find_dropping_table(firewall, "input", packet._replace(iif="")))
+        return Failure(f"{text}; {table} drops them", facts._replace(is_port_closed=is_closed))
+    if not admission.is_admitted(source, admission.describe_admission(firewall, packet)):
+        facts = facts._replace(kept_out_by="the master")
+    return Failure(text, facts)
+
+
+def describe_server_failure(
+    probe: Probe, pool: Pool, measurement: Measurement, links: Mapping[str, Link], new: Sequence[Connection]
+) -> Failure:
+    """Describe the master's own request to one server. Neither its firewall nor NAT's return path plays a part."""
+    source = measurement["source"].partition("/")[0]
+    text = _format_failure(measurement["sent"], measurement["served"], source, format_detail(measurement))
+    facts = _make_facts(probe, measurement["result"], measurement["detail"], is_partial=bool(measurement["served"]))
+    servers = tuple(server for server in pool.servers if server.address == measurement["server"])
+    facts = facts._replace(clients=judge_clients(probe, pool._replace(servers=servers), new, needs_all=True))
+    if not facts.is_partial:
+        tunnels = [server for server in servers if server.forward is Forward.TUN]
+        facts = facts._replace(servers=tuple(_describe_server(probe, server, links) for server in tunnels))
+    return Failure(text, facts)
 
 
 def judge_clients(probe: Probe, pool: Pool, new: Sequence[Connection], *, needs_all: bool) -> Clients:
@@ -66,21 +92,39 @@ def judge_clients(probe: Probe, pool: Pool, new: Sequence[Connection], *, needs_
     seen = {clients.judge_server(own, server) for server in pool.servers}
     if Clients.STUCK in seen:
         return Clients.STUCK
+    if needs_all:
+        return Clients.SERVED if seen == {Clients.SERVED} else Clients.UNKNOWN
     # With persistence or hashing, requests reach one server. The clients of the others say nothing about it.
-    endpoint = (probe.target["address"], probe.target["port"])
-    reached = {row.destination for row in new if row.client_port in SOURCE_PORTS and row[3:5] == endpoint}
-    if reached and not needs_all:
+    if reached := _list_probed_servers(probe, new):
         seen = {clients.judge_server(own, server) for server in pool.servers if server.address in reached}
-    if Clients.SERVED not in seen or (needs_all and Clients.UNKNOWN in seen):
-        return Clients.UNKNOWN
-    return Clients.SERVED
+    return Clients.SERVED if Clients.SERVED in seen else Clients.UNKNOWN
 
 
-def _explain_silent_vip(probe: Probe, text: str) -> Failure:
-    """Clients prove nothing here: they are served until their router forgets the MAC address."""
-    if probe.router and probe.router["interface"] != probe.target["interface"]:
-        return Failure(text, excuse="no adverts show that the backup is connected to the VIP's network")
-    return Failure(text, doubt="the network may not pass ARP between the directors")
+def _list_probed_servers(probe: Probe, connections: Sequence[Connection]) -> set[str]:
+    servers = set()
+    for connection in connections:
+        is_to_target = connection.virtual == probe.target["address"] and connection.virtual_port == probe.target["port"]
+        if is_to_target and connection.client_port in SOURCE_PORTS:
+            servers.add(connection.destination)
+    return servers
+
+
+def _format_failure(sent: int, served: int, source: str, detail: str) -> str:
+    return f"{sent - served} of {sent} requests from {source} failed ({detail})"
+
+
+def _make_facts(probe: Probe, result: str, detail: str, *, is_partial: bool) -> Facts:
+    unseen_filter = "the cloud's filters" if probe.is_in_cloud else ""
+    return Facts(result, detail, is_partial, request=probe.request, unseen_filter=unseen_filter)
+
+
+def _describe_server(probe: Probe, server: Destination, links: Mapping[str, Link]) -> ServerFacts:
+    """A director knows neither the routes nor the firewall of a server."""
+    if server.forward is Forward.MASQ and not probe.has_snat:
+        return ServerFacts(ReturnPath.MAY_BYPASS_MASTER)
+    if server.forward is Forward.TUN and not is_neighbour(server.address, links):
+        return ServerFacts(ReturnPath.FROM_REMOTE_TUNNEL)
+    return ServerFacts()
 
 
 def _make_packet(probe: Probe) -> ruleset.Packet:
@@ -88,14 +132,3 @@ def _make_packet(probe: Probe) -> ruleset.Packet:
     ingress = "" if probe.router and probe.router["own_device"] else target["interface"]
     family = 6 if ":" in target["address"] else 4
     return ruleset.Packet(family, target["protocol"].lower(), target["address"], target["port"], iif=ingress)
-
-
-def _find_doubt(probe: Probe, pool: Pool, result: Result) -> str:
-    if result.detail != NO_RESPONSE:
-        return ""
-    methods = {server.forward for server in pool.servers}
-    if Forward.MASQ in methods and not probe.has_snat:
-        return "NAT servers may respond to a director directly, and to clients through the master"
-    if Forward.TUN in methods:
-        return "a router may drop the responses of TUN servers to the directors' network"
-    return "the cloud's filters may admit only clients" if probe.is_in_cloud else ""

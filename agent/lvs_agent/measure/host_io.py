@@ -9,18 +9,18 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.paths_io import DirectTransport
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io, servers_io
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import NOT_MEASURED
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.wire_io import WireTransport
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
 
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.netlink_io import Ipvs
+from ..ipvs.table import Forward, Tunnel
 from . import clients, failures
-from .failures import AT_SERVER
 from .messages import Result
 from .plan import describe_pool, plan_probes
+from .record import Answers, Questions
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement, Target
@@ -28,12 +28,12 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Link
 
     from ..ipvs.connections import Connection
-    from ..ipvs.table import ServiceKey, Table
-    from .judge import Clients, Failure
+    from ..ipvs.table import Destination, ServiceKey, Table
     from .plan import Pool, Probe
 
 LINKS_LIFETIME = 300.0
 """Seconds. Reading the addresses costs more than a round, so before that only a retry does it again."""
+_METHODS = {Forward.MASQ: "NAT", Forward.TUN: "TUN"}
 
 
 class Prober:
@@ -43,10 +43,12 @@ class Prober:
         self.plan = plan_probes(document, with_pages=with_pages)
         self._links: dict[str, Link] = {}
         self._links_expire_at = 0.0
-        self._samples: dict[str, tuple[set[str], list[Connection]]] = {}
+        self._samples: dict[tuple[str, str], clients.Sample] = {}
+        """The last look at the connections, by sender and probe."""
 
     def forget_addresses(self) -> None:
         """Read them before the next request, because VIPs have moved."""
+        self._samples = {}
         self._links_expire_at = 0.0
 
     def read_pools(self, names: Iterable[str]) -> dict[str, Pool]:
@@ -63,59 +65,64 @@ class Prober:
         for name, count in counts.items():
             target = self.plan.probes[name].target
             targets.append({**target, "count": min(count, target["count"])})
-        return self._measure(targets, WireTransport)
-
-    def find_failing_servers(self, servers: Mapping[str, Sequence[str]]) -> dict[str, Result]:
-        """As a master, send one request to each of these DR servers; return the probes of which only some fail.
-
-        If all fail while a backup's requests are served, this position cannot tell. Raises host_io.ProbeError.
-        """
-        targets: list[Target] = []
-        for name, addresses in servers.items():
-            target = self.plan.probes[name].target
-            for address in addresses:
-                targets.append({**target, "service": f"{name} {address}", "servers": [address], "count": 1})
-        measured, failed = self._measure(targets, DirectTransport), {}
-        for name, addresses in servers.items():
-            results = {address: measured[f"{name} {address}"] for address in addresses}
-            sent, served = sum(each.sent for each in results.values()), sum(each.served for each in results.values())
-            for address, result in results.items():
-                if served and result.served < result.sent:
-                    failed[name] = result._replace(
-                        sent=sent, served=served, detail=f"{result.detail}{AT_SERVER}{address}"
-                    )
-        return failed
-
-    def _measure(self, targets: Sequence[Target], transport: type[WireTransport]) -> dict[str, Result]:
         rounds = itertools.count()
 
         def open_transport(batch: Sequence[Target], timeout: float) -> WireTransport:
-            if next(rounds) or time.monotonic() >= self._links_expire_at:
-                self._links, self._links_expire_at = host_io.read_links(), time.monotonic() + LINKS_LIFETIME
-            return transport(self._links, self.plan.vips, batch, timeout)
+            is_retry = next(rounds) > 0
+            return WireTransport(self._read_links(is_urgent=is_retry), self.plan.vips, batch, timeout)
 
         measurements = rounds_io.measure(targets, open_transport, rounds_io.Patience())
         return {measurement["service"]: make_result(measurement) for measurement in measurements}
 
-    def examine(
-        self, sender: str, failed: Mapping[str, Result], watched: Collection[str], known: Collection[str]
-    ) -> tuple[dict[str, Failure], dict[str, Clients]]:
-        """Explain the failed probes of a director, and say how the clients of the watched ones fare.
+    def examine(self, sender: str, questions: Questions) -> Answers:
+        """As a master, ask the servers, and look at the firewall and the clients. Raises host_io.ProbeError."""
+        probes, links = self.plan.probes, self._read_links()
+        paths = []
+        for name, servers in questions.servers.items():
+            paths += [make_path(probes[name], server) for server in servers]
+        at_servers = {one["service"]: one for one in servers_io.find_failing(paths, links, self.plan.vips)}
+        pools = self.read_pools([*questions.failed, *questions.servers, *questions.watched])
+        new = self._list_new_connections(sender, pools)
+        firewall = host_io.read_firewall() if questions.failed else None
 
-        known: those that have been failing since the last call. Other probes' clients may be from before the fault.
-        """
-        probes, pools = self.plan.probes, self.read_pools([*failed, *watched])
-        sample = sample_connections(_list_keys(probes[name] for name in pools))
-        covered, before = self._samples.get(sender, (set(), []))
-        self._samples[sender] = (set(pools), sample)
-        new = dict.fromkeys(covered.intersection(known), clients.list_new(before, sample))
-        firewall = host_io.read_firewall() if failed else None
-        explained, seen = {}, {}
-        for name, result in failed.items():
-            explained[name] = failures.explain_failure(probes[name], pools[name], result, firewall, new.get(name, ()))
-        for name in watched:
-            seen[name] = failures.judge_clients(probes[name], pools[name], new.get(name, ()), needs_all=True)
-        return explained, seen
+        answers = Answers({}, {}, {})
+        for name, pool in pools.items():
+            probe = probes[name]
+            since_fault = new[name] if name in questions.failing else []
+            if result := questions.failed.get(name):
+                answers.failures[name] = failures.describe_failure(probe, pool, result, links, firewall, since_fault)
+            elif measurement := at_servers.get(name):
+                answers.failures[name] = failures.describe_server_failure(probe, pool, measurement, links, since_fault)
+            elif name in questions.watched:
+                answers.clients[name] = failures.judge_clients(probe, pool, since_fault, needs_all=True)
+            elif probe.target["protocol"] == "TCP":
+                own = clients.select_clients(new[name], probe.target["address"], probe.target["port"])
+                if server := clients.find_stuck_server(own, pool.servers, is_sticky=probe.is_sticky):
+                    answers.stuck_servers[name] = server
+        return answers
+
+    def _read_links(self, *, is_urgent: bool = False) -> dict[str, Link]:
+        if is_urgent or time.monotonic() >= self._links_expire_at:
+            self._links = host_io.read_links()
+            self._links_expire_at = time.monotonic() + LINKS_LIFETIME
+        return self._links
+
+    def _list_new_connections(self, sender: str, names: Collection[str]) -> dict[str, list[Connection]]:
+        """Return for each probe the connections to its port since the last look. The first look finds none."""
+        table = sample_connections(_list_keys(self.plan.probes[name] for name in names))
+        new = {}
+        for name in names:
+            target = self.plan.probes[name].target
+            sample = clients.take_sample(table, target["address"], target["port"])
+            new[name] = clients.list_new(self._samples.get((sender, name), sample), sample)
+            self._samples[sender, name] = sample
+        return new
+
+
+def make_path(probe: Probe, server: Destination) -> servers_io.DataPath:
+    """Return the way on which IPVS forwards a probe's clients to a server."""
+    method = _METHODS.get(server.forward, "DR")
+    return servers_io.DataPath(probe.target, server.address, server.port, method, server.tunnel_type is Tunnel.IPIP)
 
 
 def make_result(measurement: Measurement) -> Result:

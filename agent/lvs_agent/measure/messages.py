@@ -8,8 +8,7 @@ import ipaddress
 from typing import Any, NamedTuple
 
 import voluptuous as vol
-
-from .judge import State
+from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 MAX_PROBES, MAX_ROWS, MAX_TEXT = 32, 128, 256
 """In a round, in a verdict, and characters in a text: a message has at most 64 KiB."""

@@ -6,10 +6,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import RequestFacts, describe_request
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import HALF_OPEN, HANDSHAKE, make_request
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import identify_service
 
+from ..plan import checks as plan_checks
 from ..plan import probe_targets
 from ..service_key import ServiceKey
 
@@ -32,6 +34,11 @@ class Probe(NamedTuple):
     sorry_servers: tuple[tuple[str, int], ...] = ()
     has_snat: bool = False
     is_in_cloud: bool = False
+    is_sticky: bool = False
+    """Whether all requests of one sender may reach the same server."""
+    request: RequestFacts = RequestFacts()
+    pool_name: str = ""
+    """The checker's name for the service."""
 
 
 class Plan(NamedTuple):
@@ -52,8 +59,6 @@ class Pool(NamedTuple):
     """Those that get new clients."""
     obstacle: str = ""
     """Why no request may pass the table now."""
-    is_sticky: bool = False
-    """Whether all requests of one sender may reach the same server."""
 
 
 def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
@@ -68,6 +73,7 @@ def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
     is_in_cloud = any(instance.acquire for instance in document.vrrp_instances)
     description: Description = {"directors": {"": expected}, "addresses": {}, "digests": {}}
     omitted = {name: probe_targets.explain_absence(service) for name, service in services.items()}
+    pool_names = _name_pools(document)
     probes = {}
     for target in probe_targets.plan_targets("", description, (), ()):
         service = services[target["service"]]
@@ -75,16 +81,40 @@ def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
         target["service"] = str(ServiceKey.for_endpoint(target["protocol"], target["address"], target["port"]))
         if target["request"]["kind"] == HANDSHAKE and not _tolerates_handshakes(service, target["port"]):
             target["request"] = make_request(HALF_OPEN)
-        sorry = tuple((server["address"], server["port"]) for server in service["servers"] if server["sorry"])
-        router, key = routers.get(target["address"]), identify_service(service)
-        probes[target["service"]] = Probe(target, router, key, sorry, bool(service["snat"]), is_in_cloud)
+        key = identify_service(service)
+        probes[target["service"]] = Probe(
+            target,
+            routers.get(target["address"]),
+            key,
+            sorry_servers=tuple((one["address"], one["port"]) for one in service["servers"] if one["sorry"]),
+            has_snat=bool(service["snat"]),
+            is_in_cloud=is_in_cloud,
+            is_sticky=not service["weights"],
+            request=describe_request(service, target["port"]),
+            pool_name=pool_names.get(key, ""),
+        )
     probed = {probe.target["address"] for probe in probes.values()}
-    for router in expected["routers"]:
+    probes.update(_plan_bare_vips(expected["routers"], probed))
+    return Plan(probes, frozenset(routers), frozenset(map(identify_service, services.values())), omitted)
+
+
+def _name_pools(document: model.Document) -> dict[ServiceKey, str]:
+    names = {}
+    for name, pool in plan_checks.plan(document, with_checks=False).services.items():
+        for service in pool.services:
+            names[service.key] = name
+    return names
+
+
+def _plan_bare_vips(routers: list[Router], probed: set[str]) -> dict[str, Probe]:
+    """Plan ARP or neighbour discovery for the VIPs that get no request."""
+    probes = {}
+    for router in routers:
         for item in router["addresses"]:
             vip = item["address"]
             if vip not in probed and item["interface"] == router["interface"] and probe_targets.is_reachable(vip):
                 probes[vip] = Probe(_make_address_target(vip, router["interface"]), router)
-    return Plan(probes, frozenset(routers), frozenset(map(identify_service, services.values())), omitted)
+    return probes
 
 
 def describe_pool(probe: Probe, entry: Entry | None) -> Pool:
@@ -101,7 +131,7 @@ def describe_pool(probe: Probe, entry: Entry | None) -> Pool:
     idle = [server for server in entry.destinations if not server.weight and server.key not in probe.sorry_servers]
     if entry.service.timeout and idle:  # requests would keep a drain from ending
         return Pool(servers, "persistence could lead requests to a server with weight 0")
-    return Pool(servers, is_sticky=bool(entry.service.timeout) or entry.service.scheduler in ("sh", "mh"))
+    return Pool(servers)
 
 
 def _tolerates_handshakes(service: Service, port: int) -> bool:

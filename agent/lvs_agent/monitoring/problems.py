@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, make_finding, parse_status_row
+from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, lower_to_warning, make_finding, parse_status_row
 from . import status_tracking
-from .server_states import Impairment, find_impairment, is_drained
+from .server_states import Impairment, find_impairment, is_drained, is_unreachable
 from .status_parts import read_instances
 from .status_words import name_server, name_service
 
@@ -201,7 +201,8 @@ def _of_service(service: Service) -> Iterator[Finding]:
     elif kept and len(kept) == sum(bool(server["weight"]) for server in service["servers"]):
         up = sum(server["alive"] and not server.get("held") for server in service["servers"])
         text = f"{title}: {up} of {len(service['servers'])} up; it fails open, so servers that are down get its clients"
-        yield make_finding("all-servers-down", name, text)
+        finding = make_finding("all-servers-down", name, text)
+        yield finding if any(map(is_unreachable, kept)) else lower_to_warning(finding)
     elif primaries and not any(primaries):
         text = (
             "every primary server is down, and no backup server can serve" if any(backups) else "every server is down"

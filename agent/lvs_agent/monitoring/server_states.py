@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import errno
+import os
 from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -11,6 +13,10 @@ from .status_words import list_drain_names
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server, Service
+
+_NO_CONNECTION = ("no connection", *map(os.strerror, (errno.ECONNREFUSED, errno.EHOSTUNREACH, errno.ENETUNREACH)))
+"""In the result of a check that has not reached its port."""
+_CHECKS_OF_REACH = ("TCP_CHECK", "PING_CHECK", "BFD_CHECK")
 
 
 class Impairment(NamedTuple):
@@ -25,6 +31,18 @@ def is_drained(server: Server, drains: Collection[str]) -> bool:
     if server.get("drained"):
         return True
     return bool(drains) and any(name in drains for name in list_drain_names(server["name"]))
+
+
+def is_unreachable(server: Server) -> bool:
+    """Return whether a check cannot reach a server, and none passes on the port of its clients."""
+    if any(check.get("ok") and check["target"] == server["name"] for check in server["checks"]):
+        return False
+    for check in server["checks"]:
+        if check.get("ok") is not False:
+            continue
+        if check["check"] in _CHECKS_OF_REACH or any(words in check["text"] for words in _NO_CONNECTION):
+            return True
+    return False
 
 
 def find_impairment(service: Service, server: Server, drains: Collection[str]) -> Impairment | None:

@@ -52,6 +52,10 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
         directors.on_states(message.states)
         probes.on_states(message.states)
 
+    def on_health(message: messages.ServiceHealth) -> None:
+        directors.comparison.on_health(message.services)
+        probes.on_health(message.services)
+
     def configure(document: model.Document, plan: plan_peers.Plan) -> None:
         if plan.key_error and plan_peers.is_configured(document):  # else the link has just been removed from the file
             log.error("no link to other directors: %s", plan.key_error)
@@ -91,7 +95,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
             messages.OwnLedger: lambda message: directors.on_ledger(message.ledger),
             messages.ProposeDrain: directors.propose_drain,
             messages.DrainOpinion: directors.drain_polls.send_opinion,
-            messages.ServiceHealth: lambda message: directors.comparison.on_health(message.services),
+            messages.ServiceHealth: on_health,
             messages.Standings: directors.on_standings,
             messages.Examined: directors.comparison.on_examined,
             messages.Returning: lambda _message: directors.on_returning(),

@@ -8,20 +8,32 @@ from collections.abc import Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
-from ..ipvs.table import Forward
-from ..measure import judge
-from ..measure.judge import Record, State
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Checks, History
+from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
+
 from ..measure.messages import MAX_PROBES, Probing
+from ..measure.record import (
+    INTERVAL,
+    SUSPECT_INTERVAL,
+    Answers,
+    Questions,
+    Record,
+    note_clients,
+    note_failure,
+    note_served,
+    note_skipped,
+    note_stuck_server,
+)
 
 if TYPE_CHECKING:
+    from ..ipvs.table import Destination
     from ..loop import Loop
     from ..measure.host_io import Prober
-    from ..measure.judge import Clients, Failure
     from ..measure.messages import Result
     from ..measure.plan import Pool
 
-LIGHT_COUNT, FULL_COUNT = 16, 64
-"""The most requests of a probe: usually one for each server, and after a failure as many as a play sends."""
+MAX_REQUESTS, MAX_SERVERS = 4, 16
+"""For a probe in one round: the requests through the master, and the servers that get one request from the master."""
 ROUND_TIMEOUT = 90.0
 _FAILING = (State.SUSPECT, State.FAILED, State.EXCUSED)
 
@@ -35,6 +47,8 @@ class Ports(NamedTuple):
     is_ready: Callable[[str], bool]
     """Whether a director can be asked now."""
     on_judged: Callable[[], None]
+    read_checks: Callable[[str], Checks]
+    """Takes the checker's name of a service."""
 
 
 class Rounds:
@@ -46,8 +60,10 @@ class Rounds:
         self._names: Sequence[str] = ()
         self._methods: dict[str, set[int]] = {}
         self._asked: dict[str, int] = {}
-        self._unreached: dict[str, list[str]] = {}
-        """The DR servers of probes whose requests may miss some of them. The master asks these itself."""
+        self._pools: dict[str, Pool] = {}
+        """Those of the running round."""
+        self._offsets: dict[str, int] = {}
+        """The first server to ask, where a pool is too large for one round."""
         self._number = 0
         self._began = self._origin = loop.now()
 
@@ -55,13 +71,14 @@ class Rounds:
         """Go on with these probes. A reported failure stays until its next result, so that a reload hides no outage."""
         self.pause()
         self._prober, self._names = prober, names
-        self._origin = self._loop.now() + judge.SUSPECT_INTERVAL
+        self._origin = self._loop.now() + SUSPECT_INTERVAL
         before, held = self.records, set(names)
         self.records = {}
         for name in prober.plan.probes:
             record = before.get(name, Record())
-            self.records[name] = record._replace(due=0.0) if name in held else Record(trust=record.trust)
-        self._methods = {name: methods for name, methods in self._methods.items() if name in self.records}
+            self.records[name] = record._replace(due=0.0) if name in held else note_skipped(record, "", 0.0)
+        self._methods = {name: methods for name, methods in self._methods.items() if name in held}
+        self._offsets = {name: offset for name, offset in self._offsets.items() if name in held}
         if names:
             self._loop.wake(self, self._origin, self._begin)
 
@@ -71,31 +88,30 @@ class Rounds:
         self._asked = {}
         self._loop.cancel(self)
 
+    def adopt_history(self, name: str, state: State) -> None:
+        """Take another master's result, so that a probe which has passed there counts at once after a failover."""
+        if name in self._names or name not in self.records:
+            return
+        if state is State.SERVED:
+            self.records[name] = Record(history=History.PASSED)
+        elif state is State.EXCUSED:
+            self.records[name] = Record()
+
     def on_results(self, number: int, results: dict[str, Result]) -> None:
         """Take the director's response."""
         if number != self._number or not self._asked:
             return
-        served, failed = [], {}
+        failed = {}
         for name in self._asked:
             result = results.get(name)
-            if result is None or not result.sent:
-                self._skip(name, f"{self._director} {result.detail if result else 'does not probe it'}")
-            elif result.served == result.sent:
-                served.append(name)
-            else:
+            if result is None:
+                self._skip(name, f"{self._director} does not probe it")
+                del self._pools[name]
+            elif not result.sent:
+                self._pools[name] = self._pools[name]._replace(obstacle=f"{self._director} {result.detail}")
+            elif result.served < result.sent:
                 failed[name] = result
         self._asked = {}
-        servers = {name: self._unreached[name] for name in served if name in self._unreached}
-        if servers:
-            ask_servers = partial(self._prober.find_failing_servers, servers)
-            self._run(ask_servers, lambda more: self._record_results(served, {**failed, **more}))
-        else:
-            self._record_results(served, failed)
-
-    def _record_results(self, served: list[str], failed: dict[str, Result]) -> None:
-        for name in served:
-            if name not in failed:
-                self.records[name] = judge.note_served(self._find_next_turn())
         self._examine(failed)
 
     def _begin(self, now: float) -> None:
@@ -115,55 +131,72 @@ class Rounds:
         self._finish()
 
     def _ask(self, pools: dict[str, Pool]) -> None:
-        self._unreached = {}
+        self._pools = pools
         for name, pool in pools.items():
             if pool.obstacle:
-                self._skip(name, pool.obstacle)
                 continue
             methods = {int(server.forward) for server in pool.servers}
-            if methods != self._methods.get(name):  # served requests with DR prove nothing for NAT
-                self._methods[name], self.records[name] = methods, Record()
-            is_urgent = self.records[name].state in (State.SUSPECT, State.FAILED)
-            self._asked[name] = FULL_COUNT if is_urgent else min(LIGHT_COUNT, len(pool.servers) or 1)
-            direct = [server.address for server in pool.servers if server.forward is Forward.DR]
-            # Lost requests stay in the table, so that lc and wlc lead the next ones past the failing server.
-            if (pool.is_sticky or is_urgent) and len(direct) > 1:
-                self._unreached[name] = direct[:LIGHT_COUNT]
+            if methods != self._methods.get(name, methods):  # served requests with DR prove nothing for NAT
+                self.records[name] = Record()
+            self._methods[name] = methods
+            self._asked[name] = min(MAX_REQUESTS, len(pool.servers) or 1)
         if self._asked:
             self._ports.send(self._director, Probing(self._number, counts=self._asked))
         else:
             self._examine({})
 
     def _examine(self, failed: dict[str, Result]) -> None:
-        known = [name for name in self._names if self.records[name].state in _FAILING]
-        watched = [name for name in known if self.records[name].state is State.EXCUSED and name not in failed]
-        prober = self._prober
-        if failed or watched:
-            self._run(lambda: prober.examine(self._director, failed, watched[:MAX_PROBES], known), self._judge)
+        servers = {}
+        for name, pool in self._pools.items():
+            if name not in failed and len(pool.servers) > 1:
+                servers[name] = self._choose_servers(name, pool.servers)
+        failing = [name for name in self._names if self.records[name].state in _FAILING]
+        watched = [name for name in failing if self.records[name].state is State.EXCUSED and name not in self._pools]
+        if failed or servers or watched:
+            questions = Questions(failed, servers, watched[:MAX_PROBES], failing)
+            self._run(partial(self._prober.examine, self._director, questions), self._record)
         else:
-            self._finish()
+            self._record(Answers({}, {}, {}))
 
-    def _judge(self, examined: tuple[dict[str, Failure], dict[str, Clients]]) -> None:
-        failures, seen = examined
+    def _choose_servers(self, name: str, servers: Sequence[Destination]) -> Sequence[Destination]:
+        """The servers of a large pool take turns. After a failure, the same ones are asked again."""
+        if len(servers) <= MAX_SERVERS:
+            return servers
+        offset = self._offsets.get(name, 0)
+        if self.records[name].state not in (State.SUSPECT, State.FAILED):
+            offset += MAX_SERVERS
+        self._offsets[name] = offset
+        return [servers[(offset + index) % len(servers)] for index in range(MAX_SERVERS)]
+
+    def _record(self, answers: Answers) -> None:
         now = self._loop.now()
-        for name, failure in failures.items():
-            self.records[name] = judge.note_failure(self.records[name], failure, self._began, now)
-        for name, clients in seen.items():
-            self.records[name] = judge.note_clients(self.records[name], clients, now)
+        for name, pool in self._pools.items():
+            if failure := answers.failures.get(name):
+                checks = self._ports.read_checks(self._prober.plan.probes[name].pool_name)
+                failure = failure._replace(facts=failure.facts._replace(checks=checks))
+                self.records[name] = note_failure(self.records[name], failure, self._began, now)
+            elif server := answers.stuck_servers.get(name):
+                self.records[name] = note_stuck_server(self.records[name], server, now)
+            elif pool.obstacle:
+                self._skip(name, pool.obstacle)
+            else:
+                self.records[name] = note_served(self._find_next_turn())
+        for name, clients in answers.clients.items():
+            self.records[name] = note_clients(self.records[name], clients, now)
         self._finish()
 
     def _finish(self) -> None:
         self.pause()
         due = min(self._find_next_turn(), *(self.records[name].due for name in self._names))
-        self._loop.wake(self, max(due, self._loop.now() + judge.SUSPECT_INTERVAL), self._begin)
+        self._loop.wake(self, max(due, self._loop.now() + SUSPECT_INTERVAL), self._begin)
         self._ports.on_judged()
 
     def _skip(self, name: str, reason: str) -> None:
-        self.records[name] = judge.note_skipped(self.records[name], reason, self._find_next_turn())
+        self.records[name] = note_skipped(self.records[name], reason, self._find_next_turn())
 
     def _find_next_turn(self) -> float:
         """Healthy probes share their times, because a round costs more than its requests."""
-        return self._origin + ((self._began + 1 - self._origin) // judge.INTERVAL + 1) * judge.INTERVAL
+        return self._origin + ((self._began + 1 - self._origin) // INTERVAL + 1) * INTERVAL
 
     def _run(self, work: Callable[[], Any], done: Callable[[Any], None]) -> None:
         number = self._number

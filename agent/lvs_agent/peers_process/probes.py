@@ -12,10 +12,12 @@ import logging
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Checks
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
-from ..measure.judge import State
 from ..measure.messages import MAX_ROWS, Probing
+from ..peers.ability import Health
 from ..problem import Finding, make_finding
 from . import wire
 from .probe_rounds import ROUND_TIMEOUT, Ports, Rounds
@@ -37,6 +39,7 @@ log = logging.getLogger("peers")
 PLAN_DELAY = 5.0
 """Seconds from a start or reload to the planning, which would take CPU time from them."""
 Verdict = dict[str, tuple[State, str]]
+_CHECKS = {Health.SERVES: Checks.PASS, Health.DOWN: Checks.FAIL}
 _RANKS = {state: rank for rank, state in enumerate(State)}
 
 
@@ -57,6 +60,7 @@ class Probes:
         self._document: model.Document | None = None
         self._prober: Prober | None = None
         self._states: Mapping[str, str] = {}
+        self._health: Mapping[str, Health] = {}
         self._rounds: dict[str, Rounds] = {}
         self._verdicts: dict[str, tuple[float, Verdict]] = {}
         self._sending_for: set[str] = set()
@@ -86,6 +90,10 @@ class Probes:
         if states != self._states:
             self._states = dict(states)
             self._loop.wake((self, "states"), self._loop.now(), lambda _now: self._restart())
+
+    def on_health(self, health: Mapping[str, Health]) -> None:
+        """Take what the checks say about each service."""
+        self._health = health
 
     def report(self) -> status_types.Probes:
         """Return the part of the status."""
@@ -118,7 +126,7 @@ class Probes:
         if self._prober is None:
             return
         self._prober.forget_addresses()
-        ports = Ports(self._read, self._send, self._is_ready, self._publish)
+        ports = Ports(self._read, self._send, self._is_ready, self._publish, self._read_checks)
         held = [name for name in self._prober.plan.probes if self._find_state(name) == "MASTER"]
         before, self._rounds = self._rounds, {}
         for director in self._cluster.peers:
@@ -132,6 +140,9 @@ class Probes:
         if probe is None or probe.router is None or probe.router["shared"]:
             return ""
         return self._states.get(probe.router["name"], "")
+
+    def _read_checks(self, service: str) -> Checks:
+        return _CHECKS.get(self._health.get(service, Health.UNKNOWN), Checks.UNKNOWN)
 
     def _is_ready(self, director: str) -> bool:
         """A returning director needs its CPU time for the connections."""
@@ -148,6 +159,9 @@ class Probes:
             self._rounds[director].on_results(message.number, message.results)
         elif message.verdict is not None and self._document is not None:
             self._verdicts[director] = (self._loop.now(), message.verdict)
+            for rounds in self._rounds.values():
+                for name, (state, _text) in message.verdict.items():
+                    rounds.adopt_history(name, state)
 
     def _send_requests(self, master: str, number: int, asked: Mapping[str, int], patience: int = 30) -> None:
         """Only a BACKUP hears adverts, and so is known to be connected. patience: seconds to wait for other work."""

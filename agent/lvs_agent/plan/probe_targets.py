@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import ipaddress
-import math
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -33,15 +32,16 @@ if TYPE_CHECKING:
         Service,
     )
 
-MIN_REQUESTS, MAX_REQUESTS, MAX_PARALLEL = 2, 64, 8
-"""For one port of a VIP, in the first round."""
-REQUESTS_PER_TURN = 3
-"""For each turn of a server in the scheduler's cycle. On a busy cluster, clients take some of the turns."""
+MIN_REQUESTS, MAX_REQUESTS, MAX_PARALLEL = 2, 16, 8
+"""For one port of a VIP, in one round."""
+REQUESTS_PER_SERVER = 3
+"""The share of the heaviest server. The master's own requests reach those that the scheduler leaves out."""
 MAX_PORTS = 4
 """For each address of a service with a firewall mark."""
 _PADDING = f"X-Padding: {'x' * 1500}\r\n"
 """Fills a whole packet, because a wrong MTU on the way to a server, as in a tunnel, lets small ones pass."""
 _HTTPS_PORT = 443
+_SSH_PORT = 22
 MYSQL_PORT = 3306
 _FTP_DATA_PORT = 20
 """FTP servers connect from it, and nothing listens on it."""
@@ -95,6 +95,11 @@ def explain_absence(service: Service) -> str:
     return "no request was sent" if service["port"] else "no single port is known"
 
 
+def reaches_every_server(service: Service) -> bool:
+    """Return whether one round of requests through the master should reach all servers."""
+    return len(set(service["weights"])) == 1 and len(service["weights"]) <= MAX_REQUESTS
+
+
 def is_reachable(address: str) -> bool:
     """Return whether clients on other hosts can connect to an address."""
     parsed = ipaddress.ip_address(address)
@@ -135,7 +140,7 @@ def _make_target(cluster: str, key: ServiceKey, request: Request, service: Servi
         "port": key.port,
         "interface": "",
         "servers": [server["address"] for server in servers],
-        "count": MAX_REQUESTS if pool else _count_requests(service["weights"] if service else []),
+        "count": 2 * REQUESTS_PER_SERVER if pool else _count_requests(service["weights"] if service else []),
         "parallel": 1 if service and service["limits_connections"] else MAX_PARALLEL,
         "request": request,
     }
@@ -144,10 +149,7 @@ def _make_target(cluster: str, key: ServiceKey, request: Request, service: Servi
 def _count_requests(weights: Sequence[int]) -> int:
     if len(weights) < 2:
         return MIN_REQUESTS
-    by_share = REQUESTS_PER_TURN * math.ceil(sum(weights) / min(weights))
-    # wrr lowers a threshold in steps of the greatest common divisor, and skips the servers with less weight than that.
-    longest_wait = sum(weight - min(weights) for weight in weights) // math.gcd(*weights) + len(weights)
-    return min(MAX_REQUESTS, max(by_share, longest_wait))
+    return min(MAX_REQUESTS, REQUESTS_PER_SERVER * sum(weights) // max(weights))
 
 
 def _plan_request(protocol: str, address: str, port: int, check: ClientCheck | None) -> Request | None:
@@ -178,6 +180,8 @@ def _plan_tcp_request(address: str, port: int, check: ClientCheck) -> Request:
         return _make_checked_request(EXCHANGE, b"", check)
     if protocol == "mysql" or port == MYSQL_PORT:
         return make_request(HALF_OPEN)  # MySQL blocks a host after max_connect_errors connections without a login
+    if port == _SSH_PORT:
+        return make_request(HALF_OPEN)  # so does OpenSSH since 9.8, by PerSourcePenalties
     return make_request()
 
 
@@ -207,4 +211,5 @@ def _make_checked_request(kind: str, payload: bytes, check: ClientCheck) -> Requ
         "statuses": check.get("statuses", []),
         "timeout": check["timeout"],
         "is_checked": True,
+        "may_be_slow": check.get("fails_open", False),
     }

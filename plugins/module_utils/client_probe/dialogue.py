@@ -13,14 +13,26 @@ import os
 from typing import TYPE_CHECKING
 
 from .page import PageError, PageReader
-from .records import BAD_RESPONSE, CALL_ID, HALF_OPEN, HANDSHAKE, HTTP, PAGE, REFUSED, SERVED, TIMEOUT, Outcome
+from .records import (
+    BAD_RESPONSE,
+    CALL_ID,
+    HALF_OPEN,
+    HANDSHAKE,
+    HTTP,
+    HTTP_STATUS,
+    NO_RESPONSE,
+    PAGE,
+    PORT_CLOSED,
+    REFUSED,
+    SERVED,
+    TIMEOUT,
+    Outcome,
+)
 
 if TYPE_CHECKING:
     from .records import Request
 
 _CAUSES_OF_STALL = "a slow server, or a wrong MTU"
-NO_RESPONSE, PORT_CLOSED, ICMP_ERROR = "no response", "connection refused", "rejected by ICMP"
-"""The details of a request that has failed without a connection."""
 _ACCESS_DENIED = (401, 403)
 
 
@@ -105,7 +117,7 @@ class Dialogue:
         except PageError as error:
             self.finish(BAD_RESPONSE, str(error))
         if self._page.status and not self._is_expected(self._page.status):
-            self.finish(BAD_RESPONSE, f"HTTP status {self._page.status}")
+            self.finish(BAD_RESPONSE, f"{HTTP_STATUS} {self._page.status}")
         elif self._page.is_complete:
             self.finish(SERVED)
 
@@ -116,4 +128,4 @@ class Dialogue:
         if status in _ACCESS_DENIED or self._is_expected(status):
             self.finish(SERVED)
         else:
-            self.finish(BAD_RESPONSE if status >= 500 else SERVED, f"HTTP status {status}")
+            self.finish(BAD_RESPONSE if status >= 500 else SERVED, f"{HTTP_STATUS} {status}")

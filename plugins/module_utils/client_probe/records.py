@@ -18,13 +18,23 @@ PAGE = "page"
 SERVED, REFUSED, TIMEOUT, BAD_RESPONSE, NO_MASTER = "served", "refused", "timeout", "bad-response", "no-master"
 NOT_MEASURED = "not-measured"
 """The result of a request that failed for a reason on the sending host."""
+NO_RESPONSE, PORT_CLOSED, ICMP_ERROR = "no response", "connection refused", "rejected by ICMP"
+CONNECTION_FAILURES = (NO_RESPONSE, PORT_CLOSED, ICMP_ERROR)
+"""The details of a request that has failed without a connection."""
+HTTP_STATUS = "HTTP status"
+"""Begins the detail of a response with an unexpected status."""
 SOURCE_PORTS = range(61000, 65536)
 """Of a director's TCP requests. Linux gives them to no client, so a master can tell requests from clients."""
 CALL_ID = b"lvs-probe-call-id"
 """Stands in a payload for a value that is new in each request. A SIP server takes equal ones for retransmissions."""
 
 
-class Request(TypedDict):
+class _RequestOptions(TypedDict, total=False):
+    may_be_slow: bool
+    """Servers that are too slow for their checks still get clients."""
+
+
+class Request(_RequestOptions):
     """One request.
 
     payload: the bytes to send, in hexadecimal.
@@ -48,7 +58,7 @@ class Target(TypedDict):
     service: the name of its virtual service. For a floating IP it is made of protocol, address and port.
     interface: where a virtual router has the VIP, or ''.
     servers: the addresses of the real servers.
-    count: how many requests reach every server, as far as the scheduler allows.
+    count: the number of requests in a round.
     parallel: how many of them may be open at a time.
     """
 
@@ -75,7 +85,12 @@ class Outcome(NamedTuple):
     is_handshake: bool = False
 
 
-class Measurement(TypedDict):
+class _MeasurementOptions(TypedDict, total=False):
+    server: str
+    """The address of the server that the result is about, if a master has asked each server directly."""
+
+
+class Measurement(_MeasurementOptions):
     """The last round of requests to one target.
 
     source: the address from which they were sent, with its prefix length.
@@ -122,5 +137,14 @@ def skip(target: Target, reason: str) -> Measurement:
     return summarize(target, "", [Outcome(NOT_MEASURED, reason)])
 
 
-def _rank_outcome(outcome: Outcome) -> tuple[bool, bool, bool]:
-    return outcome.result == NOT_MEASURED, outcome.result != SERVED, bool(outcome.detail)
+def format_detail(measurement: Measurement) -> str:
+    """Say how requests have failed, and at which server if that is known."""
+    if "server" in measurement:
+        return f"{measurement['detail']} at the server {measurement['server']}"
+    return measurement["detail"]
+
+
+def _rank_outcome(outcome: Outcome) -> tuple[bool, ...]:
+    """A bad response may have an excuse, and must not hide a server that gives none."""
+    lacks_response = outcome.result not in (SERVED, BAD_RESPONSE)
+    return outcome.result == NOT_MEASURED, lacks_response, outcome.result != SERVED, bool(outcome.detail)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Callable, NamedTuple, Protocol
 
 from .dialogue import Dialogue
 from .position import PositionError
-from .records import BAD_RESPONSE, NO_MASTER, NOT_MEASURED, SERVED, TIMEOUT, skip, summarize
+from .records import BAD_RESPONSE, HTTP_STATUS, NO_MASTER, NOT_MEASURED, SERVED, TIMEOUT, skip, summarize
 
 if TYPE_CHECKING:
     from .records import Measurement, Outcome, Request, Target
@@ -21,6 +21,9 @@ if TYPE_CHECKING:
 FIRST_TIMEOUT, TIMEOUT_OF_RETRY, MAX_TIMEOUT = 1.0, 4.0, 15.0
 """Seconds for one request. A retry waits as long as the service's check, within these bounds."""
 RETRANSMIT_INTERVAL, POLL_INTERVAL = 0.5, 0.02
+RETRY_SPACING, LIMITED_SPACING = 0.15, 1.1
+"""Seconds between the requests of a retry if only some were served, and if the others got a rate limit's status."""
+_LIMIT_DETAILS = (f"{HTTP_STATUS} 429", f"{HTTP_STATUS} 503")
 REMOVAL_TIME = 15.0
 """Seconds that the master's health checks get to take out a server that has just failed."""
 BATCH_SIZE = 32
@@ -96,7 +99,7 @@ def measure(targets: Sequence[Target], open_transport: OpenTransport, patience: 
 
 def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, patience: Patience) -> list[Measurement]:
     began = time.monotonic()
-    measurements = _run_round(targets, open_transport, is_retry=False)
+    measurements = _run_round([_Series(target) for target in targets], open_transport, FIRST_TIMEOUT)
     failed = [index for index, measurement in enumerate(measurements) if _has_failed(measurement)]
     delay = FIRST_TIMEOUT
     rounds = 1
@@ -105,7 +108,8 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
         time.sleep(max(0.0, began + delay - time.monotonic()))
         elapsed = time.monotonic() - began
         delay = 2 * elapsed
-        retried = dict(zip(failed, _run_round([targets[index] for index in failed], open_transport, is_retry=True)))
+        retries = [_plan_retry(targets[index], measurements[index]) for index in failed]
+        retried = dict(zip(failed, _run_round(retries, open_transport, TIMEOUT_OF_RETRY)))
         failed = []
         for index, measurement in retried.items():
             measurements[index] = measurement
@@ -119,13 +123,13 @@ def _has_failed(measurement: Measurement) -> bool:
     return measurement["result"] not in (SERVED, NOT_MEASURED)
 
 
-def _run_round(targets: Sequence[Target], open_transport: OpenTransport, *, is_retry: bool) -> list[Measurement]:
+def _run_round(all_series: list[_Series], open_transport: OpenTransport, timeout: float) -> list[Measurement]:
+    targets = [series.target for series in all_series]
     try:
-        transport = open_transport(targets, TIMEOUT_OF_RETRY if is_retry else FIRST_TIMEOUT)
+        transport = open_transport(targets, timeout)
     except OSError as error:
         return [skip(target, f"cannot send requests: {error}") for target in targets]
     with contextlib.closing(transport):
-        all_series = [_plan_series(target, is_retry=is_retry) for target in targets]
         running = all_series
         now = time.monotonic()
         while running := [series for series in running if series.advance(transport, now)]:
@@ -135,11 +139,18 @@ def _run_round(targets: Sequence[Target], open_transport: OpenTransport, *, is_r
     return [summarize(series.target, series.source, series.outcomes) for series in all_series]
 
 
-def _plan_series(target: Target, *, is_retry: bool) -> _Series:
-    if not is_retry:
-        return _Series(target, target["count"], FIRST_TIMEOUT)
-    # Twice as many, so that a retry on a busy cluster does not miss the server that has failed.
-    return _Series(target, 2 * target["count"], min(MAX_TIMEOUT, max(TIMEOUT_OF_RETRY, target["request"]["timeout"])))
+def _plan_retry(target: Target, failed: Measurement) -> _Series:
+    """A retry waits longer and sends no faster, because the probe itself may have tripped a limit."""
+    timeout = min(MAX_TIMEOUT, max(TIMEOUT_OF_RETRY, target["request"]["timeout"]))
+    series = _Series(target, timeout, timeout)
+    if target["request"].get("may_be_slow"):
+        series.response_timeout = MAX_TIMEOUT
+    if failed["served"] and failed["detail"] in _LIMIT_DETAILS:
+        series.spacing = LIMITED_SPACING
+        series.next_start = time.monotonic() + LIMITED_SPACING
+    elif failed["served"]:
+        series.spacing = RETRY_SPACING
+    return series
 
 
 @dataclass
@@ -155,19 +166,26 @@ class _Series:
     """The requests of one round to one target."""
 
     target: Target
-    unsent: int
-    timeout: float
+    timeout: float = FIRST_TIMEOUT
+    response_timeout: float = FIRST_TIMEOUT
+    """Replaces `timeout` once a request has its connection."""
+    spacing: float = 0.0
+    next_start: float = 0.0
     source: str = ""
     outcomes: list[Outcome] = field(default_factory=list)
     requests: list[_OpenRequest] = field(default_factory=list)
 
+    def __post_init__(self) -> None:
+        self.unsent = self.target["count"]
+
     def advance(self, transport: Transport, now: float) -> bool:
-        """End and begin requests. Return whether any is open."""
+        """End and begin requests. Return whether any is open or still to be sent."""
         self.requests = [request for request in self.requests if self._follow(request, now)]
-        while self.unsent and len(self.requests) < self.target["parallel"]:
+        while self.unsent and len(self.requests) < self.target["parallel"] and now >= self.next_start:
+            self.next_start = now + self.spacing
             self.unsent -= 1
             self.requests.append(self._start(transport))
-        return bool(self.requests)
+        return bool(self.requests or self.unsent)
 
     def _start(self, transport: Transport) -> _OpenRequest:
         dialogue = Dialogue(self.target["request"])
@@ -186,7 +204,8 @@ class _Series:
 
     def _follow(self, request: _OpenRequest, now: float) -> bool:
         """Return whether the request stays open."""
-        if now > request.started + self.timeout:
+        timeout = self.response_timeout if request.dialogue.is_connected else self.timeout
+        if now > request.started + timeout:
             request.dialogue.on_timeout(self.target["protocol"])
         outcome = request.dialogue.outcome
         if outcome is None:
@@ -197,7 +216,8 @@ class _Series:
         if request.attempt:
             request.attempt.close()
         self.outcomes.append(outcome)
-        if outcome.result in (TIMEOUT, NO_MASTER, NOT_MEASURED):
+        is_confirmed = self.spacing and len({ended.result for ended in self.outcomes}) > 1
+        if outcome.result in (TIMEOUT, NO_MASTER, NOT_MEASURED) or is_confirmed:
             self.unsent = 0
         return False
 

@@ -25,9 +25,8 @@ from typing import TYPE_CHECKING
 from ..segment import frames, socket_io
 from . import packets
 from .connection import TcpConnection, UdpConnection
-from .dialogue import ICMP_ERROR
 from .position import PositionError, find_position
-from .records import NO_MASTER, NOT_MEASURED, PAGE, REFUSED, SERVED, SOURCE_PORTS
+from .records import ICMP_ERROR, NO_MASTER, NOT_MEASURED, PAGE, REFUSED, SERVED, SOURCE_PORTS
 
 if TYPE_CHECKING:
     from ..health.records import Link

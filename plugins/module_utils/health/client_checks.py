@@ -95,6 +95,8 @@ def _describe_http(
             "host": effective.virtualhost(server, real, check, url) or "",
             "statuses": list(effective.status_codes(url)),
         }
+        if server.fail_open:
+            described["fails_open"] = True
         if isinstance(check, model.SslGet):
             described["tls_name"] = check.sni_name or (described["host"].partition(":")[0] if check.enable_sni else "")
         return described

@@ -24,6 +24,7 @@ from ..segment.observe import ROUTE_PROTOCOL
 from ..service_key import format_destination
 from . import (
     admission,
+    agent_view,
     director_checks,
     dns_servers,
     engine_state,
@@ -116,6 +117,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "running": facts_io.read_running(expected, options.path, links) if engine else {},
         "connections": _count_connections(expected),
         "dns_servers": from_dns,
+        "agent_view": agent_view.read_view(status, is_outdated=options.wait),
         "findings": findings,
     }
 

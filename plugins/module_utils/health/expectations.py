@@ -153,7 +153,8 @@ def _derive_pool(server: model.VirtualServer, pool: model.DnsPool, service_port:
 
 def _list_weights(server: model.VirtualServer) -> list[int]:
     hashes_address = server.lvs_sched in ("sh", "mh") and not (server.sh_port or server.mh_port)
-    if hashes_address or effective.persistence_timeout(server):
+    prefers_one = server.lvs_sched in ("fo", "ovf", "dh", "lblc", "lblcr")
+    if hashes_address or prefers_one or effective.persistence_timeout(server):
         return []
     pool = max(server.real_servers, server.backup_real_servers, key=len)
     return [weight for real in pool if (weight := effective.weight(server, real))]

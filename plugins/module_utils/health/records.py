@@ -76,6 +76,7 @@ class ClientCheck(TypedDict, total=False):
     statuses: list[tuple[int, int]]
     tls_name: str
     timeout: float
+    fails_open: bool
 
 
 class DnsPool(TypedDict):
@@ -116,7 +117,7 @@ class Service(_ServiceOptions):
     """A virtual service, named as in the kernel's table. A firewall mark has no port, and an address and a protocol
     only with ports: the first and last of each range. suspended: with ha_suspend, only the holder runs its checks.
     snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's.
-    weights: those of the servers that one client can reach in turn; empty if its address decides.
+    weights: those of the servers that one client can reach in turn; empty if all its requests may go to one.
     label: its snmp_name, or ''."""
 
     name: str
@@ -232,7 +233,16 @@ class RunningService(TypedDict):
     is_removed: bool
 
 
+class AgentView(TypedDict):
+    """See agent_view.py. checks_pass: by service. The others name probes by protocol, VIP and port."""
+
+    checks_pass: dict[str, bool | None]
+    has_passed: dict[str, bool]
+    clients_connect: list[str]
+
+
 class _OptionalReport(TypedDict, total=False):
+    agent_view: AgentView
     dns_servers: dict[str, list[Server]]
     """The servers that the agent has from DNS, by service."""
     vrids: dict[str, int]

@@ -47,6 +47,11 @@ def is_within(address: str, networks: list[str]) -> bool:
     return any(ipaddress.ip_address(address) in ipaddress.ip_network(one, strict=False) for one in networks)
 
 
+def is_neighbour(address: str, links: Mapping[str, Link]) -> bool:
+    """Whether an address is in a network of one of these interfaces."""
+    return any(is_within(address, link["addresses"]) for link in links.values())
+
+
 def find_weight(table: Mapping[str, Mapping[str, int]], service: Service, server: Server) -> int:
     """The weight of a server in a director's table, 0 if it is not there. Without NAT the port does not count."""
     weights = table.get(service["name"], {})

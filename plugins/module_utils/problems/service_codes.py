@@ -9,52 +9,6 @@ from .declaration import ERROR, FOREVER, IN_LINES, OBSERVED, WARNING, Code, Sour
 
 CODES = (
     Code(
-        "probe-failed",
-        ERROR,
-        Source.PLAY,
-        "Requests to a service's VIP and port failed in two rounds.",
-        "follow a request with tcpdump on the master and the real servers; if only the probe's source is kept out,"
-        " name a host among the clients in lvs_probe_hosts",
-    ),
-    Code(
-        "not-served",
-        ERROR,
-        Source.AGENT | Source.DOCTOR,
-        "A backup's requests through the master keep failing.",
-        "run `lvs-agent doctor` on the master; if only the backup is kept out, admit it or set peer_probe off",
-        covered_by=("probe-failed",),
-        no_outage=OBSERVED,
-        no_revert="its requests may be older than the change",
-    ),
-    Code(
-        "probe-broken",
-        WARNING,
-        Source.AGENT,
-        "This director cannot run its probes.",
-        "remove the cause, or set peer_probe off",
-    ),
-    Code(
-        "path-failed",
-        ERROR,
-        Source.DOCTOR,
-        "A real server gets clients, but fails requests that come as theirs do.",
-        "DR and TUN: give it the VIP, and listen there. Check its firewall, tunnel, rp_filter and routes",
-    ),
-    Code(
-        "probe-differs",
-        WARNING,
-        Source.PLAY,
-        "A check's request to the VIP gets a response that the check would reject.",
-        "let the real servers respond on the VIP as they do on their own addresses",
-    ),
-    Code(
-        "probe-host-failed",
-        WARNING,
-        Source.PLAY,
-        "A probe host could not be reached, or could not run the client probe.",
-        "repair that host, or name another in lvs_probe_hosts",
-    ),
-    Code(
         "no-server",
         ERROR,
         Source.AGENT | Source.PLAY | Source.GUARD,
@@ -68,7 +22,7 @@ CODES = (
         "all-servers-down",
         ERROR,
         Source.AGENT,
-        "Every real server of a service fails its checks.",
+        "Every real server of a service fails its checks. A warning if it fails open to servers that can be reached.",
         "start the service on the real servers and let the director reach it, or correct its check",
         covered_by=("no-server",),
         no_outage=OBSERVED,
@@ -330,7 +284,7 @@ CODES = (
         Source.AGENT,
         "Some real servers of a service fail their checks, and others serve.",
         "repair them; `lvs-agent status` has the result of each check",
-        covered_by=("backup-pool-serves",),
+        covered_by=("backup-pool-serves", "all-servers-down"),
         not_in_verdict=IN_LINES,
     ),
     Code(

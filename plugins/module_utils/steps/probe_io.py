@@ -70,7 +70,10 @@ def send_requests(params: dict[str, Any], report: Report) -> list[Measurement]:
     expected = cluster["directors"][host]
     vips = {item["address"] for router in expected["routers"] for item in router["addresses"]}
     unsettled = {Member.parse(key).service for key in director["reasons"]}
-    return client_probe.measure(targets, report["links"], vips, Patience(SETTLE_TIME * params["wait"], unsettled))
+    patience = Patience(SETTLE_TIME * params["wait"], unsettled)
+    measurements = client_probe.measure(targets, report["links"], vips, patience)
+    held = [target for target in targets if target["address"] in director["holds"]]
+    return measurements + client_probe.find_failing_servers(held, expected, report["links"], vips)
 
 
 def witness_change(params: dict[str, Any]) -> list[Measurement]:

@@ -44,24 +44,36 @@ def judge_address(survey: Survey, address: str, routers: Mapping[str, Router], *
         holders = _follow_move(survey, address, holders, owners, {host: routers[host] for host in examined})
     states = {host: _describe_state(survey, host, routers[host]) for host in examined if host not in holders}
     backups = [host for host, state in states.items() if not state]
-    problems = list(_check_owners(address, owners, is_conflict=bool(holders) or not (backups or survey.missing)))
+    # Without a holder, a stranger that responds may be the master under a MAC address that we do not know.
+    may_be_master = not holders and bool(backups or survey.missing)
+    problems = list(_check_owners(address, owners, is_conflict=not may_be_master))
     others = [owner for owner in owners if owner.kind != SERVER and owner.name not in examined]
     if holders:
-        masters = holders + [owner.name for owner in others if owner.kind == DIRECTOR and owner.name in survey.missing]
-        text = f"master: {' and '.join(masters)}"
-        problems += _check_split_brain(survey, address, router, masters, others)
+        holding = _judge_holders(survey, address, routers, holders, others)
     elif (others and not problems) or _is_unobserved(survey, address, examined):
-        names = " and ".join(owner.name for owner in others) or " or ".join(survey.missing)
-        text = f"master: {names}, which was not examined"
-        problems += _check_unknown_master(survey, address, router, others)
+        holding = _judge_unexamined_master(survey, address, router, others)
     else:
         return Holding([], "no director has it", [_explain_vacancy(address, router, states), *problems])
+    problems += holding.problems
+    problems += _check_backups(states, routers)
+    return Holding(holders, holding.text + _describe_backups(survey, backups, routers), problems)
+
+
+def _judge_holders(
+    survey: Survey, address: str, routers: Mapping[str, Router], holders: list[str], others: list[Owner]
+) -> Holding:
+    """Judge a VIP that examined directors have. others: the other hosts that respond for it."""
+    masters = holders + [owner.name for owner in others if owner.kind == DIRECTOR and owner.name in survey.missing]
+    problems = list(_check_split_brain(survey, address, next(iter(routers.values())), masters, others))
     for host in holders:
         problems += _check_trackers(survey, host, routers[host], address)
-    problems += _check_backups(states, routers)
-    if backups:
-        text += f"; backup: {', '.join(_describe_backup(survey, host, routers[host]) for host in backups)}"
-    return Holding(holders, text, problems)
+    return Holding(holders, f"master: {' and '.join(masters)}", problems)
+
+
+def _judge_unexamined_master(survey: Survey, address: str, router: Router, others: list[Owner]) -> Holding:
+    names = " and ".join(owner.name for owner in others) or " or ".join(survey.missing)
+    problems = list(_check_unknown_master(survey, address, router, others))
+    return Holding([], f"master: {names}, which was not examined", problems)
 
 
 def _follow_move(
@@ -69,7 +81,10 @@ def _follow_move(
 ) -> list[str]:
     """Return the masters of a VIP that may have moved between the reports. routers: of the examined directors."""
     if holders:
-        return [host for host in holders if _is_sole_holder(survey, host, address, holders)][:1] or holders
+        for host in holders:
+            if _is_sole_holder(survey, host, address, holders):
+                return [host]
+        return holders
     responding = [owner.name for owner in owners if owner.kind == DIRECTOR and owner.name in routers]
     if any(owner.kind == ROUTER for owner in owners):  # a virtual MAC address does not name its host
         for host, router in routers.items():
@@ -164,9 +179,12 @@ def _describe_state(survey: Survey, host: str, router: Router) -> str:
     return f"is in FAULT ({', '.join(instance['faults']) or 'see its log'})" if instance["state"] == "FAULT" else ""
 
 
-def _describe_backup(survey: Survey, host: str, router: Router) -> str:
-    failed = survey.directors[host]["instances"][router["name"]]["failed"]
-    return f"{host} (its {' and '.join(failed)} fails)" if failed else host
+def _describe_backups(survey: Survey, backups: list[str], routers: Mapping[str, Router]) -> str:
+    names = []
+    for host in backups:
+        failed = survey.directors[host]["instances"][routers[host]["name"]]["failed"]
+        names.append(f"{host} (its {' and '.join(failed)} fails)" if failed else host)
+    return f"; backup: {', '.join(names)}" if names else ""
 
 
 def _check_owners(address: str, owners: list[Owner], *, is_conflict: bool) -> Iterator[Problem]:

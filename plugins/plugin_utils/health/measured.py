@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Judges the measurements of the client probe: which of them count, and what they say of each service; pure.
 
-A served request always counts. A failed one does not if its source could not have been served on a healthy cluster.
+A served request always counts. A failed one does unless client_probe/judge.py finds an excuse.
 """
 
 from __future__ import annotations
@@ -11,12 +11,15 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import Excuse, find_excuse
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
+    NOT_MEASURED,
     SERVED,
+    format_detail,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health.excuses import find_excuse
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.failures import collect_facts
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import join_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import explain_absence
@@ -37,11 +40,13 @@ class Evidence(NamedTuple):
     reason: why there are none.
     grades: NONE_SERVED, SOME_SERVED or ALL_SERVED for each host that sent requests, to compare it with itself after a
         change. Failures that do not count are included, unless the rules can tell instead.
+    remedy: how to get certainty, if `reason` is only a guess.
     """
 
     counted: list[tuple[str, Measurement]]
     reason: str
     grades: dict[str, int]
+    remedy: str = ""
 
     @property
     def grade(self) -> int | None:
@@ -57,7 +62,7 @@ class Evidence(NamedTuple):
                 target = "" if measurement["service"].endswith(endpoint) else f" to {endpoint}"
                 failed = f"{measurement['sent'] - measurement['served']} of {measurement['sent']}"
                 kind = "handshakes" if measurement.get("is_handshake") else "requests"
-                parts.append(f"{failed} {kind} from {host}{target} failed ({measurement['detail']})")
+                parts.append(f"{failed} {kind} from {host}{target} failed ({format_detail(measurement)})")
         return join_names(parts)
 
 
@@ -69,26 +74,42 @@ def weigh_evidence(
     Probe hosts decide if one of them can tell, because they are where the clients are. Otherwise directors do.
     """
     counted = []
-    reasons = []
+    at_servers = []
+    excused: list[tuple[str, Excuse]] = []
     comparable: dict[str, list[Measurement]] = {}
     for host, measurement in survey.measurements.get(name, ()):
-        excuse = find_excuse(survey, host, measurement, service, masters, paths)
-        if excuse is None:
-            counted.append((host, measurement))
+        excuse = None
+        if measurement["result"] == NOT_MEASURED:
+            excuse = Excuse(measurement["detail"], may_hide_outage=False)
+        elif measurement["result"] != SERVED:
+            excuse = find_excuse(collect_facts(survey, host, measurement, service, masters, paths))
+        if excuse:
+            excused.append((host, excuse))
+        elif "server" in measurement:
+            at_servers.append((host, measurement))
         else:
-            reasons.append(f"{host} {excuse.text}")
-        if excuse is None or excuse.may_hide_outage:
+            counted.append((host, measurement))
+        if "server" not in measurement and (excuse is None or excuse.may_hide_outage):
             comparable.setdefault(host, []).append(measurement)
-    grades = {host: _grade(measurements) for host, measurements in comparable.items()}
+
+    # A failing server counts against every sender, wherever the scheduler has led that sender's own requests.
+    best_grade = SOME_SERVED if at_servers else ALL_SERVED
+    grades = {host: min(best_grade, _grade(measurements)) for host, measurements in comparable.items()}
     if "probe-failed" in survey.ignored:
         grades = {}
-    if counted:
-        return Evidence([row for row in counted if row[0] not in survey.expected] or counted, "", grades)
+    if counted or at_servers:
+        of_clients = [(host, measurement) for host, measurement in counted if host not in survey.expected]
+        return Evidence((of_clients or counted) + at_servers, "", grades)
+    remedy = next((excuse.remedy for _host, excuse in excused if excuse.remedy), "")
+    return Evidence([], _explain_lack_of_evidence(survey, service, excused), grades, remedy)
+
+
+def _explain_lack_of_evidence(survey: Survey, service: Service | None, excused: Sequence[tuple[str, Excuse]]) -> str:
     if not survey.is_probed:
-        return Evidence([], "the probe is off", grades)
-    if not reasons and service:
-        return Evidence([], explain_absence(service), grades)
-    return Evidence([], join_names(list(dict.fromkeys(reasons))), grades)
+        return "the probe is off"
+    if service and not excused:
+        return explain_absence(service)
+    return join_names(list(dict.fromkeys(f"{host} {excuse.text}" for host, excuse in excused)))
 
 
 def list_problems(name: str, evidence: Evidence, *, is_explained: bool) -> list[Problem]:
@@ -98,6 +119,9 @@ def list_problems(name: str, evidence: Evidence, *, is_explained: bool) -> list[
             failures += f"; those from {join_names(served)} were served"
         remedy = "the other findings give the likely cause" if is_explained else ""
         return [Problem("", make_finding("probe-failed", "", f"{name}: {failures}", remedy))]
+    if evidence.remedy:
+        cause = f"{name}: requests failed, but {evidence.reason}"
+        return [Problem("", make_finding("probe-inconclusive", "", cause, evidence.remedy))]
     for host, measurement in evidence.counted:
         if measurement["detail"]:
             cause = f"{name}: the check's request from {host} through the VIP got {measurement['detail']}"

@@ -15,16 +15,32 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
     ERROR,
+    MASQUERADE,
     RP_FILTER,
     WARNING,
     Finding,
     list_addresses,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_neighbour, is_within
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Path, Server, Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
+
+
+def check_server(
+    survey: Survey, host: str, path: Path, service: Service, server: Server, serving: list[str]
+) -> list[Finding] | None:
+    """Return the findings about the route of a server's responses, or None if it is not known."""
+    if server["method"] != "NAT":
+        return check_direct(survey, host, path, service) if service["address"] else None
+    if service["snat"] == MASQUERADE:
+        return []
+    if service["snat"]:
+        return [] if is_neighbour(service["snat"], survey.reports[host]["links"]) else None
+    if host in serving:
+        return []
+    return check_nat(survey, host, path, server, serving)
 
 
 def check_nat(survey: Survey, host: str, path: Path, server: Server, serving: list[str]) -> list[Finding] | None:

@@ -58,6 +58,26 @@ class Pool(NamedTuple):
         return [server for server in servers if _name_server(server) not in self.failures]
 
 
+class JudgedPaths(NamedTuple):
+    """The problems of some servers, and their names by the state of their data paths."""
+
+    problems: list[Problem]
+    good: list[str]
+    broken: list[str]
+    unchecked: list[str]
+
+    def describe(self, *, requests_fail: bool) -> Iterator[str]:
+        """Yield the parts of the service's line."""
+        if self.broken:
+            yield f"data path BROKEN on {join_names(self.broken)}"
+        if self.good and requests_fail:
+            yield f"no wrong setting found on {join_names(self.good)}"
+        elif self.good:
+            yield f"data path OK on {join_names(self.good)}"
+        if self.unchecked:
+            yield f"path not checked on {join_names(self.unchecked)}"
+
+
 def index_paths(survey: Survey) -> Paths:
     """What the real servers of a cluster reported."""
     return {
@@ -91,19 +111,18 @@ def judge_service(
         latent = _list_latent_problems(survey, service, down, serving, paths)
         return Result(text, [_explain_outage(survey, service, pool, paths), *latent], [])
     used = _list_used_servers(survey, service, pools) if serving else up
-    problems, results = _judge_paths(survey, service, used, serving, paths)
-    if requests_fail:
-        results[1] = ("no wrong setting found on", results[1][1])
+    judged = _judge_paths(survey, service, used, serving, paths)
+    problems = list(judged.problems)
     if serving:
         for seen in pools:
             problems += _list_dead_servers(survey, seen.director, service, seen.failures)
     problems += _list_latent_problems(survey, service, _exclude(down, used), serving, paths)
     # A server of the other pool has no clients yet, so its faults are warnings.
-    faults, _results = _judge_paths(survey, service, _exclude(pool.list_up(pool.idle), used), serving, paths)
-    problems += [Problem(host, finding._replace(level=WARNING)) for host, finding in faults]
+    idle = _judge_paths(survey, service, _exclude(pool.list_up(pool.idle), used), serving, paths)
+    problems += [Problem(host, finding._replace(level=WARNING)) for host, finding in idle.problems]
     parts = [text, *_describe_unused(service, pool, paths)]
-    parts += [f"{words} {join_names(hosts)}" for words, hosts in results if hosts]
-    return Result("; ".join(parts), problems, results[-1][1])
+    parts += judged.describe(requests_fail=requests_fail)
+    return Result("; ".join(parts), problems, judged.unchecked)
 
 
 def _read_pool(survey: Survey, director: str, service: Service, paths: Paths) -> Pool:
@@ -218,7 +237,7 @@ def _list_latent_problems(
     survey: Survey, service: Service, down: list[Server], serving: list[str], paths: Paths
 ) -> list[Problem]:
     """Warnings about servers that are down, and that would lose their clients as soon as their checks pass."""
-    problems, _results = _judge_paths(survey, service, down, serving, paths)
+    problems = _judge_paths(survey, service, down, serving, paths).problems
     return [Problem(host, one._replace(level=WARNING)) for host, one in problems if one.code == "no-way-back"]
 
 
@@ -249,50 +268,45 @@ def _list_failures(survey: Survey, director: str, service: Service, paths: Paths
 
 
 def _judge_paths(
-    survey: Survey, service: Service, up: list[Server], serving: list[str], paths: Paths
-) -> tuple[list[Problem], list[tuple[str, list[str]]]]:
-    """(the problems of the servers that get clients, their names by the result)."""
-    problems: list[Problem] = []
-    good: list[str] = []
-    broken: list[str] = []
-    unchecked: list[str] = []
-    for server in up:
-        host, path = paths.get((service["name"], _name_server(server)), (_name_server(server), None))
-        findings = survey.list_findings(path["findings"]) if path else []
-        is_known = path is not None and (server["method"] == "NAT" or bool(service["address"]))
-        if service["snat"]:  # with the director's own address, clients take the path of a check of their port
-            is_checked = server["check_port"] != 0 and server["check_port"] == server["port"]
-            is_known = service["snat"] == MASQUERADE and (is_known or is_checked)
-            is_known = is_known or (path is not None and _is_near(survey, host, service["snat"]))
-        elif path and server["method"] == "NAT" and host not in serving:
-            way_back = return_path.check_nat(survey, host, path, server, serving)
-            is_known, findings = way_back is not None, findings + survey.list_findings(way_back or ())
-        if path and server["method"] != "NAT":
-            findings += survey.list_findings(return_path.check_direct(survey, host, path, service))
-        problems += [Problem(host, one._replace(cause=f"{service['name']}: {one.cause}")) for one in findings]
+    survey: Survey, service: Service, servers: list[Server], serving: list[str], paths: Paths
+) -> JudgedPaths:
+    judged = JudgedPaths([], [], [], [])
+    for server in servers:
         title = _find_title(service, server, paths)
-        is_broken = any(one.level == ERROR for one in findings)
-        (broken if is_broken else good if is_known and not findings else unchecked).append(title)
-    results = [("data path BROKEN on", broken), ("data path OK on", good), ("path not checked on", unchecked)]
-    return problems, results
+        findings: list[Finding] = []
+        is_known = _is_checked_through_snat(service, server)
+        if reported := paths.get((service["name"], _name_server(server))):
+            host, path = reported
+            way_back = return_path.check_server(survey, host, path, service, server, serving)
+            is_known |= way_back is not None
+            findings = survey.list_findings([*path["findings"], *(way_back or ())])
+            for finding in findings:
+                judged.problems.append(Problem(host, finding._replace(cause=f"{service['name']}: {finding.cause}")))
+        if any(finding.level == ERROR for finding in findings):
+            judged.broken.append(title)
+        elif is_known and not findings:
+            judged.good.append(title)
+        else:
+            judged.unchecked.append(title)
+    return judged
 
 
-def _is_near(survey: Survey, host: str, source: str) -> bool:
-    """Whether a real server has the address of `snat_address` in one of its networks."""
-    networks = [address for link in survey.reports[host]["links"].values() for address in link["addresses"]]
-    return source != MASQUERADE and is_within(source, networks)
+def _is_checked_through_snat(service: Service, server: Server) -> bool:
+    """With the director's own address as their source, clients take the path of a check of their port."""
+    return service["snat"] == MASQUERADE and server["check_port"] != 0 and server["check_port"] == server["port"]
 
 
 def find_receivers(
     survey: Survey, service: Service, holders: Mapping[str, list[str]]
 ) -> tuple[list[str], list[Problem]]:
-    """(the examined directors that get the service's clients, a problem if there is none and no address says so)."""
+    """Return the examined directors that get a service's clients, and a problem if none does and no VIP says so."""
     address, directors = service["address"], survey.directors
     if address in holders:
         return holders[address], []
+    if not address and holders:  # a firewall mark may apply to any VIP
+        return [host for host in directors if any(host in masters for masters in holders.values())], []
     if not address:
-        holding = [host for host in directors if any(host in each for each in holders.values())]
-        return (holding if holders else [host for host in directors if directors[host]["engine"]]), []
+        return [host for host in directors if directors[host]["engine"]], []
     if any(expected["routed"] for expected in survey.expected.values()):
         receivers = [host for host in directors if is_within(address, directors[host]["announced"])]
         cause, remedy = f"no director announces {address} to the routers", "`lvs-agent status` says why"

@@ -128,20 +128,28 @@ class Survey:
         return list(dict.fromkeys(self._identify(mac, address, router) for mac in macs))
 
     def _identify(self, mac: str, address: str, router: Router) -> Owner:
+        hosts = []
+        for host, report in self.reports.items():
+            if any(link["mac"] == mac for link in report["links"].values()):
+                hosts.append(host)
         is_virtual = mac[:14] in frames.VIRTUAL_MAC and int(mac[15:], 16) == router["vrid"]
-        hosts = [
-            host for host, one in self.reports.items() if any(link["mac"] == mac for link in one["links"].values())
-        ]
-        if is_virtual or mac.startswith(frames.SHARED_MAC) or len([one for one in hosts if one in self.expected]) > 1:
+        is_shared = mac.startswith(frames.SHARED_MAC) or len(self.expected.keys() & hosts) > 1
+        if is_virtual or is_shared:
             return Owner(ROUTER, mac)
+        # A director that was not examined still responds for its own addresses.
         hosts += [host for host in self.missing if any(mac in self.list_answers(own) for own in self.addresses[host])]
         if hosts and hosts[0] in self.expected:
             return Owner(DIRECTOR, hosts[0])
         if hosts:
             links = self.reports[hosts[0]]["links"]
             return Owner(SERVER if is_hidden(links[list_addresses(links).get(address, "lo")]) else STRANGER, hosts[0])
+        return Owner(ROUTER if self._sends_adverts(mac, router) else STRANGER, mac)
+
+    def _sends_adverts(self, mac: str, router: Router) -> bool:
+        """Return whether adverts from a MAC address have this router's VRID, or a director's address."""
         for report in self.directors.values():
             for sender, source, vrid in report["neighbours"]["adverts"]:
-                if sender == mac and (vrid == router["vrid"] or any(source in own for own in self.addresses.values())):
-                    return Owner(ROUTER, mac)
-        return Owner(STRANGER, mac)
+                is_from_director = any(source in own for own in self.addresses.values())
+                if sender == mac and (vrid == router["vrid"] or is_from_director):
+                    return True
+        return False

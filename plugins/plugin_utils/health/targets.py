@@ -16,6 +16,7 @@ if TYPE_CHECKING:
 MAX_ELECTION_TIME = 15.0
 plan_targets = bridge.probe_targets.plan_targets
 explain_absence = bridge.probe_targets.explain_absence
+reaches_every_server = bridge.probe_targets.reaches_every_server
 
 
 def estimate_election_time(descriptions: Iterable[Description]) -> float:

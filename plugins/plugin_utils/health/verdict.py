@@ -4,7 +4,7 @@
 """The verdict on a cluster: a line for each address and service, and whether it serves; pure.
 
 An error means that clients fail now. A fault that would matter only after a failover is a warning. A failed
-request is an error by itself. The rules give its likely cause, and find what requests from one source cannot.
+request without an excuse is an error. The rules give its likely cause, and find what requests from one source cannot.
 """
 
 from __future__ import annotations
@@ -12,13 +12,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import Source
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import drop_covered
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, measured, services
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import drift, holders, measured, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
 if TYPE_CHECKING:
@@ -47,6 +47,8 @@ class Verdict(NamedTuple):
     problems: list[Problem]
     unchecked: list[str]
     services: dict[str, ServiceHealth]
+    extent: str = ""
+    """The line that says how many services serve, if only some do."""
 
 
 def judge_cluster(survey: Survey, *, after_change: bool = False, had_services: bool = False) -> Verdict:
@@ -56,49 +58,111 @@ def judge_cluster(survey: Survey, *, after_change: bool = False, had_services: b
     had_services: it had virtual services before the change, so its VIPs are no floating IPs.
     """
     title = "the cluster" if survey.name == "default" else f"the cluster {survey.name}"
-    namespace = next((one["namespace"] for one in survey.expected.values() if one["namespace"]), "")
     if not survey.directors:
-        reason = f"it runs in the network namespace {namespace}" if namespace else "no director was examined"
-        return Verdict(None, [f"{title} was not checked: {reason}"], [], [], {})
-    holdings = {
-        address: holders.judge_address(survey, address, routers, after_change=after_change)
-        for address, routers in survey.list_routers().items()
-    }
+        return Verdict(None, [f"{title} was not checked: {_explain_lack_of_reports(survey)}"], [], [], {})
+
+    holdings = {}
+    for address, routers in survey.list_routers().items():
+        holdings[address] = holders.judge_address(survey, address, routers, after_change=after_change)
+    held = {address: holding.holders for address, holding in holdings.items()}
+    health, results = _judge_services(survey, held)
+    director_problems = list(_list_director_problems(survey, _index_masters(survey, held, health)))
+    health.update(_judge_floating_ports(survey, held, health))
+    for name, service in health.items():
+        health[name] = _add_problems(survey, name, service, director_problems, holdings)
+
+    problems = _merge_problems(survey, holdings, health, director_problems)
+    lines = _format_lines(survey, holdings, health, results)
+    unchecked = list(dict.fromkeys(name for result in results for name in result.unchecked))
+    if _select_errors(problems):
+        extent = _describe_extent(health, problems)
+        if extent:
+            lines.insert(0, extent)
+        return Verdict(False, [f"{title} DOES NOT SERVE", *lines], problems, unchecked, health, extent)
+    if not health and not holdings:
+        return Verdict(None, [f"{title} has no VIP and no service", *lines], problems, unchecked, health)
+    state = "serves"
+    if not health and (had_services or not _tracks_own_service(survey)):
+        state = "holds its VIPs, but no service is known on them"
+    return Verdict(True, [f"{title} {state}", *lines], problems, unchecked, health)
+
+
+def _explain_lack_of_reports(survey: Survey) -> str:
+    for expected in survey.expected.values():
+        if expected["namespace"]:
+            return f"it runs in the network namespace {expected['namespace']}"
+    return "no director was examined"
+
+
+def _index_masters(
+    survey: Survey, held: Mapping[str, list[str]], health: Mapping[str, ServiceHealth]
+) -> dict[str, list[str]]:
+    """Return the directors that get the clients of each address, virtual router and service."""
+    masters = dict(held)
+    for address, routers in survey.list_routers().items():
+        for host in held[address]:
+            masters.setdefault(routers[host]["name"], []).append(host)
+    for name, service in health.items():
+        masters[name] = service.masters
+    return masters
+
+
+def _merge_problems(
+    survey: Survey,
+    holdings: Mapping[str, holders.Holding],
+    health: Mapping[str, ServiceHealth],
+    director_problems: list[Problem],
+) -> list[Problem]:
+    """Return each problem of the cluster once, the errors first."""
+    problems = []
+    for holding in holdings.values():
+        problems += holding.problems
+    for service in health.values():
+        problems += service.problems
+    problems += director_problems
+    problems += drift.list_problems(survey)
+    problems += measured.list_failed_probe_hosts(survey)
+    problems = [problem for problem in dict.fromkeys(problems) if problem.finding.code not in survey.ignored]
+    return sorted(_drop_repetitions(problems), key=lambda problem: problem.finding.level != ERROR)
+
+
+def _format_lines(
+    survey: Survey,
+    holdings: Mapping[str, holders.Holding],
+    health: Mapping[str, ServiceHealth],
+    results: list[services.Result],
+) -> list[str]:
+    """Return the lines below the headline. Addresses with the same master and backups share one."""
     by_text: dict[str, list[str]] = {}
     for address, holding in holdings.items():
         by_text.setdefault(holding.text, []).append(address)
     lines = [f"{services.join_names(addresses)}: {text}" for text, addresses in by_text.items()]
-    problems = [problem for holding in holdings.values() for problem in holding.problems]
-    serving = {address: holding.holders for address, holding in holdings.items()}
-    for address, routers in survey.list_routers().items():
-        for host in holdings[address].holders:
-            serving.setdefault(routers[host]["name"], []).append(host)
-    held = {address: holding.holders for address, holding in holdings.items()}
-    health, results = _judge_services(survey, held)
-    serving.update({name: service.masters for name, service in health.items()})
-    health.update(_judge_floating_ports(survey, held, health))
-    director_problems = list(_list_director_problems(survey, serving))
-    health = {
-        name: _add_problems(survey, name, service, director_problems, holdings) for name, service in health.items()
-    }
     lines += [result.text for result in results]
     lines += measured.summarize({name: service.evidence for name, service in health.items()})
-    unchecked = list(dict.fromkeys(name for result in results for name in result.unchecked))
-    problems += [problem for service in health.values() for problem in service.problems]
-    problems += [*director_problems, *_compare_revisions(survey), *_compare_files(survey)]
-    problems += measured.list_failed_probe_hosts(survey)
-    problems += _compare_overrides(survey)
-    problems = [problem for problem in dict.fromkeys(problems) if problem.finding.code not in survey.ignored]
-    problems = _drop_repetitions(problems)
-    serves = not any(problem.finding.level == ERROR for problem in problems)
-    lines += [f"not examined: {', '.join(survey.missing)}"] if survey.missing else []
-    problems.sort(key=lambda problem: problem.finding.level != ERROR)
-    if serves and not health and not holdings:
-        return Verdict(None, [f"{title} has no VIP and no service", *lines], problems, unchecked, health)
-    state = "serves" if serves else "DOES NOT SERVE"
-    if serves and not health and (had_services or not _tracks_own_service(survey)):
-        state = "holds its VIPs, but no service is known on them"
-    return Verdict(serves, [f"{title} {state}", *lines], problems, unchecked, health)
+    if survey.missing:
+        lines.append(f"not examined: {', '.join(survey.missing)}")
+    return lines
+
+
+def _describe_extent(health: Mapping[str, ServiceHealth], problems: list[Problem]) -> str:
+    """Say how many services serve in spite of the errors, or return '' if that is true of none or of all."""
+    general_errors = _select_errors(problems)
+    for service in health.values():
+        general_errors.difference_update(service.problems)
+    count = 0
+    for service in health.values():
+        if _select_errors(service.problems):
+            continue
+        # An error of a whole host or VIP may hit any service, so then only requests can clear one.
+        if not general_errors or service.evidence.grade == measured.ALL_SERVED:
+            count += 1
+    if count in (0, len(health)):
+        return ""
+    return f"{count} of its {len(health)} services {'does' if count == 1 else 'do'} serve"
+
+
+def _select_errors(problems: list[Problem]) -> set[Problem]:
+    return {problem for problem in problems if problem.finding.level == ERROR}
 
 
 def _tracks_own_service(survey: Survey) -> bool:
@@ -115,7 +179,10 @@ def _judge_services(
     by_host = {
         host: {service["name"]: service for service in survey.expected[host]["services"]} for host in survey.directors
     }
-    for name, sample in {name: service for named in by_host.values() for name, service in named.items()}.items():
+    of_any_director: dict[str, Service] = {}
+    for own in by_host.values():
+        of_any_director.update(own)
+    for name, sample in of_any_director.items():
         masters, unheld = services.find_receivers(survey, sample, held)
         service = next((by_host[host][name] for host in masters if name in by_host[host]), sample)
         evidence = measured.weigh_evidence(survey, name, service, masters, paths)
@@ -125,7 +192,7 @@ def _judge_services(
         if masters and service["address"] not in held:
             line += f" at {services.join_names(masters)}"
         line += ": REQUESTS FAIL; " if fails else ": "
-        if any(problem.finding.level == ERROR for problem in _list_own_findings(survey, masters, name)):
+        if _select_errors(_list_own_findings(survey, masters, name)):
             line += "BLOCKED on the director; "
         health[name] = ServiceHealth(service, masters, evidence, [*unheld, *result.problems])
         results.append(result._replace(text=line + result.text))
@@ -183,37 +250,6 @@ def _add_problems(
     is_explained = any(finding.code not in survey.ignored for finding in errors)
     problems += measured.list_problems(name, health.evidence, is_explained=is_explained)
     return health._replace(problems=[problem for problem in problems if problem.finding.code not in survey.ignored])
-
-
-def _compare_revisions(survey: Survey) -> Iterator[Problem]:
-    """A director that missed a play serves by an older file after a failover."""
-    revisions = {host: report["revision"] for host, report in survey.directors.items() if report["revision"]}
-    if len(set(revisions.values())) > 1:
-        listed = ", ".join(f"{host} {revision}" for host, revision in revisions.items())
-        cause = f"the directors run different revisions: {listed}"
-        yield Problem("", Finding(WARNING, "revisions-differ", cause, "run lvs.cluster.site for all directors"))
-
-
-def _compare_overrides(survey: Survey) -> Iterator[Problem]:
-    """Without a peer link, an agent that was down lacks drains and run-time weights until a play brings them."""
-    stored = {host: report["overrides"] for host, report in survey.directors.items() if report["overrides"] is not None}
-    every = {override for overrides in stored.values() for override in overrides}
-    for host, overrides in stored.items():
-        if missing := sorted(every.difference(overrides)):
-            cause = f"it lacks what is set on another director: {services.join_names(missing)}"
-            remedy = (
-                "run lvs.cluster.site for all directors, or lvs.cluster.drain or lvs.cluster.weight for that server"
-            )
-            yield Problem(host, Finding(WARNING, "overrides-differ", cause, remedy))
-
-
-def _compare_files(survey: Survey) -> Iterator[Problem]:
-    """Directors may not run the description, as after a rollback."""
-    for host, report in survey.directors.items():
-        if report["revision"] and host in survey.digests and report["digest"] != survey.digests[host]:
-            cause = f"it runs revision {report['revision']}, whose file is not that of the cluster configuration"
-            remedy = "after a rollback, restore the configuration of that revision; otherwise run lvs.cluster.site"
-            yield Problem(host, Finding(WARNING, "not-applied", cause, remedy))
 
 
 def _list_director_problems(survey: Survey, serving: Mapping[str, list[str]]) -> Iterator[Problem]:

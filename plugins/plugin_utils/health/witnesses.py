@@ -4,7 +4,7 @@
 """Plans the requests that run while a master's change is watched, and judges them; pure.
 
 A master cannot reach its own DR services, so another host, the witness, sends the requests. A failure reverts the
-change without a look at the hosts. So a service is watched only if its failure could have no excuse (excuses.py); the
+change without a look at the hosts. So a service is watched only if the judge would not excuse its silence; the
 comparison after the change judges the others.
 """
 
@@ -15,11 +15,24 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import NOT_MEASURED, SERVED
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import (
+    Facts,
+    History,
+    ReturnPath,
+    ServerFacts,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import find_excuse
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
+    NO_RESPONSE,
+    NOT_MEASURED,
+    SERVED,
+    TIMEOUT,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured, regressions, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import reaches_every_server
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement, Target
@@ -58,10 +71,10 @@ def plan_witnesses(
         service = health.service
         earlier = _find_predecessor(name, service, verdict, baseline)
         witness = _choose_witness(survey, name, earlier, baseline[earlier]) if earlier else ""
-        if not witness or (service and _may_bypass_master(survey, service, earlier, witness)):
+        if not witness or (service and find_excuse(_imagine_silence(survey, service, earlier, witness))):
             continue
         failing = {Member.parse(key).service for report in survey.directors.values() for key in report["reasons"]}
-        if name in failing and service and not service["weights"]:
+        if name in failing and service and not reaches_every_server(service):
             continue  # all requests of one source may go to the server that is down
         hints = [*select_warnings(service, warnings), *_list_lasting_faults(survey, name, paths)]
         for master in baseline[earlier]["masters"]:
@@ -87,23 +100,33 @@ def _choose_witness(survey: Survey, name: str, earlier: str, before: regressions
     """Prefer a probe host, because it is where the clients are. It sends nothing to a service that is replaced."""
     served = [host for host, grade in before["grades"].items() if grade == measured.ALL_SERVED]
     if served and earlier != name:
-        served += [host for host, one in survey.measurements.get(name, ()) if one["result"] != NOT_MEASURED]
+        served += [host for host, one in survey.measurements.get(name, ()) if _has_passed_master(one)]
     return min(served, key=lambda host: host in survey.expected, default="")
 
 
-def _may_bypass_master(survey: Survey, service: Service, earlier: str, witness: str) -> bool:
-    """Return whether a NAT server may respond directly to the witness, while it serves clients."""
-    servers = [server["address"] for server in service["servers"] if server["method"] == "NAT"]
-    if service["snat"] or (witness not in survey.expected and earlier == service["name"]):
-        return False
-    if "dns_pool" in service and service["dns_pool"]["server"]["method"] == "NAT":
-        return True
+def _has_passed_master(measurement: Measurement) -> bool:
+    return measurement["result"] != NOT_MEASURED and "server" not in measurement
+
+
+def _imagine_silence(survey: Survey, service: Service, earlier: str, witness: str) -> Facts:
+    """Return the facts if the witness got no response after the change. It has passed only on the present paths."""
+    is_client = witness not in survey.expected
+    if service["snat"] or (is_client and earlier == service["name"]):
+        return Facts(TIMEOUT, NO_RESPONSE, history=History.PASSED)
     sources = [one["source"] for host, one in survey.measurements.get(earlier, ()) if host == witness and one["source"]]
-    methods: dict[str, str] = {}
+    present_methods: dict[str, str] = {}
     for report in survey.directors.values():
         if earlier in report["running"]:
-            methods.update(report["running"][earlier]["methods"])
-    return any(not sources or methods.get(server) != "NAT" or is_within(server, sources) for server in servers)
+            present_methods.update(report["running"][earlier]["methods"])
+    servers = list(service["servers"])
+    if "dns_pool" in service:
+        servers.append(service["dns_pool"]["server"])
+    untried = []
+    for server in servers:
+        is_new = present_methods.get(server["address"]) != server["method"]
+        if server["method"] == "NAT" and (is_new or not sources or is_within(server["address"], sources)):
+            untried.append(ServerFacts(ReturnPath.MAY_BYPASS_MASTER))
+    return Facts(TIMEOUT, NO_RESPONSE, servers=tuple(untried))
 
 
 def select_warnings(service: Service | None, warnings: Iterable[str]) -> list[str]:
@@ -152,6 +175,9 @@ def describe_failures(
         name = measurement["service"]
         service = watched[name]
         if measurement["result"] in (SERVED, NOT_MEASURED) or (service["may_lose_some"] and measurement["served"]):
+            continue
+        is_partial = bool(measurement["served"])
+        if find_excuse(Facts(measurement["result"], measurement["detail"], is_partial, history=History.PASSED)):
             continue
         evidence = measured.Evidence([(witness, measurement)], "", {})
         problems = measured.list_problems(name, evidence, is_explained=bool(service["hints"]))

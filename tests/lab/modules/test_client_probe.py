@@ -29,7 +29,8 @@ PING = {**make_request("exchange"), "payload": b"ping".hex()}
 RULES = f"""table inet t {{ chain in {{ type filter hook input priority 0;
     th dport {DROPPED} drop; tcp dport {REJECTED} reject; tcp dport {ONLY_SYN} tcp flags != syn drop;
     tcp dport {LOSSY} tcp flags & psh == psh numgen inc mod 1000 < 3 drop;
-    tcp dport {HALF} tcp flags syn numgen inc mod 3 0 reject with tcp reset;
+    meta nfproto ipv4 tcp dport {HALF} tcp flags syn numgen inc mod 3 0 reject with tcp reset;
+    meta nfproto ipv6 tcp dport {HALF} tcp flags syn numgen inc mod 3 0 reject with tcp reset;
     tcp dport {RESET_AFTER_SYN} tcp flags != syn reject with tcp reset;
     tcp dport 443 ip saddr != 192.0.2.0/24 drop;
 }}; }}"""
@@ -139,8 +140,8 @@ def test_each_request_gets_its_result(lan, send):
     measurements = send(lan[1], targets)
     assert {(row["address"], row["service"]): [row["result"], row["detail"]] for row in measurements} == expected
     assert {row["source"] for row in measurements} == {"10.8.0.2/24", "fd00:8::2/64"}
-    assert max(row["sent"] for row in measurements) == 6
-    assert [row["served"] for row in measurements if row["port"] == HALF] == [4, 4]
+    assert max(row["sent"] for row in measurements) == 3
+    assert [0 < row["served"] < row["sent"] for row in measurements if row["port"] == HALF] == [True, True]
 
 
 @pytest.mark.parametrize("send", [from_director, from_probe_host])

@@ -15,16 +15,24 @@ from plays import FAR, NUMBERS, VIPS
 
 from lvs_agent.control import unix
 
-MODULES = ("ip_vs", "ip_vs_rr", "ipip", "ip6_tunnel", "iptable_filter", "iptable_mangle", "ip6table_filter")
+MODULES = ("ip_vs", "ip_vs_rr", "ip_vs_mh", "ipip", "ip6_tunnel", "iptable_filter", "iptable_mangle", "ip6table_filter")
 ROUTES = ("route add 172.20.0.0/24 via 10.9.0.10", "route add fd00:99::/64 via fd00:9::10")
 SERVICES = {
     f"TCP [{vip}]:80" if family == 6 else f"TCP {vip}:80": (vip, FAR[family])
     for vips in VIPS.values()
     for family, vip in vips.items()
 }
+PLAIN = ("lvs_sched rr;delay_loop 5", "TCP_CHECK {;connect_timeout 3;}")
+RECOMMENDED = (
+    "lvs_sched mh;mh-port;mh-fallback;delay_loop 1;delay_before_retry 0.2;inhibit_on_failure;"
+    "@lvs_agent sloppy_tcp;@lvs_agent redispatch;@lvs_agent fail_open",
+    "TCP_CHECK {;connect_timeout 1;};HTTP_GET {;url {;path /;};}",
+)
+"""The lines of a service, and those of each server. The second pair is the README's."""
 
 
-def write_file(number, methods, families):
+def write_file(number, methods, families, settings=PLAIN):
+    keywords, checks = (text.split(";") for text in settings)
     lines = ["global_defs {", "lvs_sync_daemon eth0 V4", f"@lvs_agent peer 10.9.0.{3 - number}"]
     lines += [f"@lvs_agent peer_key {'k' * 40}", "}"]
     if len(families) > 1:
@@ -35,10 +43,10 @@ def write_file(number, methods, families):
         lines += [f"priority {200 - 50 * number}", "virtual_ipaddress {", *(VIPS[method][family] for method in methods)]
         lines += [f"{back}254/{length} dev eth1", "}", "}"]
         for method in methods:
-            lines += [f"virtual_server {VIPS[method][family]} 80 {{", "protocol TCP", "lvs_sched rr"]
-            lines += [f"lvs_method {method}", "delay_loop 5"]
+            lines += [f"virtual_server {VIPS[method][family]} 80 {{", "protocol TCP"]
+            lines += [f"lvs_method {method}", *keywords]
             for last in (11, 12):
-                lines += [f"real_server {back}{last} 80 {{", "TCP_CHECK {", "connect_timeout 3", "}", "}"]
+                lines += [f"real_server {back}{last} 80 {{", *checks, "}"]
             lines.append("}")
     return "\n".join([*lines, ""])
 
@@ -85,10 +93,10 @@ class Site:
     def locate(self, name, file):
         return Path("/run", self.prefix + name, file)
 
-    def start(self, name, methods=tuple(VIPS), families=(4, 6)):
+    def start(self, name, methods=tuple(VIPS), families=(4, 6), settings=PLAIN):
         conf = self.locate(name, "conf")
         conf.parent.mkdir(exist_ok=True)
-        conf.write_text(write_file(NUMBERS[name], methods, families))
+        conf.write_text(write_file(NUMBERS[name], methods, families, settings))
         words = ("run", "-n", "-l", "-f", str(conf), "--socket", str(self.locate(name, "control.sock")))
         self.hosts[name].start(*self.agent, *words, log=str(self.locate(name, "log")))
 

@@ -78,3 +78,16 @@ CASES = {
     "harmless-only-clients-are-admitted": rule("d1", f"INPUT -d {DR} ! -s 172.20.0.0/24 -j DROP", fails=False),
     "harmless-forwarding-of-the-backup": sysctl("d2", "ipv4/conf/eth1/forwarding", 0, fails=False),
 }
+YIELDS = ("forwarding-of-one-interface-NAT", "forwarding-IPv6-NAT")
+"""The master finds these in its own settings, and ends the outage by yielding."""
+
+
+def apply(site, name, *, is_repair):
+    """Break or repair a site of routed_site.py."""
+    case = CASES[name]
+    host = site.hosts[case.host]
+    if name == "listener-on-its-own-address-DR":  # there is no systemd
+        host.kill()
+        host.web("::" if is_repair else "10.9.1.11")
+    else:
+        host.run("sh", "-ec", (case.repair if is_repair else case.command).replace("/run/", f"/run/{site.prefix}"))

@@ -16,15 +16,13 @@ from typing import NamedTuple
 import pytest
 from netns import SLOWER, wait
 from routed_site import Site
-from sabotage import CASES
+from sabotage import CASES, YIELDS, apply
 
 pytestmark = pytest.mark.uml(limit=900, mem="1200M")
 
 SITES = 4
 WATCH_TIME = 70
 DIRECTORS = ("d1", "d2")
-YIELDS = ("forwarding-of-one-interface-NAT", "forwarding-IPv6-NAT")
-"""The master finds these in its own settings, and ends the outage by yielding."""
 
 
 class Trial(NamedTuple):
@@ -34,16 +32,6 @@ class Trial(NamedTuple):
     checks: list
     failing: list
     has_moved: bool
-
-
-def apply(site, name, *, is_repair):
-    case = CASES[name]
-    host = site.hosts[case.host]
-    if name == "listener-on-its-own-address-DR":  # there is no systemd
-        host.kill()
-        host.web("::" if is_repair else "10.9.1.11")
-    else:
-        host.run("sh", "-ec", (case.repair if is_repair else case.command).replace("/run/", f"/run/{site.prefix}"))
 
 
 def is_master(site, director):

@@ -21,7 +21,8 @@ import subprocess
 import sys
 import time
 
-from ansible_collections.lvs.cluster.plugins.module_utils.health import forwarding_io
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
+from ansible_collections.lvs.cluster.plugins.module_utils.health import forwarding_io, host_io
 
 import lvs_agent
 from lvs_agent import loop, realtime
@@ -37,12 +38,12 @@ from lvs_agent.link import netlink_io
 from lvs_agent.notify import scripts
 from lvs_agent.parent import child, stop_signals_io
 from lvs_agent.peers import takeover_filter_io
-from lvs_agent.peers_process import exchange, nodes_io, probes, sharing_io, worker_io
+from lvs_agent.peers_process import exchange, nodes_io, sharing_io, worker_io
 from lvs_agent.shares import lease_io
 from lvs_agent.system import liveness, open_files_io, process_start_io, processes_io, title_io
 from lvs_agent.vrrp import listener_io, socket_io
 
-from . import kernel, processes, servers, sharing, sockets
+from . import kernel, processes, requests, servers, sharing, sockets
 from .processes import running
 
 EPOCH = 1_800_000_000.0
@@ -51,7 +52,6 @@ _SHARED = "ansible_collections.lvs.cluster.plugins.module_utils."
 _NOT_RUN = {
     "cli",
     "prove",
-    "measure",
     "convert",
     "simulate",
     "snmp",
@@ -88,16 +88,6 @@ class _StopSignals:
 
 class _Title:
     show = _ignore
-
-
-class _Probes:
-    """The network has no model of packet sockets. Probes decide nothing: only the status reads them."""
-
-    __init__ = configure = on_states = close = _ignore
-    list_problems = tuple
-
-    def report(self):
-        return {"total": 0, "failed": 0, "targets": {}}
 
 
 class _ControlSocket(processes.Descriptor):
@@ -303,7 +293,9 @@ def _list_models():
         (socket_io.Announcer, sockets.Announcer),
         (listener_io.Listener, sockets.ArpListener),
         (runner_io.TASKS, tasks),
-        (probes.Probes, _Probes),
+        (rounds_io.measure, requests.measure),
+        (host_io.read_links, requests.read_links),
+        (host_io.read_firewall, list),
         (nodes_io.Nodes, servers.Nodes),
         (helper_io.Lookups, servers.Lookups),
     ]

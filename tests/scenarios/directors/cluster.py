@@ -69,6 +69,8 @@ class Cluster:
         self.dns = {}
         """By name: a list of addresses, or a Response."""
         self.dead_servers = set()
+        self.broken_paths = set()
+        """Servers that pass their checks and fail their clients."""
         self.fails_with_vip = {}
         """By server: its checks fail on whoever holds this address."""
         self.blocked_calls = set()
@@ -177,10 +179,10 @@ class Cluster:
         if not key:
             return False
         servers = [server for server in director.kernel.destinations[key].values() if server.weight]
-        return bool(servers) and all(self._responds(director, key, server) for server in servers)
+        return bool(servers) and all(self.responds(director, key, server) for server in servers)
 
-    def _responds(self, director, key, server):
-        if server.address in self.dead_servers or not director.reaches(server.address):
+    def responds(self, director, key, server):
+        if server.address in self.dead_servers | self.broken_paths or not director.reaches(server.address):
             return False
         if server.forward is not Forward.MASQ:
             return True

@@ -59,7 +59,8 @@ def test_the_request_follows_the_check_of_the_port(text, kind, payload):
     [
         (router() + service(), [443], [], [(WEB, 80, 6)]),
         (router() + service(extra="persistence_timeout 60"), [], [], [(WEB, 80, 2)]),
-        (router() + service().replace("TCP_CHECK", "weight 1000\nTCP_CHECK", 1), [], [], [(WEB, 80, 64)]),
+        (router() + service().replace("TCP_CHECK", "weight 1000\nTCP_CHECK", 1), [], [], [(WEB, 80, 3)]),
+        (router() + service(extra="lvs_sched fo"), [], [], [(WEB, 80, 2)]),
         (router(), [443], [], [(f"TCP {VIP}:443", 443, 2)]),
         (router() + service(head="fwmark 5"), [], [Mark(5, (VIP, "::5"), "tcp", ("21", "50-60"))], [("FWM 5", 21, 6)]),
         (router() + service(head="fwmark 5"), [], [Mark(5, (VIP,), "tcp", ("20", "21"))], [("FWM 5", 21, 6)]),
@@ -71,8 +72,8 @@ def test_requests_are_few_and_go_only_to_vips(text, ports, marks, expected):
     assert [(target["service"], target["port"], target["count"]) for target in plan(text, ports, marks)] == expected
 
 
-@pytest.mark.parametrize(("weights", "count"), [((100, 60), 9), ((100, 59), 43)])
-def test_the_requests_outlast_the_turns_that_wrr_gives_the_heaviest_server_in_a_row(weights, count):
+@pytest.mark.parametrize(("weights", "count"), [((100, 100), 6), ((100, 59), 4), ((10, 1), 3)])
+def test_weights_do_not_raise_the_requests_for_a_server(weights, count):
     text = service(extra="lvs_sched wrr").replace("TCP_CHECK", "weight %d\nTCP_CHECK") % weights
     assert [target["count"] for target in plan(router() + text)] == [count]
 
@@ -387,3 +388,17 @@ def test_before_a_change_only_running_services_get_requests():
     targets = plan(router() + service(head=f"{VIP} 81"))
     selected = select_running("default", targets, describe_running(is_removed=True), [VIP])
     assert [(target["address"], target["port"]) for target in selected] == [(VIP, 80)]
+
+
+def test_the_verdict_says_how_many_services_do_serve():
+    text = router() + service() + service(head=f"{VIP} 81") + service(head=f"{VIP} 82")
+    verdict = judge_cluster(survey_of(Cluster(text), d2=measurement(0)))
+    assert verdict.lines[:2] == ["the cluster DOES NOT SERVE", "2 of its 3 services do serve"]
+
+
+def test_a_change_is_reverted_for_a_server_that_only_the_master_has_asked():
+    old = Cluster()
+    old.director("d1")["running"] = describe_running()
+    after = survey_of(Cluster(), d1={**measurement(5), "server": SERVERS[1]}, d2=measurement(6))
+    (regression,) = compare(survey_of(old, d2=measurement(6)), after)
+    assert f"no response at the server {SERVERS[1]}" in regression.text

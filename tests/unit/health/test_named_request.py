@@ -42,7 +42,7 @@ def test_the_request_is_the_named_one():
 def test_one_port_of_several_gets_it():
     ports = {"ports": [22, "8000-8100"], "ports_address": VIP, "ports_protocol": "TCP", "ip_family": "inet"}
     targets = plan(address=None, port=None, protocol=None, fwmark=1, **ports, probe={"port": 8080})
-    assert {target["port"]: target["request"]["kind"] for target in targets} == {22: "handshake", 8080: "page"}
+    assert {target["port"]: target["request"]["kind"] for target in targets} == {22: "half-open", 8080: "page"}
 
 
 @pytest.mark.parametrize(

@@ -44,8 +44,12 @@ def connect(port, server, state):
     return Connection("TCP", "198.51.100.1", port, VIP, 80, server, 80, state, 60)
 
 
+def is_direct(target):
+    return len(target["servers"]) == 1 or target["address"] != VIP
+
+
 class Pair:
-    """clients: the state of new connections, by server. sent: the batches of targets."""
+    """clients: the state of new connections, by server. sent, sent_directly: the batches of targets."""
 
     def __init__(self):
         self.loop, self.master, self.is_linked = LoneLoop(), "d1", True
@@ -53,6 +57,7 @@ class Pair:
         self.servers = [Destination(address, 80, Forward.DR, 1) for address in (R1, R2)]
         self.sent, self.streams, self.directors = [], {}, {}
         self.scheduler, self.direct_outcomes = "rr", {}
+        self.sent_directly = []
         self._numbers = itertools.count(1)
 
     def start(self, **options):
@@ -92,12 +97,15 @@ class Pair:
         self.later(5 if len(self.sent) > batches and self.outcome is LOST else 0.1, lambda: done(result))
 
     def measure(self, targets, *_options):
-        self.sent.append(targets)
+        batches = self.sent_directly if is_direct(targets[0]) else self.sent
+        batches.append(targets)
         return [summarize(target, "192.0.2.2/24", [self._respond(target)] * target["count"]) for target in targets]
 
     def _respond(self, target):
-        is_direct = len(target["servers"]) == 1
-        return self.direct_outcomes.get(target["servers"][0], SERVED) if is_direct else self.outcome
+        if not is_direct(target):
+            return self.outcome
+        (server,) = target["servers"] or [target["address"]]
+        return self.direct_outcomes.get(server, SERVED)
 
     def read_table(self, keys):
         return {key: Entry(Service(key, self.scheduler, timeout=self.persistence), tuple(self.servers)) for key in keys}
@@ -130,12 +138,14 @@ def pair(monkeypatch):
     monkeypatch.setattr(host_io, "_read_table", pair.read_table)
     monkeypatch.setattr(host_io, "sample_connections", pair.sample)
     monkeypatch.setattr(host_io.host_io, "read_firewall", pair.read_firewall)
+    monkeypatch.setattr(host_io.host_io, "read_links", lambda: {"eth0": {"addresses": ["192.0.2.1/24"]}})
     return pair
 
 
-def test_a_healthy_pair_sends_one_request_for_each_server_twice_a_minute(pair):
+def test_a_healthy_pair_sends_two_requests_for_each_server_twice_a_minute(pair):
     assert pair.start().stays(QUIET, 300)
     assert [[target["count"] for target in batch] for batch in pair.sent] == [[2]] * 10
+    assert [[target["count"] for target in batch] for batch in pair.sent_directly] == [[1, 1]] * 10
     for director in pair.directors.values():
         assert director.report() == {"total": 10, "failed": 0, "targets": {WEB: {"state": "served", "text": ""}}}
 
@@ -163,16 +173,18 @@ def test_a_failure_of_15_seconds_gives_no_alarm(pair, begin):
 
 
 def test_a_new_master_inherits_no_failure(pair):
+    pair.start().after(20)
     pair.outcome = LOST
-    assert pair.start().after(60) == ALARM
+    assert pair.after(60) == ALARM
     pair.elect("d2")
     pair.outcome = SERVED
     assert pair.stays(QUIET)
 
 
 def test_no_result_outlasts_the_link_or_the_keyword(pair):
+    pair.start().after(20)
     pair.outcome = LOST
-    assert pair.start().after(60) == ALARM
+    assert pair.after(60) == ALARM
     pair.is_linked = False
     assert pair.after(100) == QUIET
     pair.is_linked = True
@@ -251,8 +263,9 @@ def test_requests_go_only_to_the_vips_of_the_own_file(pair):
 
 
 def test_many_services_take_turns_and_fit_into_messages(pair):
+    pair.start(ports=range(100, 300)).after(60)
     pair.outcome = Outcome("refused", "é" * 500)
-    master, backup = pair.start(ports=range(100, 300)).after(90)
+    master, backup = pair.after(90)
     assert max(map(len, pair.sent)) == MAX_PROBES
     assert len(master) == 200
     assert len(backup) == MAX_ROWS
@@ -282,7 +295,9 @@ def test_a_server_gets_no_empty_connection_unless_its_checks_make_some(options, 
 def test_connections_behind_a_cut_sample_are_not_new():
     rows = [connect(port, R1, "ESTABLISHED") for port in range(1, MAX_QUICK_LINES + 10)]
     fresh = connect(50000, R1, "SYN_RECV")
-    assert clients.list_new(rows[:MAX_QUICK_LINES], [fresh, *rows[10:]]) == [fresh]
+    assert clients.list_new(clients.take_sample(rows[:MAX_QUICK_LINES]), clients.take_sample([fresh, *rows[10:]])) == [
+        fresh
+    ]
 
 
 @pytest.mark.parametrize(
@@ -294,8 +309,10 @@ def test_a_malformed_message_is_refused(fields):
         wire.decode(json.dumps({"probing": fields}).encode())
 
 
-@pytest.mark.parametrize(("scheduler", "persistence"), [("rr", 50), ("sh", 0), ("mh", 0)])
-def test_the_master_probes_the_servers_that_the_backup_never_reaches(pair, scheduler, persistence):
+@pytest.mark.parametrize(("scheduler", "persistence"), [("rr", 50), ("sh", 0), ("mh", 0), ("wlc", 0), ("fo", 0)])
+@pytest.mark.parametrize("method", [Forward.DR, Forward.TUN, Forward.MASQ])
+def test_the_master_probes_the_servers_that_the_backup_never_reaches(pair, method, scheduler, persistence):
+    pair.use(method)
     pair.scheduler, pair.persistence = scheduler, persistence
     assert pair.start().stays(QUIET, 60)
     pair.direct_outcomes = {R2: LOST}
@@ -320,3 +337,41 @@ def test_requests_that_the_scheduler_leads_past_a_failing_server_do_not_end_the_
     assert pair.start().after(16) == QUIET
     pair.outcome = SERVED
     assert pair.after(30) == ALARM
+
+
+def test_a_failure_does_not_raise_the_requests_of_a_round(pair):
+    pair.start().after(20)
+    pair.outcome = LOST
+    assert pair.after(120) == ALARM
+    assert {target["count"] for batch in pair.sent for target in batch} == {2}
+
+
+def test_a_probe_that_has_passed_counts_after_a_failover(pair):
+    pair.start().after(20)
+    pair.outcome = LOST
+    pair.elect("d2")
+    assert pair.after(60) == ALARM
+
+
+@pytest.mark.parametrize("broken", [100, 117, 139])
+def test_the_servers_of_a_large_pool_take_turns(pair, broken):
+    pair.servers = [Destination(f"192.0.2.{number}", 80, Forward.DR, 1) for number in range(100, 140)]
+    pair.direct_outcomes = {f"192.0.2.{broken}": LOST}
+    assert pair.start().after(120) == ALARM
+    assert max(map(len, pair.sent_directly)) == 16
+
+
+def test_servers_are_asked_while_no_request_may_pass_the_table(pair):
+    pair.servers = [replace(server, upper=10) for server in pair.servers]
+    pair.direct_outcomes = {R2: LOST}
+    assert pair.start().after(60) == ALARM
+
+
+@pytest.mark.parametrize(("other", "expected"), [("FIN_WAIT", ALARM), ("SYN_RECV", QUIET)], ids=["one", "SYN flood"])
+def test_a_server_that_fails_only_clients_is_found_by_their_handshakes(pair, other, expected):
+    pair.start().after(20)
+    pair.clients = {R1: other, R2: "SYN_RECV"}
+    assert pair.after(60) == expected
+    assert pair.stays(expected, 100)
+    pair.clients = {}
+    assert pair.after(30) == QUIET

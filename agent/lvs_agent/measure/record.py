@@ -1,0 +1,117 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Follows one probe of another director over time: how long it has failed, and when to ask again. Pure."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Mapping, Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients, Facts, History
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import find_excuse
+from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
+
+if TYPE_CHECKING:
+    from ..ipvs.table import Destination
+    from .messages import Result
+
+INTERVAL, SUSPECT_INTERVAL, FAILED_INTERVAL, MAX_INTERVAL = 30.0, 5.0, 10.0, 300.0
+"""Seconds between two rounds. Those that tell nothing get rarer, down to the last."""
+LASTING = 20.0
+"""Seconds after which a failure counts. A failover is over sooner, and usual checks have taken a dead server out."""
+STUCK_TIME = 60.0
+"""Seconds for which stuck clients are remembered."""
+
+
+class Failure(NamedTuple):
+    """Failed requests in words, and the facts for their judge."""
+
+    text: str
+    facts: Facts
+
+
+class Questions(NamedTuple):
+    """What a master wants to know at the end of a round. All keys and items are names of probes."""
+
+    failed: Mapping[str, Result]
+    """Requests through the master that need their facts."""
+    servers: Mapping[str, Sequence[Destination]]
+    """The servers to ask directly, where no request through the master has failed."""
+    watched: Collection[str]
+    """Probes that cannot tell, and whose clients may."""
+    failing: Collection[str]
+    """Probes that were failing before this round. The clients of others may have connected before the fault."""
+
+
+class Answers(NamedTuple):
+    """By the name of the probe."""
+
+    failures: dict[str, Failure]
+    stuck_servers: dict[str, str]
+    clients: dict[str, Clients]
+    """For the watched probes."""
+
+
+class Record(NamedTuple):
+    """What the requests of one director have shown about one probe."""
+
+    state: State = State.UNKNOWN
+    text: str = ""
+    due: float = 0.0
+    history: History = History.NEVER_PASSED
+    have_clients_connected: bool = False
+    """While the requests were failing."""
+    failing_since: float = math.inf
+    stuck_at: float = -math.inf
+
+
+def note_served(due: float) -> Record:
+    """Return the record after requests that were all served."""
+    return Record(State.SERVED, due=due, history=History.PASSED)
+
+
+def note_skipped(record: Record, reason: str, due: float) -> Record:
+    """Return the record after a round without a measurement."""
+    return Record(State.UNKNOWN, reason, due, record.history, record.have_clients_connected)
+
+
+def note_clients(record: Record, clients: Clients, now: float) -> Record:
+    """Return the record of a failing probe after a look at the clients."""
+    if clients is Clients.STUCK:
+        return record._replace(stuck_at=now, due=now)
+    if clients is Clients.SERVED:
+        return record._replace(stuck_at=-math.inf, have_clients_connected=True)
+    return record
+
+
+def note_stuck_server(record: Record, server: str, now: float) -> Record:
+    """Return the record if the requests were served, but the clients of one server are not.
+
+    The next round comes late, so that it has enough new clients to look at.
+    """
+    since = min(record.failing_since, now)
+    state = State.FAILED if now - since >= LASTING else State.SUSPECT
+    text = f"no new client of the server {server} completes its handshake, while those of other servers do"
+    return record._replace(state=state, text=text, due=now + LASTING + 1, failing_since=since, stuck_at=now)
+
+
+def note_failure(record: Record, failure: Failure, began: float, now: float) -> Record:
+    """Return the record after failed requests. began: the time at which they were asked for."""
+    is_first = record.failing_since == math.inf
+    record = note_clients(record, failure.facts.clients, now)
+    record = record._replace(failing_since=min(record.failing_since, began))
+    duration = now - record.failing_since
+    if is_first or duration < LASTING:
+        return record._replace(state=State.SUSPECT, text=failure.text, due=now + SUSPECT_INTERVAL)
+    facts = failure.facts._replace(history=record.history, clients=_recall_clients(record, now))
+    if excuse := find_excuse(facts):
+        text = f"the probe {excuse.text}"
+        return record._replace(state=State.EXCUSED, text=text, due=now + min(MAX_INTERVAL, duration))
+    return record._replace(state=State.FAILED, text=failure.text, due=now + FAILED_INTERVAL)
+
+
+def _recall_clients(record: Record, now: float) -> Clients:
+    if now - record.stuck_at < STUCK_TIME:
+        return Clients.STUCK
+    return Clients.SERVED if record.have_clients_connected else Clients.UNKNOWN

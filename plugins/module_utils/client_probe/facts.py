@@ -1,0 +1,128 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What can be known about failed requests of the client probe. judge.py weighs it; pure.
+
+Each default means "not known".
+"""
+
+from __future__ import annotations
+
+import enum
+from typing import TYPE_CHECKING, NamedTuple
+
+from .records import CONNECTION_FAILURES
+
+if TYPE_CHECKING:
+    from ..health.records import AgentView, Service
+
+
+class Clients(enum.Enum):
+    """What the master's connection table shows about the handshakes of new clients."""
+
+    UNKNOWN = enum.auto()
+    SERVED = enum.auto()
+    STUCK = enum.auto()
+
+
+class History(enum.Enum):
+    """How the same requests have fared before."""
+
+    UNKNOWN = enum.auto()
+    NEVER_PASSED = enum.auto()
+    PASSED = enum.auto()
+
+
+class Checks(enum.Enum):
+    """The master's health checks of the servers that get clients."""
+
+    UNKNOWN = enum.auto()
+    PASS = enum.auto()
+    FAIL = enum.auto()
+
+
+class ReturnPath(enum.Enum):
+    """How the responses of a real server get to the sender of the probe."""
+
+    LIKE_CLIENTS = "nothing suggests another way than to clients"
+    BYPASSES_MASTER = "NAT, and the server's routes lead past the master"
+    MAY_BYPASS_MASTER = "NAT, and the server's routes are not known"
+    FROM_REMOTE_TUNNEL = "TUN, from outside the directors' networks"
+
+
+class ServerFacts(NamedTuple):
+    """A real server that the requests can reach."""
+
+    return_path: ReturnPath = ReturnPath.LIKE_CLIENTS
+    kept_out_by: str = ""
+    """The server's name, if its firewall admits only other sources."""
+
+
+class RequestFacts(NamedTuple):
+    """How a request differs from those of clients."""
+
+    repeats_check: bool = False
+    guesses_host: bool = False
+    """The file names no virtual host, so the request has the VIP as its Host."""
+    is_optional: bool = False
+    """The service fails open, and the request is for a check's own URL."""
+
+
+class Facts(NamedTuple):
+    """result, detail: those of the measurement."""
+
+    result: str
+    detail: str
+    is_partial: bool = False
+    """Some of the requests were served."""
+    is_from_client: bool = False
+    """The sender is a probe host, which stands for the clients."""
+    request: RequestFacts = RequestFacts()
+    history: History = History.UNKNOWN
+    clients: Clients = Clients.UNKNOWN
+    checks: Checks = Checks.UNKNOWN
+    servers: tuple[ServerFacts, ...] = ()
+    reaches_every_server: bool = False
+    is_port_closed: bool = False
+    """The master's firewall drops the packets of all sources."""
+    kept_out_by: str = ""
+    """The master's name, if its firewall admits only other sources."""
+    has_read_all_firewalls: bool = False
+    """Those of the master and of the real servers."""
+    unseen_filter: str = ""
+    """A filter that is likely to exist, and that cannot be read."""
+    may_be_disconnected: bool = False
+    """The VIP is on another network than the adverts."""
+    may_stick_to_idle_server: bool = False
+    """Persistence may keep the sender on a failing server that gets no new clients."""
+
+    @property
+    def has_connected(self) -> bool:
+        """Whether the requests failed only after their handshakes."""
+        return self.detail not in CONNECTION_FAILURES
+
+
+def describe_request(service: Service, port: int) -> RequestFacts:
+    """Return the facts about the probe's request to one port of a service."""
+    check = service["client_check"]
+    if "page" in service and service["page"]["port"] in (0, port):
+        return RequestFacts()
+    if check is None or check["protocol"] != "http":
+        return RequestFacts()
+    is_front_page = check["name"] == "/"
+    is_optional = check.get("fails_open", False) and not is_front_page
+    return RequestFacts(repeats_check=True, guesses_host=not check["host"], is_optional=is_optional)
+
+
+def add_agent_view(facts: Facts, view: AgentView, service: str, probe: str) -> Facts:
+    """Fill in what a running agent knows. probe: protocol, VIP and port."""
+    checks_pass = view["checks_pass"].get(service)
+    if checks_pass is not None:
+        facts = facts._replace(checks=Checks.PASS if checks_pass else Checks.FAIL)
+    if facts.is_from_client:
+        return facts  # the rest is about the requests of directors
+    if probe in view["has_passed"]:
+        facts = facts._replace(history=History.PASSED if view["has_passed"][probe] else History.NEVER_PASSED)
+    if probe in view["clients_connect"] and facts.clients is Clients.UNKNOWN:
+        facts = facts._replace(clients=Clients.SERVED)
+    return facts

@@ -1,0 +1,64 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The run-time codes about the client probe."""
+
+from __future__ import annotations
+
+from .declaration import ERROR, OBSERVED, WARNING, Code, Source
+
+CODES = (
+    Code(
+        "probe-failed",
+        ERROR,
+        Source.PLAY,
+        "Requests to a service's VIP and port failed in two rounds.",
+        "follow a request with tcpdump on the master and the real servers; if only the probe's source is kept out,"
+        " name a host among the clients in lvs_probe_hosts",
+    ),
+    Code(
+        "not-served",
+        ERROR,
+        Source.AGENT | Source.DOCTOR,
+        "Requests through the master, or those that reach one real server, keep failing.",
+        "run `lvs-agent doctor` on the master; if only the backup is kept out, admit it or set peer_probe off",
+        covered_by=("probe-failed",),
+        no_outage=OBSERVED,
+        no_revert="its requests may be older than the change",
+    ),
+    Code(
+        "probe-broken",
+        WARNING,
+        Source.AGENT,
+        "This director cannot run its probes.",
+        "remove the cause, or set peer_probe off",
+    ),
+    Code(
+        "path-failed",
+        ERROR,
+        Source.DOCTOR,
+        "A real server gets clients, but fails requests that come as theirs do.",
+        "DR and TUN: give it the VIP, and listen there. Check its firewall, tunnel, rp_filter and routes",
+    ),
+    Code(
+        "probe-inconclusive",
+        WARNING,
+        Source.PLAY | Source.DOCTOR,
+        "Requests to a service failed, but they might on a healthy site too. `doctor` gives only a note.",
+        "try the VIP from a client",
+    ),
+    Code(
+        "probe-differs",
+        WARNING,
+        Source.PLAY,
+        "A check's request to the VIP gets a response that the check would reject.",
+        "let the real servers respond on the VIP as they do on their own addresses",
+    ),
+    Code(
+        "probe-host-failed",
+        WARNING,
+        Source.PLAY,
+        "A probe host could not be reached, or could not run the client probe.",
+        "repair that host, or name another in lvs_probe_hosts",
+    ),
+)
