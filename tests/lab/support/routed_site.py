@@ -24,8 +24,10 @@ SERVICES = {
 }
 PLAIN = ("lvs_sched rr;delay_loop 5", "TCP_CHECK {;connect_timeout 3;}")
 RECOMMENDED = (
-    "lvs_sched mh;mh-port;mh-fallback;delay_loop 1;delay_before_retry 0.2;inhibit_on_failure;"
-    "@lvs_agent sloppy_tcp;@lvs_agent redispatch;@lvs_agent fail_open",
+    (
+        "lvs_sched mh;mh-port;mh-fallback;delay_loop 1;delay_before_retry 0.2;inhibit_on_failure;"
+        "@lvs_agent sloppy_tcp;@lvs_agent redispatch;@lvs_agent fail_open"
+    ),
     "TCP_CHECK {;connect_timeout 1;};HTTP_GET {;url {;path /;};}",
 )
 """The lines of a service, and those of each server. The second pair is the README's."""
