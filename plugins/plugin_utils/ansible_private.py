@@ -82,7 +82,7 @@ def pipe_into_command(action: Any, command: str, data: bytes) -> Output | None:
 def _format_environment(action: Any) -> str:
     """Return the task's keyword `environment` as assignments of a shell."""
     layers = action._task.environment or []
-    merged = {}
+    merged: dict[str, object] = {}
     for layer in layers if isinstance(layers, list) else [layers]:
         merged.update(action._templar.template(layer) or {})
     return " ".join(f"{name}={shlex.quote(str(value))}" for name, value in merged.items())
