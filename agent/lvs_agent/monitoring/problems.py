@@ -32,7 +32,7 @@ def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
         except (LookupError, TypeError, AttributeError) as error:  # the rest of the status is still needed
             text = f"a part of the status cannot be evaluated ({error!r}); please report this as a bug"
             problems.append(make_finding("status-incomplete", "", text))
-    reported = list(reported)
+    reported = [_name_rival(problem, status) for problem in reported]
     problems = drop_covered(problems, [problem for problem in reported if problem.severity == CRITICAL])
     return sorted(dict.fromkeys([*problems, *reported]), key=lambda problem: SEVERITIES.index(problem.severity))
 
@@ -42,6 +42,17 @@ def read(status: Status) -> list[Finding]:
     if "problems" not in status:
         return collect(status)
     return [parse_status_row(row) for row in status["problems"]]
+
+
+def _name_rival(problem: Finding, status: Status) -> Finding:
+    """Add to the VRRP process's report of a split brain what the peer link knows: who the other master is."""
+    peers = status.get("peers")
+    if problem.code != "two-masters" or problem.severity != CRITICAL or not peers:
+        return problem
+    for name, director in (peers.get("directors") or {}).items():
+        if problem.subject in director.get("both_master", ()):
+            return problem._replace(cause=f"the director {name} is MASTER of {problem.subject} too: {problem.cause}")
+    return problem
 
 
 def _of_parent(status: Status) -> Iterator[Finding]:

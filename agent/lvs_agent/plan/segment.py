@@ -33,7 +33,7 @@ def group_routers(document: model.Document) -> Mapping[str, tuple[Router, ...]]:
         )
         if advertised and instance.interface:
             by_interface.setdefault(instance.interface, []).append(
-                Router(instance.settings.vrid, advertised, unadvertised)
+                Router(instance.settings.vrid, advertised, unadvertised, is_unicast=bool(instance.peers))
             )
     return {interface: tuple(routers) for interface, routers in by_interface.items()}
 

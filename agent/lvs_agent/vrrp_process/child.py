@@ -15,6 +15,7 @@ import signal
 import time
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, insecure
@@ -31,6 +32,7 @@ from ..plan import vrrp as plan_vrrp
 from ..realtime import real_time
 from ..system import nftables_io, open_files_io
 from ..system.title_io import rename
+from ..vrrp.listener_io import Listener
 from ..vrrp.tap_io import Tap
 from . import problems, status
 from .dropped_adverts import DroppedAdverts
@@ -41,6 +43,7 @@ from .planned_standby import PlannedStandby
 from .planned_stop import PlannedStop
 from .routers import Routers
 from .shared_addresses import PlainService, SharedAddresses
+from .split_brain import SplitBrain
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -85,6 +88,7 @@ def run(
     routers = Routers(loop, send, Host.open(loop, scripts, channel.handover_path))
     shared = SharedAddresses(loop, routers.routers, line, PlainService(routers.netlink, routers.pacer.announcer))
     dropped = DroppedAdverts(loop, routers.routers, Tap().read, fails_path_filter)
+    split_brain = SplitBrain(loop, routers.routers, Listener(loop, only_replies=True), dropped, lambda: routers.links)
 
     stays = [keep]
     handover = PlannedStop(routers, shared)
@@ -97,9 +101,6 @@ def run(
     def begin(message: messages.Begin) -> None:
         routers.begin(handed=message.after_another)
         channel.send(messages.Ready())
-
-    def report_overdue(programs: list[str]) -> None:
-        routers.last_resort.report("scripts", f"the result of {', '.join(programs)} is overdue" if programs else "")
 
     follow_parent(
         channel,
@@ -133,13 +134,14 @@ def run(
             *routers.resets.list_problems(),
             *routers.notices.notifier.list_problems(),
             *dropped.list_problems(routers.links),
+            *split_brain.list_problems(),
             *file_problems,
         ],
         without_parent=handover_file.make_orphan_handler(loop, channel.handover_path),
     )
     loop.on_signal(signal.SIGTERM, handover.on_terminated)
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
-    Supervision(loop, scripts, routers.notices.notifier, report_overdue)
+    Supervision(loop, scripts, routers.notices.notifier, partial(_report_overdue, routers))
     shared.configure(plan_shares.plan(document))
     freeze_heap()
     # Only now: on a host with one processor, preparing at real-time priority holds up the previous process's adverts.
@@ -163,6 +165,10 @@ def make_plan(document: model.Document) -> plan_vrrp.Plan:
     if not reasons:
         return plan
     return replace(plan, tracking=replace(plan.tracking, left_out=plan_tracking.list_left_out(document, reasons)))
+
+
+def _report_overdue(routers: Routers, programs: list[str]) -> None:
+    routers.last_resort.report("scripts", f"the result of {', '.join(programs)} is overdue" if programs else "")
 
 
 def _list_file_problems(document: model.Document) -> list[Finding]:

@@ -36,7 +36,7 @@ class _Loss(NamedTuple):
 
 
 class DroppedAdverts:
-    """Compares what arrives with what the masters get."""
+    """Compares what arrives with what the masters get. `sample`: the last arrivals, by family."""
 
     def __init__(
         self,
@@ -49,6 +49,7 @@ class DroppedAdverts:
         self._loop, self._routers = loop, routers
         self._read_arrivals, self._fails_path_filter = read_arrivals, fails_path_filter
         self._losses: dict[VirtualRouter, _Loss] = {}
+        self.sample: dict[int, list[Arrival]] = {}
         loop.wake(self, loop.next_round(SAMPLE_INTERVAL), self._sample)
 
     def _sample(self, now: float) -> None:
@@ -56,8 +57,10 @@ class DroppedAdverts:
         self._losses = {router: loss for router, loss in self._losses.items() if _goes_on(router, loss, now)}
         masters = [router for router in self._routers.values() if router.router.state is State.MASTER]
         arrivals: dict[tuple[int, int | None], list[Arrival]] = {}
-        for family in {master.plan.family for master in masters}:
-            for arrival in self._read_arrivals(family):
+        families = {master.plan.family for master in masters}
+        self.sample = {family: list(self._read_arrivals(family)) for family in families}
+        for family, sample in self.sample.items():
+            for arrival in sample:
                 arrivals.setdefault((family, vrid_of(arrival.datagram.payload)), []).append(arrival)
         if not arrivals:
             return
@@ -70,10 +73,15 @@ class DroppedAdverts:
                     meant[-1], master.peer_adverts, length, discards.find_end(master.plan, now)
                 )
 
+    def is_reported(self, router: VirtualRouter) -> bool:
+        """Return whether `list_problems` has this router."""
+        loss = self._losses.get(router)
+        return loss is not None and loss.length >= discards.MIN_COUNT and _goes_on(router, loss, self._loop.now())
+
     def list_problems(self, links: link.Links) -> Iterator[Finding]:
         """Report each master that has missed several adverts in a row."""
         for router, loss in self._losses.items():
-            if loss.length >= discards.MIN_COUNT and _goes_on(router, loss, self._loop.now()):
+            if self.is_reported(router):
                 name, source = router.plan.name, text(loss.last.datagram.source)
                 cause = self._explain(router, loss.last, links)
                 message = f"({name}) does not get the adverts of {source}, so both are MASTER: {cause}"

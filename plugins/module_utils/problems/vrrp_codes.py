@@ -13,7 +13,7 @@ CODES = (
         ERROR,
         Source.AGENT | Source.PLAY | Source.SEGMENT | Source.GUARD,
         "Split brain: several directors are master of one VIP, because adverts are lost or discarded.",
-        "let IP protocol 112 pass between the directors; `lvs-agent segment` shows where it is lost",
+        "let IP protocol 112 pass between the directors, and compare their files; `lvs-agent segment` shows more",
         aliases=("two-holders", "split-brain"),
         no_outage=OBSERVED,
         patience=2.0,  # a planned takeover ends sooner

@@ -10,20 +10,18 @@ names what was seen (a frame, an address or a count), the host, and how to fix i
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, TypedDict
 
 from ..problems.finding import Finding, make_finding
-from .frames import SHARED_MAC, VIRTUAL_MAC
-
-if TYPE_CHECKING:
-    from .view import AdvertRow, View
+from . import rules
+from .frames import SHARED_MAC
+from .rules import CLAIMS, in_words, list_devices
+from .view import Sender, View
 
 DIRECTOR, REAL_SERVER = "director", "real_server"
 VRRP, ACTIVE_ACTIVE, ANNOUNCE = "vrrp", "active_active", "announce"
 """The modes in which an address is served: by one director, by all on one segment, or by all behind routers."""
-REAL_SERVER_ARP = "sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2"
 
 
 @dataclass(frozen=True)
@@ -58,52 +56,32 @@ def _hosts(views: Mapping[str, View]) -> dict[str, str]:
     return {str(view["mac"]).lower(): host for host, view in views.items()}
 
 
-def _observers_by_mac(views: Mapping[str, View], address: str, kinds: Iterable[str]) -> dict[str, list[str]]:
+def _observers_by_mac(views: Mapping[str, View], address: str, kinds: Sequence[str]) -> dict[str, list[str]]:
     """The MAC addresses that used the address in frames of these kinds, each with the hosts that saw it."""
     observers: dict[str, list[str]] = {}
     for observer, view in views.items():
-        for row in view["sightings"]:
-            if row["address"] == address and row["how"] in kinds and observer not in observers.get(row["mac"], []):
+        for row in rules.list_sightings(view, address, kinds):
+            if observer not in observers.get(row["mac"], []):
                 observers.setdefault(row["mac"], []).append(observer)
     return observers
-
-
-def is_virtual(mac: str) -> bool:
-    """Whether this is the MAC address of a virtual router, or one that several directors share."""
-    return mac[:14] in VIRTUAL_MAC or mac[:14] == SHARED_MAC
 
 
 def answers(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Finding]:
     """Findings about hosts that answer for the address but are no directors."""
     findings = []
     hosts = _hosts(views)
-    for mac, observers in _observers_by_mac(views, address, ("reply", "announce")).items():
+    for mac, observers in _observers_by_mac(views, address, CLAIMS).items():
         host = hosts.get(mac, "")
         if cluster.roles.get(host) == REAL_SERVER:
-            place = [device for own, device in views[host]["addresses"] if own == address]
-            ignored = views[host]["sysctl"].get("arp_ignore")
-            where = f"on {place[0]}" if place else "on none of its interfaces"
-            message = f"real server {host} ({mac}) answers for {address}, as seen from {in_words(observers)}"
-            if ":" in address:
-                remedy = _put_on_lo(address, place)
-            else:
-                message += f"; it has the address {where} and arp_ignore is {ignored}"
-                remedy = REAL_SERVER_ARP
-                if place and place[0] != "lo" and not place[0].startswith("tunl"):
-                    remedy = _put_on_lo(address, place) + "; " + remedy
-            findings.append(make_finding("answers-for-vip", address, message, remedy, host=host))
-        elif not host and not is_virtual(mac) and mac not in cluster.allowed:
+            findings.append(rules.report_answering_server(address, host, mac, observers, views[host]))
+            continue
+        is_allowed = mac in cluster.allowed or any(rules.is_proxy(view, mac) for view in views.values())
+        if not host and not rules.is_virtual(mac) and not is_allowed:
             origin = f"as seen from {in_words(observers)}"
             message = f"{mac} answers for {address}, {origin}, and no known host has that MAC address"
             remedy = "find the port of that MAC address in the switch; name it in allowed when it may answer"
             findings.append(make_finding("unknown-holder", address, message, remedy))
     return findings
-
-
-def _put_on_lo(address: str, place: Sequence[str]) -> str:
-    length = 128 if ":" in address else 32
-    words = [f"ip address del {address} dev {device}" for device in place if device != "lo"]
-    return "; ".join([*words, f"ip address replace {address}/{length} dev lo"])
 
 
 def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Finding]:
@@ -114,13 +92,7 @@ def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Fin
     for mac, observers in _observers_by_mac(views, address, ("request",)).items():
         host = hosts.get(mac, "")
         if cluster.roles.get(host) == REAL_SERVER:
-            announce = views[host]["sysctl"].get("arp_announce")
-            message = (
-                f"real server {host} ({mac}) uses {address} as sender of its questions, as seen from"
-                f" {in_words(observers)}; arp_announce is {announce}"
-            )
-            remedy = "sysctl -w net.ipv4.conf.all.arp_announce=2"
-            findings.append(make_finding("vip-as-sender", address, message, remedy, host=host))
+            findings.append(rules.report_vip_as_sender(address, host, mac, observers, views[host]))
     return findings
 
 
@@ -130,7 +102,7 @@ def _directors(cluster: Cluster, views: Mapping[str, View]) -> list[str]:
 
 def holds(view: View, address: str) -> bool:
     """Whether a host has the address on an interface, or announces it to routers."""
-    return address in view.get("announced", ()) or any(own == address for own, _device in view["addresses"])
+    return address in view.get("announced", ()) or bool(list_devices(view, address))
 
 
 def mode(cluster: Cluster, views: Mapping[str, View], address: str) -> str:
@@ -139,7 +111,7 @@ def mode(cluster: Cluster, views: Mapping[str, View], address: str) -> str:
     if any(address in view.get("routed", ()) for view in directors):
         return ANNOUNCE
     # A director that answers with another MAC address does not share: the shared one is then a stranger's.
-    answering = set(_observers_by_mac(views, address, ("reply", "announce"))) - set(cluster.allowed)
+    answering = set(_observers_by_mac(views, address, CLAIMS)) - set(cluster.allowed)
     return ACTIVE_ACTIVE if answering and all(mac[:14] == SHARED_MAC for mac in answering) else VRRP
 
 
@@ -147,8 +119,8 @@ def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
     """Findings about an address that no director or more than one director has. The adverts show the reason."""
     directors, served = _directors(cluster, views), mode(cluster, views, address)
     # The director's own addresses count, not its answers, because the address may have moved during the observation.
-    holding = [h for h in directors if any(own == address for own, _device in views[h]["addresses"])]
-    answering = _observers_by_mac(views, address, ("reply", "announce"))
+    holding = [host for host in directors if list_devices(views[host], address)]
+    answering = _observers_by_mac(views, address, CLAIMS)
     if served == ACTIVE_ACTIVE:
         return []  # all directors are meant to have it
     if len(holding) > 1:
@@ -162,7 +134,7 @@ def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
     has_probed = any(view["asked"] for view in views.values())
     if not holding and has_probed and not answering:
         message = f"no host answers for {address}, and no director of {in_words(directors)} has it"
-        return [make_finding("no-holder", address, message, "look at the state of the directors' VRRP instances")]
+        return [make_finding("no-holder", address, message)]
     return []
 
 
@@ -173,13 +145,11 @@ def _split(views: Mapping[str, View], address: str, holding: Sequence[str]) -> F
     summary = f"{in_words(holding)} have {address} at the same time"
     if silent and len(silent) < len(holding):
         host = silent[0]
-        device = next((device for own, device in views[host]["addresses"] if own == address), "")
+        device = list_devices(views[host], address)[0]
         message = (
             f"{summary}; {host} sends no adverts: the address was left there by a daemon that is gone, frozen or muted"
         )
-        return make_finding(
-            "vip-left-behind", address, message, f"ip address del {address} dev {device or '?'}", host=host
-        )
+        return make_finding("vip-left-behind", address, message, f"ip address del {address} dev {device}", host=host)
     if silent:
         message = f"{summary}, and none of them sends adverts"
         return make_finding(
@@ -199,20 +169,11 @@ def _split(views: Mapping[str, View], address: str, holding: Sequence[str]) -> F
     return make_finding("split-brain", address, message, remedy, host=holding[0])
 
 
-def mention_second_card(view: View, source: str, remedy: str) -> str:
-    """Add the cause for which a host with several cards misses adverts, or responds on the wrong card."""
-    cards = {device for address, device in view["addresses"] if device != "lo" and ":" not in address}
-    if ":" in source or len(cards) < 2:
-        return remedy
-    return f"{remedy}; or, with two cards in one network, set arp_ignore=1, arp_announce=2 and rp_filter=2"
-
-
 def _advice_for_lost_adverts(views: Mapping[str, View], sender: str, receiver: str) -> str:
     sources = sorted({row["source"] for row in views[sender]["adverts"] if row["sent"]})
     device = views[receiver]["interface"]
     if any(not row["sent"] and row["source"] in sources for row in views[receiver]["adverts"]):
-        remedy = f"let IP protocol 112 from {', '.join(sources)} into its firewall"
-        return f"the adverts reach {device} of {receiver}: {mention_second_card(views[receiver], sources[0], remedy)}"
+        return f"the adverts reach {device} of {receiver}: {rules.advise_firewall(views[receiver], receiver, sources)}"
     return (
         f"the adverts do not reach {device} of {receiver}: look for IGMP snooping, a filter or a broken port on the way"
         f" from {sender}"
@@ -265,17 +226,9 @@ def unheard(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     return findings
 
 
-class Speaker(TypedDict):
+class Speaker(Sender):
     """A sender of adverts. observers: the hosts that received or sent them. host: its name, "" if it is not known."""
 
-    vrid: int
-    version: int
-    source: str
-    mac: str
-    priority: int
-    interval: float
-    addresses: list[str]
-    count: int
     observers: list[str]
     host: str
 
@@ -321,12 +274,7 @@ def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
         if own_router is None or row is own_router:
             continue
         if cluster.roles.get(row["host"]) != DIRECTOR:
-            message = (
-                f"VRID {row['vrid']} is also used by {row['source']} ({row['mac']}), version {row['version']},"
-                f" priority {row['priority']}, for {in_words(row['addresses'])}; ours is {own_router['host']}'s"
-            )
-            remedy = f"give one of the two another virtual_router_id; free here: {_free(senders)}"
-            findings.append(make_finding("vrid-clash", "", message, remedy, host=own_router["host"]))
+            findings.append(rules.report_vrid_clash(row, own_router["host"], own_router["addresses"], senders))
         elif set(row["addresses"]) != set(own_router["addresses"]):
             message = (
                 f"VRID {row['vrid']}: {own_router['host']} says {in_words(own_router['addresses'])},"
@@ -339,16 +287,6 @@ def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
 
 def _family(source: str) -> int:
     return ipaddress.ip_address(source).version
-
-
-def free_vrids(view: View) -> str:
-    """Up to three VRIDs that no host in this view uses."""
-    return _free(view["adverts"])
-
-
-def _free(senders: Sequence[Speaker | AdvertRow]) -> str:
-    used = {row["vrid"] for row in senders}
-    return ", ".join(str(vrid) for vrid in [v for v in range(1, 256) if v not in used][:3])
 
 
 def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
@@ -371,9 +309,3 @@ def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
                 make_finding("route-back", "", message, f"ip route replace default via {allowed[0]}", host=host)
             )
     return findings
-
-
-def in_words(words: Iterable[str]) -> str:
-    """The words as a list in a sentence: "a, b and c"."""
-    rows = list(words)
-    return " and ".join([", ".join(rows[:-1]), rows[-1]]) if len(rows) > 1 else "".join(rows) or "none"

@@ -22,9 +22,11 @@ VRRP, AH, ICMPV6 = VRRP_PROTOCOL, 51, 58
 SOLICITATION, ADVERTISEMENT = 135, 136
 BROADCAST = b"\xff" * 6
 VIRTUAL_MAC = {"00:00:5e:00:01": 4, "00:00:5e:00:02": 6}
+"""The first five octets of the MAC address of a virtual router (RFC 9568, 7.3), and its IP version."""
 SHARED_MAC = "02:4c:56:53:04"
 """The first five bytes of the MAC address with which all directors answer for an address with active_active."""
-"""The first five octets of the MAC address of a virtual router (RFC 9568, 7.3), and its IP version."""
+DUMMY_ADDRESS = "192.0.0.8"
+"""No host has this address (RFC 7600), so only a proxy replies for it."""
 
 
 @dataclass(frozen=True)
@@ -33,13 +35,15 @@ class Sighting:
 
     `how`: "reply" (an ARP reply or a solicited Neighbor Advertisement), "request" (the sender of an ARP request or of a
     Neighbor Solicitation) or "announce" (gratuitous ARP or an unsolicited Neighbor Advertisement). `mac` is the address
-    inside the message, which is the one that other hosts store in their caches.
+    inside the message, which is the one that other hosts store in their caches. `is_proxy`: the reply says that
+    it comes from a proxy (RFC 4861, 7.2.8).
     """
 
     mac: str
     address: str
     how: str
     target: str = ""
+    is_proxy: bool = False
 
 
 @dataclass(frozen=True)
@@ -117,6 +121,11 @@ def solicitation(mac: str, answer_to: str, source: ipaddress.IPv6Address, addres
     return b"\x33\x33" + group[12:] + mac_bytes(mac) + struct.pack("!H", ETH_IPV6) + head + body
 
 
+def make_broadcast(frame: bytes) -> bytes:
+    """Address a frame to all hosts, so that it also passes a switch that loses multicast."""
+    return BROADCAST + frame[6:]
+
+
 def icmpv6_checksum(source: bytes, destination: bytes, body: bytes) -> int:
     """The checksum of RFC 4443, 2.3, over the pseudo-header of RFC 8200, 8.1 and the message."""
     return checksum(source + destination + struct.pack("!II", len(body), ICMPV6) + body)
@@ -187,7 +196,10 @@ def _neighbor(mac: str, source: ipaddress.IPv6Address, message: bytes) -> Sighti
     if is_solicitation:
         return None if source.is_unspecified else Sighting(mac, str(source), "request", target)
     # RFC 4861, 4.4: the S flag tells an answer from an announcement.
-    return Sighting(mac, target, "reply" if message[4] & 0x40 else "announce", target)
+    if not message[4] & 0x40:
+        return Sighting(mac, target, "announce", target)
+    # The owner of an address sets the O flag whenever it gives its MAC address.
+    return Sighting(mac, target, "reply", target, is_proxy=len(message) > 24 and not message[4] & 0x20)
 
 
 def read_vrrp(mac: str, source: str, data: bytes, size: int) -> Advert | None:

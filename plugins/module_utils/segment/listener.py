@@ -18,11 +18,16 @@ Log = Callable[..., None]
 
 
 class SegmentListener:
-    """Listens on one interface, and asks for each of `addresses` every `interval` seconds (0: never)."""
+    """Listens on one interface, and asks for each of `addresses` every `interval` seconds (0: never).
+
+    proxy_tests: further addresses to ask for, which no other host has. proxies: the MAC addresses of the proxies found.
+    """
 
     def __init__(self, loop: Loop, interface: str, addresses: Iterable[str], interval: float, log: Log) -> None:
         self.segment = socket_io.Segment(interface)
         self.addresses = tuple(addresses)
+        self.proxy_tests: list[str] = []
+        self.proxies: set[str] = set()
         self.log = log
         self.requests_sent = 0
         self.drops = 0
@@ -33,6 +38,8 @@ class SegmentListener:
     def _send_requests(self, _now: float) -> None:
         for address in self.addresses:
             self.requests_sent += self.segment.ask(address)
+        for address in self.proxy_tests:
+            self.segment.ask(address)
 
     def _ready(self, _events: int) -> None:
         for _turn in range(64):
@@ -43,8 +50,16 @@ class SegmentListener:
             parsed = frames.read(frame)
             if isinstance(parsed, frames.Advert):
                 self._advert(parsed, when, own)
-            elif isinstance(parsed, frames.Sighting) and not own and parsed.address in self.addresses:
-                self.log("arp", when, mac=parsed.mac, ip=parsed.address, how=parsed.how)
+            elif isinstance(parsed, frames.Sighting) and not own:
+                self._record_sighting(parsed, when)
+
+    def _record_sighting(self, seen: frames.Sighting, when: float) -> None:
+        if seen.address in self.addresses:
+            self.log("arp", when, mac=seen.mac, ip=seen.address, how=seen.how)
+            if seen.is_proxy:
+                self.proxies.add(seen.mac)
+        elif seen.address in self.proxy_tests and seen.how == "reply" and seen.target in ("0.0.0.0", seen.address):
+            self.proxies.add(seen.mac)
 
     def _advert(self, parsed: frames.Advert, when: float, own: bool) -> None:
         rest = {"out": True} if own else {}

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds faults on the network segment from what a single director sees; pure.
 
-The agent checks these continuously: other hosts that have its addresses, and VRRP adverts of other hosts. watch.py
+The agent checks these continuously: other hosts that have its addresses, and VRRP adverts of other hosts. findings.py
 compares the views of all hosts, so it can also find the direction in which adverts are lost, the settings of a real
 server, and the route of its answers.
 """
@@ -16,7 +16,9 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ..problems.finding import Finding, make_finding
-from .findings import REAL_SERVER_ARP, free_vrids, in_words, is_virtual, mention_second_card
+from . import rules
+from .frames import SHARED_MAC
+from .rules import CLAIMS, list_devices
 
 if TYPE_CHECKING:
     from .view import AdvertRow, SightingRow, View
@@ -34,6 +36,7 @@ class Router:
     vrid: int
     addresses: tuple[str, ...]
     others: tuple[str, ...] = ()
+    is_unicast: bool = False
 
     @property
     def version(self) -> int:
@@ -62,6 +65,7 @@ def judge(own: Own, view: View) -> list[Finding]:
             findings += _answers(own, view, router, address, peers)
             findings += _leaks(own, view, address)
         findings += _split(own, view, router, peers)
+        findings += _find_other_vrids(view, router)
         findings += _clash(own, view, router, peers)
     return list(dict.fromkeys(findings))
 
@@ -73,13 +77,12 @@ def _peers(router: Router, view: View) -> list[AdvertRow]:
 
 
 def _has(view: View, address: str) -> bool:
-    return any(own == address for own, _device in view["addresses"])
+    return bool(list_devices(view, address))
 
 
 def _sightings(view: View, address: str, *kinds: str) -> list[SightingRow]:
     """The frames of these kinds in which other hosts used the address."""
-    rows = (row for row in view["sightings"] if row["address"] == address and row["mac"] != view["mac"])
-    return [row for row in rows if row["how"] in kinds]
+    return [row for row in rules.list_sightings(view, address, kinds) if row["mac"] != view["mac"]]
 
 
 def _macs(rows: Iterable[SightingRow]) -> list[str]:
@@ -87,39 +90,72 @@ def _macs(rows: Iterable[SightingRow]) -> list[str]:
 
 
 def _answers(own: Own, view: View, router: Router, address: str, peers: list[AdvertRow]) -> list[Finding]:
-    masters = {row["mac"] for row in peers}
-    macs = _macs(_sightings(view, address, "reply", "announce"))
+    masters = {row["mac"] for row in (*peers, *_list_other_vrids(view, router))}
+    macs = _macs(_sightings(view, address, *CLAIMS))
+    # A holder answers every request. Any other host got or gave up the address during the observation.
     steady = [
         row["mac"] for row in _sightings(view, address, "reply") if row["span"] >= view["seconds"] * MIN_HOLDER_SHARE
     ]
     findings = []
     for mac in macs:
-        if mac in masters or is_virtual(mac):
+        if mac in masters or (rules.is_proxy(view, mac) and mac not in own.servers):
             continue
-        server = own.servers.get(mac)
-        if server is not None:
-            message = f"real server {server} ({mac}) answers for {address}, as seen from {own.name}"
-            remedy = f"ip address replace {address}/128 dev lo" if ":" in address else REAL_SERVER_ARP
-            findings.append(make_finding("answers-for-vip", address, message, remedy, host=server))
-            continue
-        # A holder answers every request. This host got or gave up the address during the observation.
-        if mac not in steady:
-            continue
-        besides = "which this director has too" if _has(view, address) else "and sends no adverts"
-        host = own.others.get(mac, "")
-        holder = f"{host} ({mac})" if host else mac
-        message = (
-            f"{holder} answers for {address}, {besides}: a director whose engine is gone or frozen, or another host"
-        )
-        remedy = f"ip address del {address} there; the switch says at which port that MAC address is"
-        if view["sysctl"].get("arp_ignore") == 0:
-            remedy = mention_second_card(view, address, remedy)
-        findings.append(make_finding("unknown-holder", address, message, remedy, host=host))
+        if rules.is_virtual(mac):
+            if mac in steady and not peers and _is_virtual_rival(view, address, mac):
+                cause, remedy = rules.explain_silent_rival(address, mac, is_unicast=router.is_unicast)
+                findings.append(make_finding("split-brain", address, cause, remedy))
+        elif mac in own.servers:
+            findings.append(rules.report_answering_server(address, own.servers[mac], mac, [own.name]))
+        elif mac in steady:
+            findings.append(_report_holder(own, view, router, address, mac))
     if not macs and not peers and not _has(view, address) and view["asked"]:
         message = f"nobody answers for {address}, nobody sends adverts with VRID {router.vrid}, and {own.name} lacks it"
-        findings.append(
-            make_finding("no-holder", address, message, "look at the state of the directors' VRRP instances")
+        findings.append(make_finding("no-holder", address, message))
+    return findings
+
+
+def _is_virtual_rival(view: View, address: str, mac: str) -> bool:
+    """Whether the replies with a virtual MAC address come from a second master with use_vmac."""
+    is_on_macvlan = any(device not in (view["interface"], "lo") for device in list_devices(view, address))
+    gets_own_replies = rules.is_proxy(view, view["mac"])
+    return is_on_macvlan and not gets_own_replies and not mac.startswith(SHARED_MAC)
+
+
+def _report_holder(own: Own, view: View, router: Router, address: str, mac: str) -> Finding:
+    """Report a host that has the address, and of which no advert arrives. It may send some, so it may be a master."""
+    host = own.others.get(mac, "")
+    holder = f"{host} ({mac})" if host else mac
+    if _has(view, address):
+        cause, remedy = rules.explain_silent_rival(address, holder, is_unicast=router.is_unicast)
+    else:
+        cause = (
+            f"{holder} answers for {address}, and no advert of it arrives: a director that is cut off or whose engine"
+            " is gone or frozen, or another host"
         )
+        remedy = f"if that host is MASTER, let its adverts pass; otherwise run ip address del {address} there"
+    if view["sysctl"].get("arp_ignore") == 0:
+        remedy = rules.mention_second_card(view, address, remedy)
+    return make_finding("unknown-holder", address, cause, remedy, host=host)
+
+
+def _list_other_vrids(view: View, router: Router) -> list[AdvertRow]:
+    """The adverts of other hosts that have a VIP of this master under another VRID."""
+    rows = [row for row in view["adverts"] if row["vrid"] != router.vrid and not row["sent"] and row["priority"]]
+    return [row for row in rows if row["count"] > 1 and _list_common_vips(view, router, row)]
+
+
+def _list_common_vips(view: View, router: Router, row: AdvertRow) -> list[str]:
+    # unrelated IPv6 clusters may well use the same link-local address
+    routable = [address for address in router.addresses if not address.startswith("fe80:")]
+    return [address for address in routable or router.addresses if address in row["addresses"] and _has(view, address)]
+
+
+def _find_other_vrids(view: View, router: Router) -> list[Finding]:
+    findings = []
+    for row in _list_other_vrids(view, router):
+        address = _list_common_vips(view, router, row)[0]
+        cause, remedy = rules.explain_other_vrid(address, row["source"], row["vrid"], router.vrid)
+        findings.append(make_finding("split-brain", address, cause, remedy, host=row["source"]))
     return findings
 
 
@@ -128,9 +164,7 @@ def _leaks(own: Own, view: View, address: str) -> list[Finding]:
     for mac in _macs(_sightings(view, address, "request")):
         server = own.servers.get(mac)
         if server is not None:
-            message = f"real server {server} ({mac}) uses {address} as sender of its questions, as seen from {own.name}"
-            remedy = "sysctl -w net.ipv4.conf.all.arp_announce=2"
-            findings.append(make_finding("vip-as-sender", address, message, remedy, host=server))
+            findings.append(rules.report_vip_as_sender(address, server, mac, [own.name]))
     return findings
 
 
@@ -152,34 +186,14 @@ def _split(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list
         if not is_received:
             code = "split-brain" if holds and sent > 1 else "adverts-lost"
             message = f"adverts of {peer['source']} reach {device} and do not come through to {own.name}"
-            remedy = f"let IP protocol 112 from {peer['source']} into the firewall of {own.name}"
-            remedy = mention_second_card(view, peer["source"], remedy)
+            remedy = rules.advise_firewall(view, own.name, [peer["source"]])
             findings.append(make_finding(code, "", message, remedy, host=own.name))
             continue
-        message = (
-            f"{own.name} and {peer['source']} are both master of VRID {router.vrid}; {own.name} hears the other, so"
-            f" the other does not hear or does not accept {own.name}: adverts are lost one way, or the files differ"
-        )
-        remedy = (
-            f"on {peer['source']}: let IP protocol 112 in, look for IGMP snooping between them; compare version,"
-            " advert_int and authentication of both files"
-        )
+        message, remedy = rules.explain_deaf_rival(own.name, peer["source"], router.vrid)
         findings.append(make_finding("split-brain", "", message, remedy, host=peer["source"]))
     return findings
 
 
 def _clash(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list[Finding]:
-    findings = []
-    for peer in peers:
-        if set(peer["addresses"]) == set(router.addresses):
-            continue
-        message = (
-            f"VRID {router.vrid} is also used by {peer['source']} ({peer['mac']}), version {peer['version']}, priority"
-            f" {peer['priority']}, for {in_words(peer['addresses'])}; {own.name}'s file says"
-            f" {in_words(router.addresses)}"
-        )
-        remedy = (
-            f"make virtual_ipaddress the same, or give one another virtual_router_id; free here: {free_vrids(view)}"
-        )
-        findings.append(make_finding("vrid-clash", "", message, remedy, host=own.name))
-    return findings
+    strangers = [peer for peer in peers if set(peer["addresses"]) != set(router.addresses)]
+    return [rules.report_vrid_clash(stranger, own.name, router.addresses, view["adverts"]) for stranger in strangers]

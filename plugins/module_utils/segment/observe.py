@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Callable
 
 from ..interfaces import Interface, InterfaceError, read_interfaces
-from . import socket_io
+from . import frames, socket_io
 from .listener import SegmentListener
 from .loop import READ, Loop
 
@@ -45,7 +45,8 @@ def observe(
     during the whole time, as [address, interface]. `sightings`: the frames in which other hosts used an address
     (`span`: seconds from the first to the last). `adverts`: the VRRP adverts on the interface. `heard`: the adverts
     that passed this host's firewall. `sysctl`: values by name. `route`: the route to `route_to`, or None if that is
-    empty. `routed` and `announced`: see `list_announcements`.
+    empty. `routed` and `announced`: see `list_announcements`. `proxies`: the MAC addresses that reply for
+    addresses of others; the interface's own is among them if the network returns its replies.
     """
     sightings: dict[tuple[str, str, str], list[float]] = {}  # when
     adverts: dict[tuple[int, int, str, bool], dict[str, Any]] = {}
@@ -67,6 +68,8 @@ def observe(
         raise ObserveError(f"{interface}: {error.strerror or error}") from error
     received = _listen(loop, stack)
     before = list_own_addresses(run)
+    primary = [address for address, device in before if device == interface and address not in addresses][:1]
+    listener.proxy_tests = [frames.DUMMY_ADDRESS, *primary]
     loop.at(socket_io.now() + seconds, lambda _now: loop.stop("done"))
     loop.run()
     mac = listener.segment.mac
@@ -86,6 +89,7 @@ def observe(
             {"address": ip, "mac": seen_mac, "how": how, "count": len(times), "span": round(times[-1] - times[0], 3)}
             for (ip, seen_mac, how), times in sorted(sightings.items())
         ],
+        "proxies": sorted(listener.proxies),
         "adverts": [_to_advert_row(row) for _key, row in sorted(adverts.items())],
         "heard": [
             {"vrid": vrid, "source": source, "count": count} for (vrid, source), count in sorted(received.items())

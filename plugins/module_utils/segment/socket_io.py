@@ -213,8 +213,9 @@ class Segment:
 
     def ask(self, address: str) -> bool:
         """Ask which host has an address. Returns False if the request could not be sent."""
+        request = frames.build_request(self.mac, self.reply_mac, address)
         try:
-            self.socket.send(frames.build_request(self.mac, self.reply_mac, address))
+            self.socket.send(frames.make_broadcast(request))
         except OSError:
             return False
         return True

@@ -18,8 +18,8 @@ class SightingRow(TypedDict):
     span: float
 
 
-class AdvertRow(TypedDict):
-    """The adverts of one sender on the interface. sent: whether this host is the sender."""
+class Sender(TypedDict):
+    """The adverts of one sender."""
 
     vrid: int
     version: int
@@ -28,8 +28,13 @@ class AdvertRow(TypedDict):
     priority: int
     interval: float
     addresses: list[str]
-    sent: bool
     count: int
+
+
+class AdvertRow(Sender):
+    """The adverts of one sender on the interface. sent: whether this host is the sender."""
+
+    sent: bool
 
 
 class ReceivedRow(TypedDict):
@@ -51,6 +56,7 @@ class View(TypedDict):
     routed: list[str]
     announced: list[str]
     sightings: list[SightingRow]
+    proxies: list[str]
     adverts: list[AdvertRow]
     heard: list[ReceivedRow]
     sysctl: dict[str, int]

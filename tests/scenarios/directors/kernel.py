@@ -65,9 +65,10 @@ class Kernel:
             return False
         return not self.has_takeover_filter(address)
 
-    def receive_arp(self, address, mac):
+    def receive_arp(self, address, mac, *, is_reply=False):
         for listener in self.arp_listeners:
-            listener.deliver((address, mac))
+            if is_reply or not listener.only_replies:
+                listener.deliver((address, mac))
 
     def describe_link(self, name):
         flags = link.IFF_UP | (0 if name in self.director.unplugged else link.IFF_RUNNING)

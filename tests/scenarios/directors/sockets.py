@@ -207,13 +207,13 @@ class Announcer:
                 if source == target:
                     other.kernel.receive_arp(target, mac)
                 elif other.holds(socket.inet_ntoa(target)) and cluster.can_send(other, sender, interface):
-                    sender.kernel.receive_arp(target, other.macs[interface])
+                    sender.kernel.receive_arp(target, other.macs[interface], is_reply=True)
 
 
 class ArpListener(Descriptor):
-    def __init__(self, loop):
+    def __init__(self, loop, *, only_replies=False):
         super().__init__()
-        self._loop = loop
+        self._loop, self.only_replies = loop, only_replies
 
     def listen(self, _family, on_announcement):
         def read(_events):

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings, frames, local_findings
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings, frames, local_findings, rules
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.findings import DIRECTOR, REAL_SERVER, Cluster
 
 from .clusters import ADDRESSES, MACS, VIP
@@ -32,7 +32,7 @@ def test_sysctls_do_not_hide_an_address_on_the_interface_that_is_asked(device, m
     views["r1"]["addresses"].append([VIP, device])
     (finding,) = findings.answers(CLUSTER, views, VIP)
     assert (finding.code, finding.host) == ("answers-for-vip", "r1")
-    assert finding.remedy.endswith(findings.REAL_SERVER_ARP)
+    assert finding.remedy.endswith(rules.REAL_SERVER_ARP)
     assert (f"dev {device}" in finding.remedy) == must_move
 
 
