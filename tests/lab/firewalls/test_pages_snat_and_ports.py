@@ -21,6 +21,7 @@ import pytest
 import yaml
 from cluster import Cluster
 from firewalled import FIREWALLD_1, SETTLED, UFW, Firewall
+from long_form import write_out
 from netns import SLOWER, KeepOpen, becomes
 from pages import shown, typed
 from topology import HostSpec, Topology
@@ -137,7 +138,7 @@ def play(site, description, inventory=INVENTORY + REAL_SERVERS):
 
 def describe_both():
     """The services of both pages, snat_address as its page adds it, and the same and a range in IPv6."""
-    arm, ftp = (yaml.safe_load(shown(page, "lvs_cluster:"))["lvs_cluster"] for page in ("one-arm", "ports"))
+    arm, ftp = (write_out(yaml.safe_load(shown(page, "lvs_cluster:"))["lvs_cluster"]) for page in ("one-arm", "ports"))
     (web,), kept = arm["virtual_servers"], yaml.safe_load(shown("one-arm", "snat_address"))
     for word in ("HTTP_GET", "inhibit_on_failure", "redispatch"):  # downloads and FTP do not suit them
         del web[word]
@@ -153,7 +154,7 @@ def describe_both():
     routers = [{**one, "advert_int": 2} for one in (*arm["vrrp_instances"], *ftp["vrrp_instances"], router6)]
     services = [web, web6, {**web, "port": KEPT, **kept}, {**web6, "port": KEPT, "snat_address": WEB[6]}, ranged]
     return {
-        **yaml.safe_load(shown("one-arm", "global_defs")),
+        "global_defs": {"lvs_sync_daemon": f"eth0 {routers[0]['name']}"},
         "vrrp_instances": routers,
         "virtual_servers": [*services, *downloads, *ftp["virtual_servers"]],
     }

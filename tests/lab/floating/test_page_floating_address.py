@@ -43,7 +43,7 @@ def measure(cluster, engine, signal):
 
 
 def read_instance(cluster, name):
-    return read_status(cluster, name)["vrrp"]["instances"]["web"]
+    return read_status(cluster, name)["vrrp"]["instances"]["VIP_10.7.0.100"]
 
 
 def test_the_time_of_keepalived_with_a_script(user):
@@ -69,7 +69,7 @@ def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
     assert "ip_vs" not in user.cluster.ssh("d1", "cat /proc/modules").stdout
     user.cluster.ssh("d1", "systemctl daemon-reload")
     status = read_status(user.cluster, "d1")
-    (tracked,) = status["vrrp"]["instances"]["web"]["tracked"]
+    (tracked,) = status["vrrp"]["instances"]["VIP_10.7.0.100"]["tracked"]
     journal = user.cluster.ssh("d1", "journalctl -u haproxy; dmesg | tail -n 20").stdout
     assert (tracked["state"], tracked["last"].partition(";")[0]) == ("up", "haproxy.service: active"), journal
     assert status["problems"] == []

@@ -56,7 +56,7 @@ def test_the_play_gives_the_address_to_the_primary_and_names_the_standby(user):
     start_databases(user.cluster)
     output = " ".join(user.type(typed("floating-address", "-i inventory.yml lvs.cluster.site")[0]).split())
     assert "the cluster serves" in output
-    assert "it is in FAULT (check primary: PGSQL_CHECK: query: no row)" in output
+    assert "it is in FAULT (check service: PGSQL_CHECK: query: no row)" in output
     assert ("tracked-unchecked" in output, "secret" in output) == (False, False)
     assert holders(user.cluster) == ["d1"]
     assert read_status(user.cluster, "d2")["problems"] == []
@@ -76,7 +76,7 @@ def test_the_verdict_names_a_standby_that_refuses_the_check(user):
         output = " ".join(user.type("ansible-playbook -i inventory.yml lvs.cluster.verify").split())
     finally:
         user.cluster.ssh("d2", f"sed -i 1d {DATA}/pg_hba.conf; systemctl kill --kill-whom=main -s HUP postgresql")
-    assert "d2: warning[tracked-unchecked]: database tracks check primary, which cannot be checked" in output
+    assert "d2: warning[tracked-unchecked]: VIP_10.7.0.100 tracks check service, which cannot be checked" in output
     assert wait(lambda: not is_unchecked(), 20, 0.5) is not None
 
 

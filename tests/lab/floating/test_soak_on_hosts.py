@@ -20,11 +20,12 @@ from pathlib import Path
 import pytest
 import yaml
 from existing_pair import VIP, holders
+from long_form import write_out
 from netns import get, wait
-from pages import blocks, typed
+from pages import typed
 from recipe_clients import Database
 from recipe_hosts import install_databases, paste_recipe, read_status, start_databases, start_proxies, write_vault
-from recipes import PAGE
+from recipes import find_recipe
 
 pytestmark = pytest.mark.hosts
 
@@ -38,11 +39,12 @@ MAX_IDLE_SHARE = 0.05
 def cluster():
     with paste_recipe("proxy") as user:
         path = user.folder / "group_vars" / "all.yml"
-        recipe = next(block.text for block in blocks(PAGE) if "- name: primary\n" in block.text)
+        recipe = find_recipe("primary").text
         first, second = (
             yaml.safe_load(one)["lvs_cluster"] for one in (path.read_text(), recipe.replace(VIP, DATABASE_VIP))
         )
-        path.write_text(yaml.safe_dump({"lvs_cluster": {key: first[key] + second[key] for key in first}}))
+        second["track"]["name"] = "primary"
+        path.write_text(yaml.safe_dump({"lvs_cluster": {**first, **write_out(second)}}))
         write_vault(user)
         start_proxies(user.cluster)
         install_databases(user.cluster)

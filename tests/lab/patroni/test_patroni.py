@@ -82,7 +82,7 @@ def find_roles(site):
 
 def is_standby(site, name):
     status = read_status(site, name)
-    return status.get("vrrp", {}).get("instances", {}).get("database", {}).get("standby") and not status["problems"]
+    return status.get("vrrp", {}).get("instances", {}).get(f"VIP_{VIP}", {}).get("standby") and not status["problems"]
 
 
 def await_roles(site, leader, replica):

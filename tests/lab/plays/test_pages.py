@@ -73,10 +73,15 @@ def user(cluster, tmp_path_factory):
     return pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
 
 
+def describe(page):
+    """The pages replace one another on a running cluster, so the short ones keep the VRID of the long ones."""
+    return shown(page, "lvs_cluster:").replace("  vip:", "  virtual_router_id: 51\n  vip:")
+
+
 def play(user, page):
     """Set up the cluster that a page describes. nat and active-active have a second VIP, which the next page removes."""
     (user.folder / "group_vars/all.yml").write_text(
-        shown(page, "lvs_cluster:") + VAULT + "lvs_accept_regressions: [192.0.2.81, 10.0.0.1]\n"
+        describe(page) + VAULT + "lvs_accept_regressions: [192.0.2.81, 10.0.0.1]\n"
     )
     return user.type(f"{SITE} --diff")
 
@@ -113,7 +118,7 @@ def test_the_cluster_of_a_page_serves(cluster, user, page):
 def test_a_playbook_of_your_own_imports_the_site_and_installs_scripts(cluster, user):
     files = {
         "site.yml": shown("fleets", "# site.yml"),
-        "group_vars/all.yml": shown("dr", "lvs_cluster:"),
+        "group_vars/all.yml": describe("dr"),
         "scripts.yml": shown("fleets", "# group_vars/directors.yml"),
         "files/check-uplink.sh": "#!/bin/sh\necho check\n",
         "files/notify.sh": "#!/bin/sh\necho notify\n",
@@ -130,8 +135,8 @@ def test_a_playbook_of_your_own_imports_the_site_and_installs_scripts(cluster, u
 
 
 def test_a_description_in_vars_of_the_import_is_not_taken_for_unchanged(user):
-    variables = yaml.safe_load(shown("dr", "lvs_cluster:"))
-    variables["lvs_cluster"]["virtual_servers"][0]["delay_loop"] = 17
+    variables = yaml.safe_load(describe("dr"))
+    variables["lvs_cluster"]["services"][0]["delay_loop"] = 17
     (user.folder / "own.yml").write_text(yaml.safe_dump([{"import_playbook": "lvs.cluster.site", "vars": variables}]))
     assert "delay_loop 17" in user.type("ansible-playbook -i inventory.yml own.yml --check --diff --limit d1")
     assert "Install" not in user.type(f"{SITE} --limit d1"), "an unchanged director is still skipped"

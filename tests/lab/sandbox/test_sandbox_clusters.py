@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from long_form import write_out
 from user_project import Project, make_group, read_blocks
 from variations import MISTAKES, add_other_services
 
@@ -25,7 +26,9 @@ def test_an_example_passes(tmp_path, example, step):
 def test_the_examples_of_other_services_pass(tmp_path):
     """One cluster has them all. The group and HTTPS both have port 443, so the group gets the other VIP."""
     project = Project(tmp_path, "readme")
-    examples = [block["lvs_cluster"] for block in read_blocks("docs/howto/services.md") if "lvs_cluster" in block]
+    examples = [
+        write_out(block["lvs_cluster"]) for block in read_blocks("docs/howto/services.md") if "lvs_cluster" in block
+    ]
     https, database, dns, group, ipv6 = examples
     project.cluster.clear()
     project.cluster["vrrp_instances"] = [example["vrrp_instances"][0] for example in (https, database, dns, ipv6)]
