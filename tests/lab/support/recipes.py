@@ -57,7 +57,10 @@ def find_recipe(check):
 def description(check, script=None, address=VIP):
     """The page's description with that check, without its unit. script: track that instead, with the usual times."""
     text = find_recipe(check).text.replace("{{ vault_vip_password }}", "secret").replace(VIP, address)
-    description = write_out(yaml.safe_load(text)["lvs_cluster"])
+    recipe = yaml.safe_load(text)["lvs_cluster"]
+    if "track" in recipe:
+        recipe["track"]["name"] = check
+    description = write_out(recipe)
     description["vrrp_track_checks"][0].pop(
         "unit", None
     )  # namespaces have no systemd; test_page_floating_address.py has
@@ -108,7 +111,7 @@ class Site:
                 (folder / check).chmod(0o755)
                 script = f"{folder}/{check}" if engine == "keepalived" else None
                 for key, items in description(check, script, address).items():
-                    cluster.setdefault(key, []).extend(items)
+                    cluster[key] = [*cluster.get(key, ()), *items] if isinstance(items, list) else items
             (folder / "conf").write_text(render_file(cluster, name))
             agent = (*AGENT, "run", "--socket", f"{folder}/socket")
             program = agent if engine == "agent" else ("keepalived", "-p", f"{folder}/pid", "-r", f"{folder}/vrrp")
