@@ -138,7 +138,7 @@ tiers:
     test_every_sequence_keeps_the_invariants: all
     test_every_sequence_keeps_the_invariants[0-*]: quick
     test_the_sequences_find_a_fault_that_is_put_back: ci
-  tests/unit/change/test_slips.py: {"test_no_slip_*": ci, "test_no_slip_*[2000]": all}
+  tests/unit/change/test_slips.py: {"test_no_slip_*": ci, "test_*[2000]": all, "test_*[1000]": all}
   tests/unit/cli/test_exit_statuses.py: {test_a_closed_pipe_is_silent: ci}
   tests/unit/cli/test_file_commands.py: {test_a_full_disk_is_reported_in_one_line: ci}
   tests/unit/cli/test_findings.py: {test_check_a_reload_and_the_roles_give_one_verdict: ci}

@@ -164,6 +164,7 @@
         results: "{{ health_results }}"
         baseline: "{{ health_baseline }}"
         directors: "{{ lvs_plan.changed }}"
+        untouched: "{{ lvs_plan.untouched }}"
         ignore: "{{ health_ignored }}"
         warned: "{{ health_warnings }}"
         partial: true

@@ -10,5 +10,8 @@ maintain_unfinished: >-
   {{ maintain_order[:maintain_round] | map('extract', hostvars) | rejectattr('maintain_finished', 'defined')
   | map(attribute='inventory_hostname') | list
   + maintain_order[:maintain_round] | reject('in', ansible_play_hosts) | list }}
-maintain_turn: "{{ maintain_judged.maintenance[inventory_hostname] | default({'refusal': maintain_lost, 'handicaps': [maintain_lost]}) }}"
+maintain_turn: >-
+  {{ maintain_judged.maintenance[inventory_hostname]
+  | default({'refusal': maintain_lost, 'handicaps': [maintain_lost], 'faults': [maintain_lost], 'outages': []}) }}
+maintain_new_faults: "{{ maintain_turn.faults | difference(maintain_known_faults) }}"
 maintain_lost: "{{ inventory_hostname }} could not be examined"

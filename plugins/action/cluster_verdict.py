@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
+from ansible_collections.lvs.cluster.plugins.module_utils.change.untouched import Untouched
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import ending
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import PROTECT
@@ -37,6 +38,7 @@ _SPEC = {
     "ignore": {"type": "list", "elements": "str", "default": []},
     "baseline": {"type": "dict", "default": {}},
     "directors": {"type": "list", "elements": "str", "default": []},
+    "untouched": {"type": "dict", "default": {}},
     "warned": {"type": "list", "elements": "str", "default": []},
     "show": {"type": "dict"},
     "partial": {"type": "bool", "default": False},
@@ -155,7 +157,10 @@ def _judge_change(surveys: list[Survey], args: dict[str, Any], scope: Scope) -> 
     for survey in surveys:
         after = verdict.judge_cluster(survey, after_change=True)
         found = []
-        for regression in regressions.find_regressions(args["baseline"].get(survey.name, {}), after, args["directors"]):
+        baseline = args["baseline"].get(survey.name, {})
+        untouched = Untouched.load(args["untouched"].get(survey.name, {}))
+        unrelated = regressions.list_unrelated(survey, baseline, after, untouched)
+        for regression in regressions.find_regressions(baseline, after, args["directors"], unrelated):
             hints = witnesses.select_warnings(after.services[regression.names[0]].service, args["warned"])
             found.append(regression._replace(text="\n".join([regression.text, *hints])))
         if found:

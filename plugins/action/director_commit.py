@@ -35,7 +35,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, ending, losses, naming
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, ending, impact, losses, naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
@@ -161,6 +161,8 @@ class ActionModule(ScopedAction):
                 self._result["warnings"] = known_warnings
                 return self._commit(target, text)
             answer.update(revision=applied.revision, standing=applied.standing and applied.standing.dump())
+            if plan and "token" in self._options["change"]:
+                answer["untouched"] = plan.expected.untouched.dump()
             if plan and plan.is_witnessed:
                 answer["pending"] = self._describe_pending(request.token, plan, turn)
         self._warn([turn.describe_hand_edit(str(variables.get("inventory_hostname")))])
@@ -183,7 +185,7 @@ class ActionModule(ScopedAction):
 
     def _conclude(self, applied: Values, witnessed: list[Values]) -> Values:
         """Confirm a change if its guard and its witnesses have found it good, and otherwise have it reverted."""
-        answer: Values = {name: applied[name] for name in ("revision", "standing") if name in applied}
+        answer: Values = {name: applied[name] for name in ("revision", "standing", "untouched") if name in applied}
         answer.update(changed=False, was_changed=applied.get("changed"))
         pending = applied.get("pending")
         if not pending:
@@ -242,6 +244,7 @@ class ActionModule(ScopedAction):
         plan, warning = turn.plan_watch(limit, self._accepted, is_revert=bool(change.get("discard")))
         self._warn([warning])
         expected = replace(plan.expected, is_protected=self._is_protected())
+        self._witnesses = impact.narrow_witnesses(self._witnesses, expected.untouched)
         plan = replace(plan, expected=expected, is_witnessed=bool(self._witnesses))
         self._result["watched"] = float(plan.seconds)
         if self._task.check_mode or not turn.has_checks_to_try():

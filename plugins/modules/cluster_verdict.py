@@ -63,6 +63,11 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  untouched:
+    description: For V(change), by cluster, the parts that the change cannot have broken. Its keys are internal.
+    type: dict
+    default: {}
+    version_added: 1.2.0
   warned:
     description: The warnings about the configuration. A rejection repeats those that may explain it.
     type: list

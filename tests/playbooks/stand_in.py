@@ -62,22 +62,30 @@ class ActionModule(ActionBase):
             [host for host, one in args["results"].items() if "report" in one],
         )
         harmed = [host for host in args.get("directors", ()) if hostvars[host].get("stand_in_fault") == "harms"]
+        faults = [f"{host} is missed" for host, result in args["results"].items() if result.get("is_missed")]
+        faults += ["a service is down" for host in examined if hostvars[host].get("stand_in_fault") == "old-outage"]
         has_witness = "a2" in examined
         return {
             "rejections": dict.fromkeys(harmed, "its clients fail {{ 1 + 1 }}"),
             "moves": [{"host": "a2", "command": "takeover", "instances": ["V"], "successor": "a2"}],
             "lines": [f"verdict on {' '.join(sorted(examined))}"],
-            "maintenance": {host: self.plan_maintenance(host, examined) for host in examined},
-            "serves": not any(result.get("is_missed") for result in args["results"].values()),
+            "maintenance": {host: self.plan_maintenance(host, examined, faults) for host in examined},
+            "serves": not faults,
             "witnesses": {"a1": {"a2": {"TCP 192.0.2.80:80": {"earlier": "TCP 192.0.2.80:80"}}}} if has_witness else {},
             "baseline": {name: {} for name in args["expected"]},
             "election_time": 0,
             "dark": [],
         }
 
-    def plan_maintenance(self, host, examined):
+    def plan_maintenance(self, host, examined, faults):
         order = sorted((name for name in examined if name[0] == host[0]), reverse=True)
-        return {"order": order, "refusal": "" if order[1:] else "it is the last", "handicaps": []}
+        return {
+            "order": order,
+            "refusal": "" if order[1:] else "it is the last",
+            "handicaps": [],
+            "faults": faults,
+            "outages": faults,
+        }
 
     def director_standby(self, args):
         if args["state"] == "idle" and self.fault == "serves-again":

@@ -16,7 +16,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.lvs.cluster.plugins.action import director_commit
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, messages, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, messages, state_io, views
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
@@ -92,8 +92,8 @@ def test_a_confirmed_revision_may_return_with_its_problems(state, codes):
     director = Director()
     director.commit(state=state)
     expected = director.requests[-1].watch.expected
-    before = judge.View(expected.engine, problems=())
-    after = judge.View(expected.engine, problems=(make_finding("kernel-refuses", "", "a scheduler"),))
+    before = views.View(expected.engine, problems=())
+    after = views.View(expected.engine, problems=(make_finding("kernel-refuses", "", "a scheduler"),))
     assert [complaint.code for complaint in judge.complaints(before, after, after, expected)] == codes
 
 

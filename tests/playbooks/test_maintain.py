@@ -80,3 +80,10 @@ def test_a_master_takes_its_clients_back_from_a_backup_that_fails_them(tmp_path,
     assert list_steps(site, "a") == ["a1 standby", "a1 serving"]
     assert site.read("a1")["reclaimed"] == ["V"]
     assert "It has taken them back" in site.output
+
+
+def test_an_outage_that_was_there_before_does_not_stop_the_maintenance(tmp_path):
+    site = Site(tmp_path)
+    site.set("a1", stand_in_fault="old-outage")
+    assert site.play("maintain", "--limit", "a1") == 0
+    assert list_steps(site, "a") == ["a1 standby", "a1 ready", "a1 serving"]

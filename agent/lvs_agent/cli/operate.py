@@ -16,7 +16,6 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
 from ..control import agents, unix
-from ..monitoring.status_parts import read_instances
 from ..network import parse_server
 from ..paths import CONFIG_FILE
 from ..pool.idle import IdleWatch, Packets
@@ -87,15 +86,17 @@ def send_server_request(
         return {"ok": False}, []
 
 
-def report_lost_master(path: str) -> bool:
+def report_lost_master(path: str, targets: list[Target]) -> bool:
     """Return whether this is a backup whose link reaches no master, so that a command has no effect yet. Say so."""
+    from .server_requests import is_master_of  # noqa: PLC0415 - status does not need it
+
     response = send_request({"command": "status"}, path) or {}
     present = response.get("status", {})
     directors = (present.get("peers") or {}).get("directors", {})
     silent = [name for name, director in directors.items() if not director["answers"]]
     if not silent or any(director["answers"] and director["master"] for director in directors.values()):
         return False
-    if all(instance["state"] == "MASTER" for instance in read_instances(present).values()):
+    if is_master_of(present, targets):
         return False
     text = f"it is stored here, but the link does not reach the master: repeat it on {', '.join(silent)}"
     print(f"lvs-agent: {text}", file=sys.stderr)
@@ -325,7 +326,7 @@ def drain(kind: str, arguments: list[str]) -> int:
             return UNREADABLE
     for row in answer["drains"]:
         print(_row(row))
-    if targets and report_lost_master(options.socket):
+    if targets and report_lost_master(options.socket, targets):
         return LEFT
     return LEFT if getattr(options, "wait", 0.0) and _count_remaining(answer, targets) else DONE
 

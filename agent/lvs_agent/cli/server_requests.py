@@ -8,11 +8,13 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, Optional
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import named_servers
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey
 
-from ..monitoring.status_parts import read_services
+from ..monitoring.status_parts import read_instances, read_services
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import Target
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
 Response = Optional[dict[str, Any]]
 Send = Callable[[Mapping[str, object]], Response]
@@ -59,3 +61,30 @@ def _send_each(request: Mapping[str, object], targets: list[Target], send: Send)
         if response is None or not response["ok"]:
             return response, targets[:count]
     return response, targets
+
+
+def is_master_of(status: Status, targets: list[Target]) -> bool:
+    """Return whether this director is master wherever these servers get clients. Other virtual routers do not count."""
+    instances = list(read_instances(status).values())
+    states = {}
+    for instance in instances:
+        for vip in (*instance["virtual_ipaddress"], *instance["virtual_ipaddress_excluded"]):
+            states[vip.split()[0].partition("/")[0]] = instance["state"]
+    # The name of a mark or a group has no address. Any router that takes part in an election may be theirs.
+    in_election = {instance["state"] for instance in instances} - {"FAULT"}
+    otherwise = "MASTER" if in_election == {"MASTER"} or not instances else "BACKUP"
+    addresses = _list_service_addresses(status, targets) or [""]
+    return all(states.get(address, otherwise) == "MASTER" for address in addresses)
+
+
+def _list_service_addresses(status: Status, targets: list[Target]) -> list[str]:
+    """Return the address of each service that has one of these servers; '' for a mark or a group."""
+    addresses = []
+    for service in read_services(status):
+        servers = [ServerKey.parse(server["name"]) for server in service["servers"]]
+        if any((key.address, None) in targets or (key.address, key.port) in targets for key in servers):
+            try:
+                addresses.append(ServerKey.parse(service["name"]).address)
+            except ValueError:
+                addresses.append("")
+    return addresses

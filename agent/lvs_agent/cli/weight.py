@@ -33,9 +33,10 @@ def main(arguments: list[str]) -> int:
     if options.server is not None or options.reset:
         if options.server is None or options.reset == (options.weight is not None):
             p.error("write SERVER N to set a weight, or SERVER --reset")
-        answer = send_server_request({"command": "weight", "weight": options.weight}, options.server, options.socket)[0]
+        request = {"command": "weight", "weight": options.weight}
+        answer, targets = send_server_request(request, options.server, options.socket)
     else:
-        answer = send_request({"command": "weights"}, options.socket)
+        answer, targets = send_request({"command": "weights"}, options.socket), []
     if answer is None:
         return UNREADABLE
     if not answer["ok"]:
@@ -46,4 +47,4 @@ def main(arguments: list[str]) -> int:
         print(f"lvs-agent: {options.server} has the weight of the file", file=sys.stderr)
     for row in answer["weights"]:
         print(f"{row['server']}  weight {row['weight']}")
-    return LEFT if options.server and report_lost_master(options.socket) else DONE
+    return LEFT if targets and report_lost_master(options.socket, targets) else DONE

@@ -46,14 +46,14 @@ def main() -> None:
         failures, undecided = _find_failures(checks, request["timeout"])
         dead = _find_dead_servers(old, {(key.service, key.server) for key in failures}, request["timeout"])
     failing: dict[str, dict[str, str]] = {}
+    unrelated: dict[str, dict[str, str]] = {}
     for key, reason in failures.items():
-        if (key.service, key.server) in dead:
-            continue
+        results = unrelated if (key.service, key.server) in dead else failing
         service = new.services[key.service]
         for place in service.services:
             server = format_endpoint(*plan_checks.destination_in(service, place.key, key.server).key)
-            failing.setdefault(str(place.key), {})[server] = reason
-    json.dump({"failing": failing, "undecided": undecided}, sys.stdout)
+            results.setdefault(str(place.key), {})[server] = reason
+    json.dump({"failing": failing, "dead": unrelated, "undecided": undecided}, sys.stdout)
 
 
 def _find_failures(checks: plan_checks.Checks, timeout: float) -> tuple[dict[CheckKey, str], int]:

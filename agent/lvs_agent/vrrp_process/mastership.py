@@ -11,6 +11,7 @@ from __future__ import annotations
 import functools
 import logging
 import math
+import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Callable
@@ -121,10 +122,15 @@ class Mastership:
             refused.append("there is no vrrp_instance")
         if kind == "end":
             chosen = [name for name in chosen if name in self.mastership_requests]
+        blocked: set[str] = set()
         for name in chosen:
             why = planned.refusal(routers[name].router, kind) or self._refuse_standby(kind, name)
             if why:
                 refused.append(f"{name}: {why}")
+                blocked.update(self.ports.members(name))
+        movable = [name for name in chosen if name not in blocked]
+        if blocked and movable:
+            refused.append(f"to move only the others, run lvs-agent {kind} {shlex.join(movable)}")
         if refused:
             self._answer(number, {"ok": False, "error": "; ".join(refused)})
             return

@@ -16,9 +16,10 @@
     fail_msg: "{{ inventory_hostname }} was left alone: {{ maintain_turn.refusal }}"
     quiet: true
 
-- name: Note the handicaps that it has already
+- name: Note the handicaps and faults that exist already
   ansible.builtin.set_fact:
     maintain_known: "{{ maintain_turn.handicaps }}"
+    maintain_known_faults: "{{ maintain_turn.faults }}"
 
 - name: Put the director into standby
   lvs.cluster.director_standby:
@@ -37,7 +38,7 @@
 
     - name: Take the clients back if they fail
       ansible.builtin.include_tasks: "{{ maintain_steps_dir }}/hand_back.yml"
-      when: not maintain_judged.serves
+      when: maintain_new_faults | length > 0
 
 - name: Maintain the director, and return it to service
   block:
@@ -84,6 +85,10 @@
         fail_msg: "it {{ maintain_turn.handicaps | difference(maintain_known) | join('; it ') }}"
         quiet: true
 
+    - name: Note the services that have failed while it had no clients
+      ansible.builtin.set_fact:
+        maintain_known_faults: "{{ maintain_known_faults + maintain_turn.outages }}"
+
     - name: End the standby
       lvs.cluster.director_standby:
         state: serving
@@ -94,7 +99,7 @@
 
     - name: Show the verdict
       ansible.builtin.assert:
-        that: maintain_judged.serves
+        that: maintain_new_faults | length == 0
         success_msg: "{{ maintain_judged.lines }}"
         fail_msg: "{{ maintain_judged.lines | join(health_newline) }}"
 

@@ -4,18 +4,20 @@
 """Matches a regression against the names in `lvs_accept_regressions`; pure.
 
 A name is a service (`TCP 192.0.2.1:80`, `FWM 5`, `FWM 5 IPv6`), or the `ADDRESS:PORT` or `ADDRESS` of a service or of a
-real server. A shorter form covers the longer ones.
+real server. A shorter form covers the longer ones. A block of VRRP is named with its keyword: `vrrp_instance VI_1`.
 """
 
 from __future__ import annotations
 
 import json
+import shlex
 from collections.abc import Iterable
 
 from ..network import format_endpoint
 from ..service_key import ServiceKey
 
 VARIABLE = "lvs_accept_regressions"
+_BLOCKS = ("vrrp_instance", "vrrp_script", "vrrp_track_check")
 
 
 def is_accepted(names: Iterable[str], accepted: Iterable[str]) -> bool:
@@ -38,13 +40,18 @@ def name_replacement(new: str, old: str, *, is_protected: bool) -> list[str]:
 
 def format_remedy(names: Iterable[str], accepted: Iterable[str] = ()) -> str:
     """Say how to accept the regressions of `names`. accepted: the variable's present value, which has to stay."""
+    return f"if this is intended, run the play again with {format_option(names, accepted)}"
+
+
+def format_option(names: Iterable[str], accepted: Iterable[str]) -> str:
+    """Return the option of ansible-playbook for `format_remedy`, quoted for a shell."""
     value = json.dumps({VARIABLE: list(dict.fromkeys([*accepted, *names]))})
-    return f"if this is intended, run the play again with -e '{value}'"
+    return f"-e {shlex.quote(value)}"
 
 
 def find_error(accepted: object) -> str:
     """Return what is wrong with a value of the variable, or ''."""
-    forms = "'TCP 192.0.2.1:80', 'FWM 5', ADDRESS:PORT or ADDRESS"
+    forms = "'TCP 192.0.2.1:80', 'FWM 5', 'vrrp_instance NAME', ADDRESS:PORT or ADDRESS"
     if not isinstance(accepted, (list, tuple)):
         return f"{VARIABLE}: {accepted!r} is not a list; write a list of names such as {forms}"
     for name in accepted:
@@ -55,6 +62,9 @@ def find_error(accepted: object) -> str:
 
 def _list_forms(name: str) -> list[str]:
     """List the canonical form of a name, and then the shorter forms that cover it. Empty for an invalid name."""
+    keyword, _space, title = name.partition(" ")
+    if keyword in _BLOCKS and title:
+        return [name]
     is_service = len(name.split()) > 1
     try:
         key = ServiceKey.parse(name if is_service else f"TCP {name}")

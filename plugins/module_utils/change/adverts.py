@@ -12,8 +12,8 @@ from ..conf import model, write
 from ..conf.kinds.fields import keywords
 from ..conf.kinds.values import Track
 from ..conf.model import effective
-from .judge import HOLD_NAME
 from .standing import Router, digest_value, salt_secrets
+from .views import HOLD_NAME
 
 HOLD_FILE = "/run/keepalived-lvs-cluster/hold"
 """A track_file with this path keeps an instance in FAULT, with both engines, while it contains 1.

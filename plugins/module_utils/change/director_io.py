@@ -26,17 +26,18 @@ from ..paths import UNIT_FOLDER
 from ..text import from_octets, octets
 from . import addresses_io, adverts, guard_states, history_io, install_io, methods_io, present_io, state_io, undo, watch
 from .history_io import STORE
-from .judge import SELF, describe_instance, describe_results, holders
+from .judge import describe_instance, describe_results, holders
 from .observer import Observer
 from .revision import push
 from .standing import compare_routers
 from .state_io import STATE, ChangeError
 from .trial_io import Trial
+from .views import SELF
 
 if TYPE_CHECKING:
-    from .judge import ExpectedState, View
     from .revision import Revision
     from .standing import Hold
+    from .views import ExpectedState, View
 
 HANG_TIMEOUT = 120
 """If the guard takes this many seconds longer than planned, the kernel's alarm makes it revert the change."""
@@ -124,7 +125,7 @@ class Director:
         if self._is_trying and result.warning:
             self.warnings.append(self._mask(result.warning))
         self._is_trying = False
-        return replace(view, failing=result.failing)
+        return replace(view, failing=result.failing, dead=result.dead)
 
     def apply(self) -> None:
         """Install the new revision, and start the trial of its new checks."""

@@ -4,167 +4,80 @@
 """Decides whether a director serves worse after a change than before it; pure.
 
 It compares the state before and after the change, and not with an ideal state. A real server that was down before may
-stay down, and real servers that answered ARP for the virtual address before may continue to do so.
+stay down, and real servers that answered ARP for the virtual address before may continue to do so. A new fault
+does not count either if it is in a part that the change leaves untouched.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from ..problems.catalogue import look_up
 from ..problems.declaration import FOREVER, Source
 from ..problems.finding import Finding, drop_covered, make_finding
 from ..segment.frames import SHARED_MAC
-from ..service_key import ServerKey, ServiceKey
 from . import acceptance
+from .untouched import Untouched
+from .views import FAULT, NOBODY, SELF, ExpectedState, View
 
-NOBODY: frozenset[str] = frozenset()
-SELF = "this host"
-FAULT = "FAULT"
-HOLD_NAME = "lvs_cluster_hold"
-"""The name of the track_file that keeps an instance in FAULT during a hold."""
+if TYPE_CHECKING:
+    from ..service_key import ServiceKey
+
 RIVALS, ABANDONED = "two-masters", "no-holder"
 """The codes of the complaints about an address with two holders, and with none."""
-
-
-class RouterKey(NamedTuple):
-    """Identifies a virtual router on a segment. family: 4 or 6."""
-
-    interface: str
-    family: int
-    vrid: int
-
-    def __str__(self) -> str:
-        return f"{self.interface}/{self.family}/{self.vrid}"
-
-
-@dataclass(frozen=True)
-class View:
-    """The state of a director and its network segment at one time.
-
-    engine: the running engine, or ''. deaths: how often it or one of its child processes has died. stuck: its parts
-    that do not work. instances: the VRRP state by name, if the engine reports it.
-    holders: the MAC addresses that answer for a virtual address, and SELF for this host, by `address interface`.
-    adverts: the source addresses that send adverts for a virtual router. up: the real
-    servers that accept connections, by virtual service. local: the services for which this host is a real server.
-    reached: whether a service responds. scripts: whether each tracked script succeeds, once that is known.
-    checks: the same for each vrrp_track_check. waiting: the servers that are up but get no connections, because the
-    other pool of their virtual server does, by the agent's name of the virtual server. The port 0 stands for that of
-    the service.
-    """
-
-    engine: str = ""
-    deaths: int = 0
-    stuck: tuple[Finding, ...] = ()
-    instances: Mapping[str, str] = field(default_factory=dict)
-    holders: Mapping[str, frozenset[str]] = field(default_factory=dict)
-    adverts: Mapping[RouterKey, frozenset[str]] = field(default_factory=dict)
-    up: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
-    local: frozenset[ServiceKey] = frozenset()
-    reached: Mapping[ServiceKey, bool] = field(default_factory=dict)
-    scripts: Mapping[str, bool] = field(default_factory=dict)
-    checks: Mapping[str, bool] = field(default_factory=dict)
-    waiting: Mapping[str, frozenset[str]] = field(default_factory=dict)
-    faults: Mapping[str, str] = field(default_factory=dict)
-    """The interface and the reasons of each instance in FAULT, if the engine reports any besides a hold."""
-    problems: tuple[Finding, ...] | None = None
-    """The agent's list of problems. None if there is no complete one."""
-    failing: Mapping[ServiceKey, Mapping[str, str]] = field(default_factory=dict)
-    """The servers that fail a new check in the guard's own trial, with the result. The engine may still use them."""
-    is_trying: bool = False
-    """That trial still runs."""
-    reasons: Mapping[str, str] = field(default_factory=dict)
-    """Why the agent has taken servers out, by `ADDRESS:PORT`, or `ADDRESS` for the port 0."""
-
-
-@dataclass(frozen=True)
-class ExpectedState:
-    """The parts of a View that the new configuration is responsible for. View describes the format of the keys.
-
-    direct: the probes of services whose real servers use DR or TUN and therefore answer the client without the
-    director. held: the instances that are kept in FAULT on purpose; their sync groups follow them.
-    pools: the agent's name of the virtual server, for each service with backup servers.
-    removed: the servers that only the previous configuration has.
-    replaces: for a new service, the one whose place it takes. That is among the probes too.
-    accepted: the value of lvs_accept_regressions.
-    is_protected: that of lvs_protect_services.
-    from_dns: the services with a dns_pool, whose servers may come and go during a change; each with its sorry server.
-    was_confirmed: the revision has run before, so it may return with the problems that the agent listed then.
-    """
-
-    engine: str = ""
-    addresses: tuple[str, ...] = ()
-    routers: tuple[RouterKey, ...] = ()
-    interfaces: tuple[str, ...] = ()
-    servers: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
-    probes: tuple[ServiceKey, ...] = ()
-    advert_int: float = 1.0
-    direct: tuple[ServiceKey, ...] = ()
-    held: tuple[str, ...] = ()
-    pools: Mapping[ServiceKey, str] = field(default_factory=dict)
-    removed: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
-    accepted: tuple[str, ...] = ()
-    replaces: Mapping[ServiceKey, ServiceKey] = field(default_factory=dict)
-    was_confirmed: bool = False
-    from_dns: Mapping[ServiceKey, frozenset[str]] = field(default_factory=dict)
-    is_protected: bool = False
-
-    @classmethod
-    def of(cls, data: Mapping[str, Any]) -> ExpectedState:
-        """The value from a JSON document."""
-        return cls(
-            engine=str(data.get("engine", "")),
-            addresses=tuple(data.get("addresses", ())),
-            routers=tuple(RouterKey(*router) for router in data.get("routers", ())),
-            interfaces=tuple(data.get("interfaces", ())),
-            servers={ServiceKey.parse(name): frozenset(servers) for name, servers in data.get("servers", {}).items()},
-            probes=tuple(map(ServiceKey.parse, data.get("probes", ()))),
-            advert_int=data.get("advert_int", 1.0),
-            direct=tuple(map(ServiceKey.parse, data.get("direct", ()))),
-            removed={ServiceKey.parse(name): frozenset(servers) for name, servers in data.get("removed", {}).items()},
-            replaces={ServiceKey.parse(new): ServiceKey.parse(old) for new, old in data.get("replaces", {}).items()},
-            is_protected=bool(data.get("is_protected")),
-            was_confirmed=bool(data.get("was_confirmed")),
-            from_dns={ServiceKey.parse(name): frozenset(sorry) for name, sorry in data.get("from_dns", {}).items()},
-            accepted=tuple(data.get("accepted", ())),
-            pools={ServiceKey.parse(name): pool for name, pool in data.get("pools", {}).items()},
-        )
-
-    def as_json(self) -> dict[str, object]:
-        """The JSON document that `of` reads."""
-        return {
-            "engine": self.engine,
-            "addresses": list(self.addresses),
-            "routers": [list(router) for router in self.routers],
-            "interfaces": list(self.interfaces),
-            "servers": {str(key): sorted(servers) for key, servers in self.servers.items()},
-            "probes": list(map(str, self.probes)),
-            "advert_int": self.advert_int,
-            "direct": list(map(str, self.direct)),
-            "removed": {str(key): sorted(servers) for key, servers in self.removed.items()},
-            "replaces": {str(new): str(old) for new, old in self.replaces.items()},
-            "is_protected": self.is_protected,
-            "was_confirmed": self.was_confirmed,
-            "from_dns": {str(key): sorted(sorry) for key, sorry in self.from_dns.items()},
-            "accepted": list(self.accepted),
-            "pools": {str(key): pool for key, pool in self.pools.items()},
-        }
+_OF_ROUTERS = ("vrrp-fault", "tracker-down", "acquire-failed", ABANDONED)
+"""What a change cannot cause if it leaves the routers untouched. It can cause two masters, by a masked password."""
+RETRY = "correct the configuration; if the fault has another cause, run the play again: an earlier fault does not count"
 
 
 def complaints(before: View, started: View, after: View, expected: ExpectedState) -> tuple[Finding, ...]:
     """Everything that is worse in `after` than in `before`. started: the first view after the change."""
-    basic = [*_engine(before, started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
-    return (*basic, *(complaint for complaint, _names in _services(before, after, expected)))
+    return tuple(complaint for complaint, _names in _list_regressions(before, started, after, expected))
 
 
 def suggest_remedies(before: View, after: View, expected: ExpectedState) -> list[str]:
-    """Say how to proceed if services have become worse, with the value that accepts all of that."""
-    names = [name for _complaint, names in _services(before, after, expected) for name in names]
+    """Say how to proceed after a revert, with the value that accepts everything that can be accepted."""
+    names = [name for _complaint, names in _list_regressions(before, after, after, expected) for name in names]
     if not names:
-        return []
+        return [RETRY]
     return [f"correct the configuration or repair the servers; {acceptance.format_remedy(names, expected.accepted)}"]
+
+
+def _list_regressions(
+    before: View, started: View, after: View, expected: ExpectedState
+) -> Iterator[tuple[Finding, list[str]]]:
+    """List what the change may have caused and the operator has not accepted, with the names that would accept it."""
+    untouched = expected.untouched
+    if expected.held or (not untouched.routers and _list_own(before) != _list_own(after)):
+        untouched = Untouched()  # routes and source addresses move with a VIP
+    unrelated = set(_OF_ROUTERS) if untouched.routers else set()
+    if expected.from_dns and untouched.pools.issuperset(expected.from_dns):
+        unrelated.add("dns-failed")
+    for complaint in (
+        *_engine(before, started, after, expected),
+        *_routers(before, after, expected),
+        *_scripts(before, after),
+    ):
+        names = _name_blocks(complaint)
+        if complaint.code not in unrelated and not acceptance.is_accepted(names, expected.accepted):
+            yield complaint, names
+    yield from _services(before, after, replace(expected, untouched=untouched))
+
+
+def _list_own(view: View) -> set[str]:
+    return {place for place, who in view.holders.items() if SELF in who}
+
+
+def _name_blocks(complaint: Finding) -> list[str]:
+    """Return the names that accept a FAULT or a failed tracker. Both can be intended, as on a standby database."""
+    if complaint.code == "vrrp-fault":
+        return [f"vrrp_instance {complaint.subject}"]
+    if complaint.code == "tracker-down":
+        kind, _space, name = complaint.subject.partition(" ")
+        return [f"vrrp_script {name}" if kind == "script" else f"vrrp_track_check {name}"]
+    return []
 
 
 def describe_results(results: Mapping[str, str]) -> str:
@@ -304,11 +217,15 @@ def _find_lost_servers(
     """Compare the servers of one service. The name of a server does not accept the loss of the whole service."""
     servers = expected.servers[service]
     failing = after.failing.get(service, {})
-    may_leave = NOBODY
+    if service in expected.untouched.services and not failing:
+        return
+    may_leave = _list_unrelated_losses(before, after, expected, service)
     if service in expected.from_dns:
         in_table = before.up.get(service, NOBODY) | after.up.get(service, NOBODY)
         from_dns = in_table - servers - expected.from_dns[service]
-        servers, may_leave = servers | from_dns, from_dns.difference(failing)
+        servers |= from_dns
+        may_leave |= from_dns
+    may_leave = may_leave.difference(failing)
     had = before.up.get(service, NOBODY) & servers
     have = (after.up.get(service, NOBODY) & servers).difference(failing)
     waiting = after.waiting.get(expected.pools.get(service, ""), NOBODY).difference(failing)
@@ -321,11 +238,22 @@ def _find_lost_servers(
     lost = frozenset(
         server
         for server in had - have - may_leave
-        if not _is_waiting(server, waiting) and not acceptance.is_accepted([server], expected.accepted)
+        if not _is_among(server, waiting) and not acceptance.is_accepted([server], expected.accepted)
     )
     if lost:
         text = f"{service} lost {_format_servers(lost)}{_explain_loss(after, service, lost)}"
         yield make_finding("server-lost", str(service), text), sorted(lost)
+
+
+def _list_unrelated_losses(before: View, after: View, expected: ExpectedState, service: ServiceKey) -> frozenset[str]:
+    """Return the servers that may leave the table for a reason other than the change."""
+    unrelated = set(expected.untouched.servers.get(service, NOBODY))
+    if service in expected.untouched.servers:  # otherwise the change may have cut the path of both checks
+        unrelated |= after.dead.get(service, NOBODY)
+    for server in expected.servers[service]:
+        if _is_among(server, before.flapping) or after.reasons.get(server) == "drained":
+            unrelated.add(server)
+    return frozenset(unrelated)
 
 
 def _explain_loss(view: View, service: ServiceKey, servers: frozenset[str]) -> str:
@@ -345,6 +273,8 @@ def _find_silent_services(before: View, after: View, expected: ExpectedState) ->
         # A director that is also a real server may have answered the probe itself.
         if probe in local or probe in expected.replaces.values():
             continue
+        if probe in expected.untouched.services:
+            continue
         has_it = SELF in holders(after, address)
         moved = (SELF in holders(before, address)) != has_it
         # The director that holds the address of a DR service cannot connect to the service itself, because the real
@@ -355,19 +285,9 @@ def _find_silent_services(before: View, after: View, expected: ExpectedState) ->
             yield make_finding("service-lost", str(probe), f"{address} {probe.port} no longer responds")
 
 
-def _is_waiting(server: str, waiting: frozenset[str]) -> bool:
-    """Whether a server is out of the table only because the primary and the backup servers have changed places."""
-    return server in waiting or f"{server.rpartition(':')[0]}:0" in waiting
-
-
-def list_waiting(services: Iterable[Mapping[str, Any]]) -> dict[str, frozenset[str]]:
-    """`View.waiting` from the services in the agent's status."""
-    waiting: dict[str, frozenset[str]] = {}
-    for service in services:
-        if "backup_pool" in service:
-            idle = (one for one in service["servers"] if one.get("backup", False) != service["backup_pool"]["in"])
-            waiting[service["name"]] = frozenset(ServerKey.parse(one["name"]).endpoint for one in idle if one["alive"])
-    return waiting
+def _is_among(server: str, servers: frozenset[str]) -> bool:
+    """Return whether a server of the table is one of the agent's, where the port 0 stands for that of the service."""
+    return server in servers or f"{server.rpartition(':')[0]}:0" in servers
 
 
 def _format_servers(servers: frozenset[str]) -> str:

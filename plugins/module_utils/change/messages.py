@@ -15,8 +15,8 @@ from dataclasses import asdict, dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from ..text import from_octets, octets
-from .judge import ExpectedState
 from .standing import Standing
+from .views import ExpectedState
 
 if TYPE_CHECKING:
     from ..status_types import Weight

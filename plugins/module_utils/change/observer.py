@@ -23,8 +23,8 @@ from ..host import ipvs_table
 from ..interfaces import InterfaceError, read_interfaces
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
-from .judge import HOLD_NAME, NOBODY, SELF, ExpectedState, RouterKey, View, list_waiting
 from .snapshot_io import IP_VS, own_addresses, read_text, run
+from .views import HOLD_NAME, NOBODY, SELF, ExpectedState, RouterKey, View, list_flapping, list_waiting
 
 if TYPE_CHECKING:
     from ..segment.listener import Log
@@ -119,6 +119,7 @@ class Observer:
             engine.faults,
             engine.problems,
             reasons=engine.reasons,
+            flapping=engine.flapping,
         )
 
     def _refresh_unit(self) -> None:
@@ -253,6 +254,7 @@ def parse_status(status: Status | None, restarts: int = 0) -> View:
         scripts=_verdicts(tracking, "script"),
         checks=_verdicts(tracking, "check"),
         waiting=list_waiting(checker.get("services", ()) if checker else ()),
+        flapping=list_flapping(checker.get("services", ()) if checker else ()),
         reasons=engine_state.explain_servers(status),
         faults=_describe_faults(instances),
         problems=tuple(engine_state.list_problems(status)) if is_complete else None,

@@ -17,6 +17,7 @@ import re
 import subprocess
 import tempfile
 import time
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..engine.install_io import interpreter
@@ -34,10 +35,14 @@ _PROGRAM = "import sys; sys.path.insert(0, sys.argv[1]); from lvs_agent.prove.tr
 
 
 class TrialResult(NamedTuple):
-    """failing: the result of the failed check, by service and server. warning: why not all checks were judged."""
+    """failing: the result of the failed check, by service and server. warning: why not all checks were judged.
+
+    dead: see View.dead.
+    """
 
     failing: dict[ServiceKey, dict[str, str]]
     warning: str = ""
+    dead: Mapping[ServiceKey, frozenset[str]] = {}
 
 
 class Trial:
@@ -99,10 +104,11 @@ class Trial:
         self._stdout.seek(0)
         result = json.load(self._stdout)
         failing = {ServiceKey.parse(name): servers for name, servers in result["failing"].items()}
+        dead = {ServiceKey.parse(name): frozenset(servers) for name, servers in result.get("dead", {}).items()}
         if result["undecided"]:
             reason = f"this director cannot make them, or they take over {ATTEMPT_TIMEOUT:g} s"
-            return TrialResult(failing, f"{result['undecided']} of the new checks were not judged: {reason}")
-        return TrialResult(failing)
+            return TrialResult(failing, f"{result['undecided']} of the new checks were not judged: {reason}", dead)
+        return TrialResult(failing, dead=dead)
 
 
 def _format_request(before: Revision, wanted: Revision) -> bytes:

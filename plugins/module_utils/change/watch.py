@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, Protocol
 
 from ..problems.declaration import FOREVER
 from .guard_states import BACK, CONFIRMED, GOOD, WATCHING
-from .judge import ABANDONED, RIVALS, SELF, ExpectedState, View, complaints, find_patience, suggest_remedies
+from .judge import ABANDONED, RIVALS, complaints, find_patience, suggest_remedies
+from .views import SELF, ExpectedState, View
 
 if TYPE_CHECKING:
     from ..problems.finding import Finding
@@ -183,7 +184,8 @@ def _watch(world: World, before: View, expected: ExpectedState, times: Times, *,
         if overdue := _list_overdue(current, since, expected, now, over=now >= ends):
             raise Regression(*overdue, *suggest_remedies(before, after, expected))
         if current and not good and now >= ends + GRACE_TIME:
-            raise Regression(*(f"{complaint.text}, on and off" for complaint in current))
+            texts = [f"{complaint.text}, on and off" for complaint in current]
+            raise Regression(*texts, *suggest_remedies(before, after, expected))
         if not current and now >= ends and not good:
             if not confirms:
                 return
@@ -195,7 +197,7 @@ def _watch(world: World, before: View, expected: ExpectedState, times: Times, *,
             raise Regression(CANCELLED, was_good=bool(good))
         if good and now >= good + times.confirm:
             text = f"{UNCONFIRMED} {times.confirm:g} s after its watch: whoever made it is gone"
-            raise Regression(text, was_good=True)
+            raise Regression(f"{text}. If the play is only slow, raise director_confirm_within", was_good=True)
         after = world.observe(OBSERVATION_TIME)
 
 

@@ -49,6 +49,7 @@ def is_covered(key: Key, drains: Collection[Key]) -> bool:
 def find_refusal(pools: Iterable[Pool], drained: Collection[Key], new: Key, floor: int) -> str:
     """Return why a drain would leave too few servers, or ''. drained: the servers that drains keep out now."""
     shortfalls = []
+    lowest = floor
     for pool in pools:
         working = _select_working([each for each in pool.servers if each.key not in drained and not each.is_idle])
         remaining = sum(not is_covered(key, [new]) for key in working)
@@ -56,10 +57,18 @@ def find_refusal(pools: Iterable[Pool], drained: Collection[Key], new: Key, floo
             continue
         if pool.pins_clients and floor:
             text = "the scheduler dh gives the clients of this server no other one: they would be refused"
-            return f"{pool.name}: {text}; a floor of 0 drains it all the same"
+            return f"{pool.name}: {text}; {advise_floor(0)}"
         if remaining < floor:
+            lowest = min(lowest, remaining)
             shortfalls.append(f"{pool.name} would keep {remaining} of its servers")
-    return f"{'; '.join(dict.fromkeys(shortfalls))}: fewer than the floor of {floor}" if shortfalls else ""
+    if not shortfalls:
+        return ""
+    return f"{'; '.join(dict.fromkeys(shortfalls))}: fewer than the floor of {floor}; {advise_floor(lowest)}"
+
+
+def advise_floor(floor: int) -> str:
+    """Say how to drain a server although only `floor` others remain."""
+    return f"to drain it all the same, use --floor {floor}, or in the playbook -e drain_floor={floor}"
 
 
 def leaves_none(pools: Iterable[Pool], drained: Collection[Key], new: Key) -> bool:

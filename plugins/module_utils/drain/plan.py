@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, Optional
 
 from ..network import format_endpoint
 from ..service_key import ServerKey, ServiceKey, format_destination
+from .last_server import advise_floor
 
 if TYPE_CHECKING:
     from ..host.ipvs_table import Row
@@ -85,13 +86,15 @@ def drain(rows: list[Row], matching: list[Row], record: Record, floor: int) -> P
     """Set the weight of each entry in `matching` to 0. Refused if a service would have fewer than `floor` active
     servers left."""
     refused = []
+    lowest = floor
     drained = {place(row) for row in matching}
     for service in dict.fromkeys(row.service for row in matching if row.weight):
         left = [row for row in rows if row.service == service and row.weight and place(row) not in drained]
         if len(left) < floor:
+            lowest = min(lowest, len(left))
             refused.append(f"{service} would have {len(left)} servers left, the floor is {floor}")
     if refused:
-        return Plan(refused=tuple(refused))
+        return Plan(refused=(*refused, advise_floor(lowest)))
     saved: dict[str, int] = {**record, **{place(row): row.weight for row in matching if row.weight}}
     return Plan(tuple((row, 0) for row in matching if row.weight), saved)
 

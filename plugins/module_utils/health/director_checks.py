@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 import shlex
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import connection_table, forwarded
@@ -85,6 +85,17 @@ def check_service_addresses(expected: Requirements, links: dict[str, Link], loca
             cause = f"{address} has a virtual_server, but is in no vrrp_instance and on no interface"
             remedy = "correct the address or add it to virtual_ipaddress, unless something else sets it on the master"
             yield Finding(WARNING, "no-holder", cause, remedy, address)
+
+
+def list_inherited(expected: Requirements, facts: Facts, words: Collection[str]) -> list[str]:
+    """Return `DirectorReport.inherited`. words: those of the present file."""
+    named = expected.copy()
+    for kind in ("interfaces", "sources", "units"):
+        named[kind] = {name: keyword for name, keyword in expected[kind].items() if name in words}
+    units = tuple(unit for unit in facts.missing_units if unit in named["units"])
+    # Without its kernel modules or nft, no play can apply a file.
+    known = facts._replace(missing_units=units, missing_modules=[], has_nft=True)
+    return [finding.cause for finding in _check_prerequisites(named, known)]
 
 
 def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Finding]:

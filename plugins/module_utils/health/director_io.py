@@ -31,6 +31,7 @@ from . import (
     facts_io,
     host_io,
     neighbours_io,
+    present_file,
     rule_checks,
     ruleset,
     server_checks,
@@ -78,6 +79,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     neighbours, links, holds, table = _await_election(expected, options.peers, new, wait=options.wait and bool(engine))
     status = _read_status(wait=options.wait) if engine == "agent" else None
     from_dns = dns_servers.read_servers(expected, status)
+    text, configured_services = host_io.read_text(options.path), expected["services"]
     expected = dns_servers.add_servers(expected, from_dns)
     facts = facts_io.collect_facts(expected, links)
     instances, of_engine = _read_engine(engine, expected, status)
@@ -118,6 +120,8 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "connections": _count_connections(expected),
         "dns_servers": from_dns,
         "agent_view": agent_view.read_view(status, is_outdated=options.wait),
+        "inherited": director_checks.list_inherited(expected, facts, present_file.list_words(text)),
+        "new_servers": present_file.list_new_servers(configured_services, text),
         "findings": findings,
     }
 

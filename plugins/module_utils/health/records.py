@@ -46,7 +46,8 @@ class Router(TypedDict):
 
 class Server(TypedDict):
     """A real server. port 0: that of the client's packet. check_port: where a health check connects by TCP, or 0.
-    tunnel_type, tunnel_port: for TUN. label: its snmp_name, or ''. has_check: of any kind."""
+    tunnel_type, tunnel_port: for TUN. label: its snmp_name, or ''. has_check: of any kind.
+    starts_up: it gets clients before its first check."""
 
     label: str
     address: str
@@ -56,6 +57,7 @@ class Server(TypedDict):
     backup: bool
     check_port: int
     has_check: bool
+    starts_up: bool
     tunnel_type: str
     tunnel_port: int
 
@@ -247,6 +249,10 @@ class _OptionalReport(TypedDict, total=False):
     """The servers that the agent has from DNS, by service."""
     vrids: dict[str, int]
     """Those of the running file, by VIP."""
+    inherited: list[str]
+    """The causes of the findings about a missing interface, address or unit that its present file names too."""
+    new_servers: list[str]
+    """The servers that its present file lacks, as `str(Member)`."""
 
 
 class DirectorReport(_OptionalReport):

@@ -25,7 +25,7 @@ from ..change import (
     undo,
     watch,
 )
-from ..change.judge import FAULT, describe_instance
+from ..change.judge import describe_instance
 from ..change.messages import (
     ApplyRequest,
     ApplyResult,
@@ -38,6 +38,7 @@ from ..change.messages import (
     WatchPlan,
 )
 from ..change.snapshot_io import DirectorState
+from ..change.views import FAULT
 from ..director_files import file_io, output, peer_key_io, scripts, validate
 from ..drain import records_io
 from ..engine import commands, layout, service_options

@@ -4,13 +4,15 @@
 
 from __future__ import annotations
 
+from functools import reduce
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.change.untouched import Untouched
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, progress, report
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Stage
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests import Requests
 
 
@@ -42,6 +44,26 @@ def list_changed(change: Change) -> list[str]:
     if change.is_check_mode:
         return []
     return [host for cluster in change.clusters.values() for host in progress.list_changed(cluster)]
+
+
+def find_untouched(change: Change) -> dict[str, Untouched]:
+    """Return, by cluster, what the play cannot have broken."""
+    untouched = {}
+    for name, cluster in change.clusters.items():
+        turns = [cluster.directors[host].outcomes[Stage.TURN] for host in progress.list_changed(cluster)]
+        if turns and not _has_changed_members(change, name, cluster):
+            untouched[name] = reduce(Untouched.intersect, [Untouched.load(turn.untouched) for turn in turns])
+    return untouched
+
+
+def _has_changed_members(change: Change, name: str, cluster: Cluster) -> bool:
+    """Return whether the play has changed a real server that may have had clients of this cluster already."""
+    for host, server in change.servers.items():
+        prepared = server.outcomes.get(Stage.PREPARE)
+        is_member = cluster.is_rollback or cluster.settings.get(host)
+        if is_member and prepared and prepared.is_changed and name not in prepared.joined:
+            return True
+    return False
 
 
 def list_kept_reports(change: Change) -> list[str]:

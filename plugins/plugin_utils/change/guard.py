@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState, RouterKey
+from ansible_collections.lvs.cluster.plugins.module_utils.change.views import ExpectedState, RouterKey
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
@@ -49,7 +49,7 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
     has_dns_pool = any(server.dns_pool for server in new.virtual_servers)
     probes, direct = _list_tcp_services(_plan_with_samples(new) if has_dns_pool else plan)
     if effective.global_defs(new).announce_table is None:
-        addresses += _list_addresses_without_router(new)[:MAX_WATCHED_SERVICES]
+        addresses += list_addresses_without_router(new)[:MAX_WATCHED_SERVICES]
     else:
         # Behind routers every director has all addresses, and cannot connect to real servers that have them too.
         probes = [key for key in probes if key not in direct]
@@ -72,7 +72,7 @@ def _list_vips(document: model.Document) -> list[str]:
     return list(dict.fromkeys(vips))
 
 
-def _list_addresses_without_router(document: model.Document) -> list[str]:
+def list_addresses_without_router(document: model.Document) -> list[str]:
     """Return the addresses of services that are no VIP: set up by other means, or removed by mistake."""
     vips = set(_list_vips(document))
     addresses = dict.fromkeys(server.find_address() for server in document.virtual_servers)

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer, list_retired_vips
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster
@@ -47,18 +47,17 @@ class Loss(NamedTuple):
 def list_losses(cluster: Cluster) -> list[Loss]:
     """Return what the turns of a cluster take away. Raises RefusalError."""
     directors, turns = cluster.directors, progress.plan_turns(cluster)
-    targets = {host: director.offers for host, director in directors.items() if not director.leaves}
-    for host, step in turns.items():
-        if step.restore:
-            targets[host] = directors[host].stored_offers.get(step.restore.id, frozenset())
+    targets = _find_targets(cluster)
     remaining = {offer for offers in targets.values() for offer in offers}
     working = {offer for director in directors.values() for offer in director.working}
     unheld = _list_unheld(cluster)
+    retired = list_retired_vips(_list_running(cluster), working, remaining)
+    retired -= {Offer(address, address) for director in directors.values() for address in director.responding}
     new = remaining - working
     lost = {}
     for host in turns.keys() & targets.keys():
         director = directors[host]
-        for offer in director.working:
+        for offer in director.working.keys() - retired:
             # Clients stay with a master that keeps the VIP, whatever the other directors offer.
             is_master = director.initial is not None and offer.address in director.initial.holds
             keeps_clients = is_master and Offer(offer.address, offer.address) in targets[host]
@@ -69,6 +68,28 @@ def list_losses(cluster: Cluster) -> list[Loss]:
             elif offer.name in director.untested:
                 lost[offer] = Loss(offer, _count_connections(cluster, offer), untested=director.untested[offer.name])
     return [lost[offer] for offer in sorted(lost)]
+
+
+def list_additions(cluster: Cluster) -> list[Offer]:
+    """Return what the turns of a cluster add, and a rollback would take away again. Raises RefusalError."""
+    added: set[Offer] = set()
+    for host, offers in _find_targets(cluster).items():
+        running = cluster.directors[host].running_offers or _list_running(cluster)
+        added.update(offer for offer in offers if not offer.is_among(running))
+    return sorted(added)
+
+
+def _list_running(cluster: Cluster) -> set[Offer]:
+    return {offer for director in cluster.directors.values() for offer in director.running_offers}
+
+
+def _find_targets(cluster: Cluster) -> dict[str, frozenset[Offer]]:
+    """Return what each director that stays will offer."""
+    targets = {host: director.offers for host, director in cluster.directors.items() if not director.leaves}
+    for host, step in progress.plan_turns(cluster).items():
+        if step.restore:
+            targets[host] = cluster.directors[host].stored_offers.get(step.restore.id, frozenset())
+    return targets
 
 
 def _count_connections(cluster: Cluster, offer: Offer) -> int:

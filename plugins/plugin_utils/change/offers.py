@@ -9,7 +9,8 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import REFUSED
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint, name_service
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member, format_endpoint, name_service
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
@@ -106,27 +107,62 @@ def select_working(
     return working
 
 
+def list_retired_vips(
+    running: Collection[Offer], working: Collection[Offer], remaining: Collection[Offer]
+) -> set[Offer]:
+    """Return the VIPs that may go, because none of their services works and none remains.
+
+    A VIP that has no services at all is a floating IP or a gateway, and is not among them.
+    """
+    with_services = {offer.address for offer in running if not offer.is_vip}
+    in_use = {offer.address for offer in (*working, *remaining) if not offer.is_vip}
+    if "" in in_use:  # the operator's own rules may send any address to this firewall mark
+        return set()
+    return {Offer(address, address) for address in with_services - in_use}
+
+
 def find_untested(
-    running: Requirements, wanted: Requirements, probed: Collection[str], examined: Collection[tuple[str, str]] = ()
+    running: Requirements,
+    wanted: Requirements,
+    probed: Collection[str],
+    examined: Collection[tuple[str, str]] = (),
+    report: DirectorReport | None = None,
 ) -> dict[str, list[str]]:
     """Return, by service, the new servers that take the place of others although nothing would show that they fail.
 
-    That is what a mistyped server of a UDP service without a check looks like.
+    That is what a mistyped server of a UDP service without a check looks like. A server that is down and loses its
+    check is among them too.
 
     probed: the services whose requests are served.
     examined: service and server of each data path on which a real server has reported.
+    report: the director's, from before the change.
     """
     earlier = {service["name"]: _index_servers(service) for service in running["services"]}
     untested: dict[str, list[str]] = {}
     for service in wanted["services"]:
         name = service["name"]
         old, new = earlier.get(name, {}), _index_servers(service)
-        if name in probed or old.keys() <= new.keys():
+        if name in probed:
             continue
+        removes_any = bool(old.keys() - new.keys())
         for endpoint, server in new.items():
-            if endpoint not in old and not server["has_check"] and (name, endpoint) not in examined:
+            if server["has_check"]:
+                continue
+            if endpoint in old:
+                is_untested = server["starts_up"] and _fails_check(report, service, old[endpoint])
+            else:
+                is_untested = removes_any and (name, endpoint) not in examined
+            if is_untested:
                 untested.setdefault(name, []).append(endpoint)
     return untested
+
+
+def _fails_check(report: DirectorReport | None, service: Service, server: Server) -> bool:
+    if report is None or not server["has_check"] or server["backup"] or service["suspended"]:
+        return False
+    return (
+        not find_weight(report["table"], service, server) and str(Member.of(service, server)) not in report["drained"]
+    )
 
 
 def _index_servers(service: Service) -> dict[str, Server]:

@@ -100,7 +100,11 @@ def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
     if stage is Stage.TURN:
         return {"serial": "100%" if report.may_change_together(change) else "1"}
     if stage is Stage.JUDGE:
-        return {"changed": examination.list_changed(change), "kept": examination.list_kept_reports(change)}
+        return {
+            "changed": examination.list_changed(change),
+            "kept": examination.list_kept_reports(change),
+            "untouched": {name: parts.dump() for name, parts in examination.find_untouched(change).items()},
+        }
     if stage is Stage.REPORT:
         return {
             "failure": report.format_failure(change),

@@ -88,6 +88,7 @@ class Outcome:
     joined: the clusters for which a real server had no settings before.
     unprepared: the clusters for which a real server that was only asked lacks settings.
     leaves: the real server has real_server_state=absent.
+    untouched: what the turn of a director cannot have broken, as `Untouched.dump` gives it.
     """
 
     error: str = ""
@@ -99,6 +100,7 @@ class Outcome:
     joined: tuple[str, ...] = ()
     unprepared: tuple[str, ...] = ()
     leaves: bool = False
+    untouched: Mapping[str, object] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -125,6 +127,8 @@ class Director:
     witnesses: the hosts that send requests during its turn, if it is master.
     working: the VIPs and services that it runs and that can have clients, with their open connections.
     offers: those of the cluster configuration.
+    running_offers: those of the file that runs, working or not.
+    responding: the addresses that have served a request.
     untested: see offers.find_untested.
     stored_offers: in a rollback, those of each stored revision.
     """
@@ -153,6 +157,8 @@ class Director:
     witnesses: Witnesses = field(default_factory=dict)
     working: Mapping[Offer, int] = field(default_factory=dict)
     offers: frozenset[Offer] = frozenset()
+    running_offers: frozenset[Offer] = frozenset()
+    responding: frozenset[str] = frozenset()
     untested: Mapping[str, Sequence[str]] = field(default_factory=dict)
     stored_offers: Mapping[str, frozenset[Offer]] = field(default_factory=dict)
     outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     admission,
     losses,
@@ -14,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     removal,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError, choose_rollback
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Director
@@ -118,9 +119,24 @@ def list_advice(change: Change) -> dict[str, str]:
     advice = {}
     for name, cluster in change.clusters.items():
         if any(one.has_finished and one.initial and one.initial.engine for one in cluster.directors.values()):
-            option = f" -e {admission.CLUSTERS}={name}" if len(change.clusters) > 1 else ""
-            advice[name] = f"The change stays in force; lvs.cluster.rollback{option} undoes it."
+            advice[name] = f"The change stays in force; {_describe_way_back(change, name)}."
     return advice
+
+
+def _describe_way_back(change: Change, name: str) -> str:
+    """Return the command that undoes the change of a cluster, with the options without which it could be refused."""
+    cluster = change.clusters[name]
+    try:
+        choose_rollback({host: director.latest for host, director in cluster.directors.items()}, with_edits=False)
+        added = losses.list_additions(cluster)
+    except RefusalError:
+        return "to undo it, restore the earlier configuration and run lvs.cluster.site"
+    command = ["lvs.cluster.rollback"]
+    if len(change.clusters) > 1:
+        command.append(f"-e {admission.CLUSTERS}={name}")
+    if cluster.is_protected and added:
+        command.append(acceptance.format_option([offer.exact_name for offer in added], ()))
+    return f"{' '.join(command)} undoes it"
 
 
 def _label(change: Change, name: str) -> str:

@@ -283,7 +283,9 @@ class Run:
                 director,
                 working=offers.select_working(running, report, measurements) if running and report else {},
                 offers=offers.list_offers(wanted) if wanted else frozenset(),
-                untested=offers.find_untested(running, wanted, probed, examined) if running and wanted else {},
+                running_offers=offers.list_offers(running) if running else frozenset(),
+                responding=frozenset(one["address"] for one in measurements if one["served"]),
+                untested=offers.find_untested(running, wanted, probed, examined, report) if running and wanted else {},
                 stored_offers={name: offers.list_offers(plain(expected)) for name, expected in stored.items()},
             )
         return completed

@@ -15,13 +15,13 @@ from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, guard_states, watch
 from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import WatchPlan
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import compare_routers
+from ansible_collections.lvs.cluster.plugins.module_utils.change.views import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, guard, losses, offers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, guard, impact, losses, offers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 
 if TYPE_CHECKING:
@@ -95,12 +95,14 @@ class Turn:
         running, wanted = expectations.derive(self.old), expectations.derive(self.wanted)
         remaining = offers.list_offers(wanted)
         untested = offers.find_untested(running, wanted, probed=())
+        present = offers.list_offers(running) if self.preview.has_engine else frozenset()
+        working = {offer for offer in present if offer.is_vip or offer.name in connections}
+        retired = offers.list_retired_vips(present, working, remaining)
         lost = []
-        for offer in sorted(offers.list_offers(running)):
-            is_working = self.preview.has_engine and (offer.is_vip or offer.name in connections)
-            if is_working and not offer.is_among(remaining):
+        for offer in sorted(working - retired):
+            if not offer.is_among(remaining):
                 lost.append(losses.Loss(offer, connections.get(offer.name, 0)))
-            elif is_working and offer.name in untested:
+            elif offer.name in untested:
                 lost.append(losses.Loss(offer, connections[offer.name], untested=untested[offer.name]))
         return lost
 
@@ -153,6 +155,8 @@ class Turn:
         expected = guard.build_expected_state(wanted, preview.engine)
         if not preview.starts_engine and not changes_host and guard.changes_only_services(old, wanted):
             expected = replace(expected, routers=())
+        if old and not preview.starts_engine and not changes_host:
+            expected = replace(expected, untouched=impact.find_untouched(old, wanted))
         previous = guard.build_expected_state(old, preview.engine) if old else ExpectedState()
         removed = guard.list_removed_servers(previous, expected)
         expected = replace(expected, removed=removed, accepted=tuple(accepted), was_confirmed=self.text is None)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Instance, Router
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport, Instance, Router
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
 _BLOCKING = ("engine-stuck", "link-down", "port-closed", "forwarding-off", "mark-not-set", "answers-blocked")
@@ -38,18 +38,50 @@ class Handover(NamedTuple):
     refusal: Finding | None = None
 
 
-def order_directors(surveys: Iterable[Survey]) -> tuple[list[str], list[str]]:
-    """(the directors that hold no address, those that hold some), each in the inventory's order."""
-    holds = {
-        host: bool(report["holds"]) or any(one["state"] == "MASTER" for one in report["instances"].values())
-        for survey in surveys
-        for host, report in survey.directors.items()
-    }
-    return [host for host in holds if not holds[host]], [host for host in holds if holds[host]]
+class Order(NamedTuple):
+    """The directors that hold no address, and those that hold some, each in the inventory's order."""
+
+    backups: list[str]
+    holders: list[str]
+
+
+class Participant(NamedTuple):
+    """A director that was examined, in one of its virtual routers."""
+
+    host: str
+    router: Router
+    report: DirectorReport
+
+    @property
+    def instance(self) -> Instance:
+        """The state of the virtual router there."""
+        return self.report["instances"].get(self.router["name"], _UNKNOWN)
+
+
+def order_directors(surveys: Iterable[Survey]) -> Order:
+    """Divide the directors by whether they hold an address."""
+    order = Order([], [])
+    for survey in surveys:
+        for host, report in survey.directors.items():
+            is_master = any(instance["state"] == "MASTER" for instance in report["instances"].values())
+            if report["holds"] or is_master:
+                order.holders.append(host)
+            else:
+                order.backups.append(host)
+    return order
+
+
+def list_peers(survey: Survey, host: str, routers: Mapping[str, Router]) -> list[Participant]:
+    """Return the other examined directors of a VIP, the highest priority first. routers: that VIP's, by director."""
+    peers = []
+    for name, router in routers.items():
+        if name != host and name in survey.directors:
+            peers.append(Participant(name, router, survey.directors[name]))
+    return sorted(peers, key=lambda peer: peer.instance["priority"], reverse=True)
 
 
 def plan_handover(survey: Survey, holder: str, engine: str, planned: Mapping[str, str] | None = None) -> Handover:
-    """How the addresses leave `holder` before it changes to `engine`.
+    """Return how the addresses leave `holder` before it changes to `engine`.
 
     planned: before a play, the engines that it will install. The play may still start or repair another director, so
     only FAULT and trackers count then, and a director without an engine is not judged.
@@ -58,67 +90,87 @@ def plan_handover(survey: Survey, holder: str, engine: str, planned: Mapping[str
     if report is None or report["engine"] in ("", engine):
         return Handover([])
     routers = survey.list_routers()
-    moves: dict[tuple[str, str, str], list[str]] = {}
+    moves = []
     for router in survey.expected[holder]["routers"]:
-        address = next((item["address"] for item in router["addresses"] if item["address"] in report["holds"]), "")
-        peers = {
-            host: one for host, one in routers.get(address, {}).items() if host != holder and host in survey.directors
-        }
-        if planned is not None and not all(survey.directors[host]["engine"] for host in peers):
+        held = [item["address"] for item in router["addresses"] if item["address"] in report["holds"]]
+        if not held or router["shared"]:
             continue
-        if not peers or router["shared"]:
+        leaving = Participant(holder, router, report)
+        peers = list_peers(survey, holder, routers[held[0]])
+        if planned is None:
+            obstacles = {peer.host: find_obstacle(survey, leaving, peer) for peer in peers}
+        elif all(peer.report["engine"] for peer in peers):
+            obstacles = {peer.host: _find_vrrp_obstacle(leaving, peer) for peer in peers}
+        else:
             continue
-        obstacles = {host: find_obstacle(survey, (holder, router), (host, one), planned) for host, one in peers.items()}
-        states = {host: find_instance(survey, host, one) for host, one in peers.items()}
-        ranked = sorted(peers, key=lambda host: -states[host]["priority"])
-        elected = [host for host in ranked if survey.directors[host]["engine"] and states[host]["state"] != "FAULT"]
-        engines = {host: (planned or {}).get(host, survey.directors[host]["engine"]) for host in peers}
-        taker = next((host for host in ranked if not obstacles[host] and engines[host] == "agent"), None)
-        if taker is not None:
-            moves.setdefault((taker, "takeover", taker), []).append(peers[taker]["name"])
-        elif not elected or obstacles[elected[0]]:
-            return Handover([], _refuse(address, engine, obstacles))
-        elif report["engine"] == "agent":
-            moves.setdefault((holder, "standby", elected[0]), []).append(router["name"])
-    return Handover([Move(host, command, names, successor) for (host, command, successor), names in moves.items()])
+        chosen = _choose_moves(leaving, peers, obstacles, planned or {})
+        if chosen is None:
+            return Handover([], _refuse(survey, held[0], engine, obstacles))
+        moves += chosen
+    return Handover(_merge_moves(moves))
 
 
-def find_instance(survey: Survey, host: str, router: Router) -> Instance:
-    """The state of a virtual router on a director that was examined."""
-    return survey.directors[host]["instances"].get(router["name"], _UNKNOWN)
+def _choose_moves(
+    leaving: Participant, peers: list[Participant], obstacles: Mapping[str, str], planned: Mapping[str, str]
+) -> list[Move] | None:
+    """Return the command, if any, that moves one virtual router. None if its clients would be worse off."""
+    if not peers:
+        return []
+    for peer in peers:
+        if not obstacles[peer.host] and planned.get(peer.host, peer.report["engine"]) == "agent":
+            return [Move(peer.host, "takeover", [peer.router["name"]], peer.host)]
+    # keepalived cannot be told to take over, so the election decides.
+    candidates = [peer.host for peer in peers if peer.report["engine"] and peer.instance["state"] != "FAULT"]
+    if not candidates or obstacles[candidates[0]]:
+        return None
+    if leaving.report["engine"] == "agent":
+        return [Move(leaving.host, "standby", [leaving.router["name"]], candidates[0])]
+    return []
 
 
-def find_obstacle(
-    survey: Survey, holder: tuple[str, Router], peer: tuple[str, Router], planned: Mapping[str, str] | None
-) -> str:
-    """Why the peer would serve worse than the holder does, or ''."""
-    ours, theirs = survey.directors[holder[0]], survey.directors[peer[0]]
-    instance = find_instance(survey, *peer)
-    if not theirs["engine"]:
-        return "runs no engine"
-    if instance["state"] in ("FAULT", "INIT"):
-        return f"is in {instance['state']} ({', '.join(instance['faults']) or 'see its log'})"
-    failed = [name for name in instance["failed"] if name not in find_instance(survey, *holder)["failed"]]
-    if failed:
-        return f"fails its tracked {' and '.join(failed)}"
-    if planned is not None:
-        return ""
-    shared = {(one.code, one.subject) for one in survey.list_findings(ours["findings"])}
-    for finding in survey.list_findings(theirs["findings"]):
+def _merge_moves(moves: Iterable[Move]) -> list[Move]:
+    """Make one command of those that differ only in their instances."""
+    instances: dict[tuple[str, str, str], list[str]] = {}
+    for move in moves:
+        instances.setdefault((move.host, move.command, move.successor), []).extend(move.instances)
+    return [Move(host, command, names, successor) for (host, command, successor), names in instances.items()]
+
+
+def find_obstacle(survey: Survey, holder: Participant, peer: Participant) -> str:
+    """Return why the peer would serve worse than the holder does, or ''. A fault that both have is no reason."""
+    if obstacle := _find_vrrp_obstacle(holder, peer):
+        return obstacle
+    shared = {(finding.code, finding.subject) for finding in survey.list_findings(holder.report["findings"])}
+    for finding in survey.list_findings(peer.report["findings"]):
         if finding.code in _BLOCKING and (finding.code, finding.subject) not in shared:
             return f"has a fault: {finding.cause}"
-    for service in survey.expected[peer[0]]["services"]:
-        weights = [report["table"].get(service["name"], {}).values() for report in (ours, theirs)]
-        if any(weights[0]) and not any(weights[1]) and not service["suspended"]:
+    for service in survey.expected[peer.host]["services"]:
+        if service["suspended"]:  # only the holder runs its checks
+            continue
+        if _has_server(holder, service["name"]) and not _has_server(peer, service["name"]):
             return f"has no server for {service['name']}"
     return ""
 
 
-def _refuse(address: str, engine: str, obstacles: Mapping[str, str]) -> Finding:
+def _find_vrrp_obstacle(holder: Participant, peer: Participant) -> str:
+    instance = peer.instance
+    if not peer.report["engine"]:
+        return "runs no engine"
+    if instance["state"] in ("FAULT", "INIT"):
+        return f"is in {instance['state']} ({', '.join(instance['faults']) or 'see its log'})"
+    failed = [name for name in instance["failed"] if name not in holder.instance["failed"]]
+    if failed:
+        return f"fails its tracked {' and '.join(failed)}"
+    return ""
+
+
+def _has_server(director: Participant, service: str) -> bool:
+    return any(director.report["table"].get(service, {}).values())
+
+
+def _refuse(survey: Survey, address: str, engine: str, obstacles: Mapping[str, str]) -> Finding:
     reasons = "; ".join(f"{host} {obstacle}" for host, obstacle in obstacles.items() if obstacle)
     cause = f"the change to {engine} would move {address} to a director that cannot serve it: {reasons}"
-    remedy = (
-        "make another director able to serve; to accept an interruption, run the play with"
-        " -e lvs_ignore_findings=no-successor"
-    )
+    option = survey.format_ignoring("no-successor")
+    remedy = f"make another director able to serve; to accept an interruption, run the play with {option}"
     return Finding(ERROR, "no-successor", cause, remedy)

@@ -9,44 +9,50 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import PREREQUISITES
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover, vrids
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding, Member
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover, services, vrids
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import STRANGER, Problem, Survey
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Report
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+        DirectorReport,
+        Report,
+        Server,
+        Service,
+    )
+
+_NOT_LISTENING = ("no-listener", "bound-elsewhere")
 
 
 def check_privileges(reports: Mapping[str, Report]) -> list[Problem]:
-    """An error for each host on which the play does not run as root."""
+    """Return an error for each host on which the play does not run as root."""
     remedy = "run the play with --become (and -K if sudo asks for a password), or set ansible_become: true"
-    return [
-        Problem(host, Finding(ERROR, "not-root", f"root is needed, and the play runs as {report['user']}", remedy))
-        for host, report in reports.items()
-        if not report["root"]
-    ]
+    problems = []
+    for host, report in reports.items():
+        if not report["root"]:
+            cause = f"root is needed, and the play runs as {report['user']}"
+            problems.append(Problem(host, Finding(ERROR, "not-root", cause, remedy)))
+    return problems
 
 
 def check_cluster(survey: Survey, engines: Mapping[str, str]) -> list[Problem]:
-    """The faults that a play cannot repair. engines: the engine that the play installs on each director."""
-    problems = [
-        Problem(host, finding)
-        for host, report in survey.directors.items()
-        for finding in survey.list_findings(report["findings"])
-        if finding.code in PREREQUISITES
-    ]
-    problems += _check_new_addresses(survey)
+    """Return the errors that refuse the play, and warnings. engines: the one that it installs on each director."""
+    problems = [*_check_prerequisites(survey, engines), *_check_new_addresses(survey), *_check_new_servers(survey)]
     problems += vrids.check_vrids(survey)
     for host in survey.directors:
         refusal = handover.plan_handover(survey, host, engines.get(host, "agent"), engines).refusal
-        problems += [Problem(host, refusal)] if refusal else []
+        if refusal:
+            problems.append(Problem(host, refusal))
     return [problem for problem in problems if problem.finding.code not in survey.ignored]
 
 
 def list_pending(survey: Survey) -> list[str]:
-    """The directors with an unconfirmed change. That stops no play, because the play ends the change first."""
-    codes = {host: [Finding(*row).code for row in report["findings"]] for host, report in survey.directors.items()}
-    return [host for host in codes if "change-pending" in codes[host]]
+    """Return the directors with an unconfirmed change. That stops no play, because the play ends the change first."""
+    pending = []
+    for host, report in survey.directors.items():
+        if any(Finding(*row).code == "change-pending" for row in report["findings"]):
+            pending.append(host)
+    return pending
 
 
 def list_silent(survey: Survey) -> list[str]:
@@ -55,21 +61,88 @@ def list_silent(survey: Survey) -> list[str]:
     return [address for address in survey.list_routers() if address in asked and not survey.list_answers(address)]
 
 
+def _check_prerequisites(survey: Survey, engines: Mapping[str, str]) -> Iterator[Problem]:
+    """List the faults that no play repairs. One with which the agent runs already is only a warning.
+
+    keepalived is not spared, because a missing interface fails its test of any file.
+    """
+    for host, report in survey.directors.items():
+        keeps_agent = report["engine"] == engines.get(host, "agent") == "agent"
+        for finding in survey.list_findings(report["findings"]):
+            if finding.code not in PREREQUISITES:
+                continue
+            if keeps_agent and _is_inherited(finding, report):
+                yield Problem(host, finding._replace(level=WARNING))
+            else:
+                # The host does not know which findings the operator ignores already.
+                option = f"-e lvs_ignore_findings={finding.code}"
+                remedy = finding.remedy.replace(option, survey.format_ignoring(finding.code))
+                yield Problem(host, finding._replace(remedy=remedy))
+
+
+def _is_inherited(finding: Finding, report: DirectorReport) -> bool:
+    """Return whether the present file has this fault too."""
+    if finding.code == "mark-in-use":
+        return finding.subject in report.get("running", {})
+    return finding.cause in report.get("inherited", ())
+
+
 def _check_new_addresses(survey: Survey) -> Iterator[Problem]:
-    """A conflict over an address that the cluster has already stops nothing: the play may be what repairs it."""
-    # Before the first play, a director that is not examined may hold the address with other software.
-    is_certain = not survey.missing or any(report["configured"] for report in survey.directors.values())
-    is_certain = is_certain or all(any(map(survey.list_answers, survey.addresses[host])) for host in survey.missing)
+    """List the new VIPs that a stranger has. A conflict over an old one stops nothing: the play may repair it."""
+    level = ERROR if _can_identify_strangers(survey) else WARNING
+    remedy = (
+        "choose a free address, or remove it from that host; to take it from that host on purpose, run the play with"
+        f" {survey.format_ignoring('address-in-use')}"
+    )
     for address, routers in survey.list_routers().items():
         reports = {host: report for host, report in survey.directors.items() if host in routers}
-        new = [host for host, report in reports.items() if address not in (*report["configured"], *report["holds"])]
-        if not new or address.startswith("fe80:") or any(address in one["holds"] for one in reports.values()):
+        if address.startswith("fe80:") or any(address in report["holds"] for report in reports.values()):
+            continue
+        new = [host for host, report in reports.items() if address not in report["configured"]]
+        if not new:
             continue
         for owner in survey.list_owners(address, routers[new[0]]):
             if owner.kind == STRANGER:
                 cause = f"the new VIP {address} is in use: {owner.name} answers for it"
-                remedy = (
-                    "choose a free address, or remove it from that host; to take it from that host on purpose, run the"
-                    " play with -e lvs_ignore_findings=address-in-use"
-                )
-                yield Problem(new[0], Finding(ERROR if is_certain else WARNING, "address-in-use", cause, remedy))
+                yield Problem(new[0], Finding(level, "address-in-use", cause, remedy))
+
+
+def _can_identify_strangers(survey: Survey) -> bool:
+    """Before the first play, a director that is not examined may hold the address with other software."""
+    if any(report["configured"] for report in survey.directors.values()):
+        return True
+    # Its answer for one of its own addresses shows its MAC address.
+    return all(any(map(survey.list_answers, survey.addresses[host])) for host in survey.missing)
+
+
+def _check_new_servers(survey: Survey) -> Iterator[Problem]:
+    """Warn of the servers that join a working service while their application does not run."""
+    paths = services.index_paths(survey)
+    remedy = (
+        "start its application first, or set `alpha: true` in a service with a check, so that a server gets clients"
+        " only after it has passed"
+    )
+    for host, report in survey.directors.items():
+        for service, server in _list_joining(survey, host):
+            member = Member.of(service, server)
+            reason = report["reasons"].get(str(member), "")
+            if member in paths:  # its own report is better, because the play may still open its firewall
+                _name, path = paths[member]
+                findings = survey.list_findings(path["findings"])
+                reason = "; ".join(finding.cause for finding in findings if finding.code in _NOT_LISTENING)
+            if reason:
+                cause = f"{member.service} will send clients to the new server {member.endpoint} ({reason})"
+                yield Problem(host, Finding(WARNING, "dead-server", cause, remedy))
+
+
+def _list_joining(survey: Survey, host: str) -> Iterator[tuple[Service, Server]]:
+    """List the servers that the change adds to a master's working services, and that get clients at once."""
+    report = survey.directors[host]
+    for service in survey.expected[host]["services"]:
+        running = report.get("running", {}).get(service["name"])
+        if not running or not running["is_local"] or not running["active"]:
+            continue
+        for server in service["servers"]:
+            is_new = str(Member.of(service, server)) in report.get("new_servers", ())
+            if is_new and server["starts_up"] and not server["backup"]:
+                yield service, server

@@ -4,7 +4,7 @@
 """Compares the services of a cluster before and after a change, to decide whether it is reverted; pure.
 
 Only what worked counts, so a site that is down can always be repaired. A service may be removed, unless a failing one
-takes its place.
+takes its place. A failure that the change cannot have caused does not count.
 """
 
 from __future__ import annotations
@@ -12,17 +12,21 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, NamedTuple, TypedDict
 
+from ansible_collections.lvs.cluster.plugins.module_utils import network
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import TIMEOUT
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Member
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.change.untouched import Untouched
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import RunningService, Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import ServiceHealth, Verdict
+
+_DEAD_SERVER = "master dead-server"
 
 
 class Before(TypedDict):
@@ -31,7 +35,8 @@ class Before(TypedDict):
     masters: the directors that got its clients.
     is_running: they have it in their tables. Otherwise only the configuration that is to come has it.
     servers: the addresses of the real servers in the masters' tables.
-    has_server: one of these got clients.
+    active: those among them that got clients.
+    has_server: one of these was no sorry server.
     grade, grades: see measured.Evidence.
     errors: `HOST CODE` for each error of the rules. HOST is `master` for whichever director gets the clients.
     """
@@ -41,6 +46,7 @@ class Before(TypedDict):
     masters: list[str]
     is_running: bool
     servers: list[str]
+    active: list[str]
     has_server: bool
     grade: int | None
     grades: dict[str, int]
@@ -78,24 +84,71 @@ def list_failing_masters(baseline: Mapping[str, Before]) -> list[str]:
     return list(dict.fromkeys(masters))
 
 
-def find_regressions(baseline: Mapping[str, Before], verdict: Verdict, changed: Collection[str]) -> list[Regression]:
-    """Return the services that the change has broken. changed: the directors that got the change."""
+def list_unrelated(survey: Survey, baseline: Mapping[str, Before], verdict: Verdict, untouched: Untouched) -> list[str]:
+    """Return the services whose failures, if they have any, the change cannot have caused."""
+    unrelated = []
+    for name, health in verdict.services.items():
+        before = baseline.get(name)
+        if before is None or health.service is None or before["masters"] != health.masters:
+            continue
+        key = ServiceKey.parse(name)
+        if key in untouched.services:
+            unrelated.append(name)
+            continue
+        died = _list_died(survey, health.service, before)
+        if not died or not died.issubset(untouched.servers.get(key, ())):
+            continue
+        # A dead server explains some failed requests, but so would a new server or a new setting.
+        lowest_grade = measured.SOME_SERVED if key in untouched.pools else measured.ALL_SERVED
+        explains_requests = all(grade >= lowest_grade for grade in health.evidence.grades.values())
+        if explains_requests and set(_list_rule_errors(health)) <= {_DEAD_SERVER}:
+            unrelated.append(name)
+    return unrelated
+
+
+def _list_died(survey: Survey, service: Service, before: Before) -> set[str]:
+    """Return the servers that are down at a master, and that got clients before the change or get them now."""
+    died = set()
+    for host in before["masters"]:
+        report = survey.directors[host]
+        for server in service["servers"]:
+            member = Member.of(service, server)
+            is_used = server["address"] in before["active"] or find_weight(report["table"], service, server)
+            if is_used and str(member) in report["reasons"]:
+                died.add(network.format_endpoint(server["address"], server["port"]))
+    return died
+
+
+def find_regressions(
+    baseline: Mapping[str, Before], verdict: Verdict, changed: Collection[str], unrelated: Collection[str] = ()
+) -> list[Regression]:
+    """Return the services that the change has broken.
+
+    changed: the directors that got the change.
+    unrelated: the result of `list_unrelated`.
+    """
     regressions = []
     for name, health in verdict.services.items():
-        errors = [problem.render() for problem in health.problems if problem.finding.level == ERROR]
         earlier = _find_better_predecessor(baseline, verdict, name)
-        if not earlier:
+        if not earlier or name in unrelated:
             continue
-        if not errors:
-            hosts = _list_worse_hosts(baseline[earlier], health)
-            errors = [f"requests from {', '.join(hosts)} are no longer served", *filter(None, [health.evidence.reason])]
         directors = [host for host in health.masters if host in changed]
         if not directors:  # the change may have moved the VIP to another director, or to none
             directors = [host for host in baseline[earlier]["masters"] if host in changed]
-        headline = format_headline(name, earlier)
         if directors:
-            regressions.append(Regression([name, earlier], directors, "\n".join([headline, *errors])))
+            lines = [format_headline(name, earlier), *_describe_failure(baseline[earlier], health)]
+            regressions.append(Regression([name, earlier], directors, "\n".join(lines)))
     return regressions
+
+
+def _describe_failure(before: Before, health: ServiceHealth) -> list[str]:
+    errors = [problem.render() for problem in health.problems if problem.finding.level == ERROR]
+    if errors:
+        return errors
+    lines = [f"requests from {', '.join(_list_worse_hosts(before, health))} are no longer served"]
+    if health.evidence.reason:
+        lines.append(health.evidence.reason)
+    return lines
 
 
 def format_headline(name: str, earlier: str) -> str:
@@ -131,29 +184,39 @@ def _record_service(survey: Survey, name: str, health: ServiceHealth) -> Before:
         "masters": health.masters,
         "is_running": all(name in report.get("running", {}) for report in reports),
         "servers": [],
+        "active": [],
         "has_server": health.service is None,
         "grade": health.evidence.grade,
         "grades": health.evidence.grades,
         "errors": _list_rule_errors(health),
     }
     for host in health.masters:
-        running = survey.directors[host].get("running", {}).get(name)
+        report = survey.directors[host]
+        running = report.get("running", {}).get(name)
         if running is None or health.service is None:
             continue
-        methods = {server["address"]: server["method"] for server in health.service["servers"]}
-        sorry = {server["address"] for server in health.service["servers"] if server["sorry"]}
-        regular = {server["address"] for server in health.service["servers"] if not server["sorry"]}
-        before["servers"] += running["methods"]
-        before["has_server"] |= bool(set(running["active"]) - (sorry - regular))
-        if _has_bypassed_probe(survey.directors[host]["table"], running, health.service, health.evidence):
+        _add_table(before, running, health.service, health.evidence)
+        if _has_bypassed_probe(report["table"], running, health.service, health.evidence):
             before["grade"] = None
             before["grades"] = {}
-        # The rules have judged the new configuration. Where the table differs, their errors do not affect clients yet.
-        if any(methods.get(address, method) != method for address, method in running["methods"].items()):
-            before["errors"] = []
-        elif health.evidence.grade == measured.ALL_SERVED or not regular.issuperset(running["active"]):
-            before["errors"] = [error for error in before["errors"] if error != "master no-server"]
     return before
+
+
+def _add_table(before: Before, running: RunningService, service: Service, evidence: measured.Evidence) -> None:
+    """Add to the record what one master's table has. service: as it will be after the change."""
+    methods = {server["address"]: server["method"] for server in service["servers"]}
+    regular = {server["address"] for server in service["servers"] if not server["sorry"]}
+    only_sorry = methods.keys() - regular
+    before["servers"] += running["methods"]
+    before["active"] += running["active"]
+    if not only_sorry.issuperset(running["active"]):
+        before["has_server"] = True
+    # The rules have judged the new configuration. Where the table differs, their errors do not affect clients yet.
+    changes_method = any(methods.get(address, method) != method for address, method in running["methods"].items())
+    if changes_method:
+        before["errors"] = []
+    elif evidence.grade == measured.ALL_SERVED or not regular.issuperset(running["active"]):
+        before["errors"] = [error for error in before["errors"] if error != "master no-server"]
 
 
 def _has_bypassed_probe(
@@ -186,6 +249,7 @@ def _record_removed(survey: Survey, name: str, running: RunningService) -> Befor
         "masters": [],
         "is_running": True,
         "servers": list(running["methods"]),
+        "active": running["active"],
         "has_server": bool(running["active"]),
         "grade": grade,
         "grades": evidence.grades,
@@ -233,12 +297,22 @@ def _has_regressed(before: Before, health: ServiceHealth, *, is_replaced: bool) 
     if grade != measured.ALL_SERVED and _list_worse_hosts(before, health):
         return True
     errors = _list_rule_errors(health)
-    # Failed requests of a host that sent none before count only if no other host can be compared with itself.
-    # A probe host never sends any to a service that is being removed, so its requests to the replacement count.
-    senders = [host for host, _measurement in health.evidence.counted] if is_replaced else health.evidence.grades
-    fails = any(problem.finding.code == "probe-failed" for problem in health.problems)
-    fails = fails and before["grades"].keys().isdisjoint(senders)
-    return (fails or bool(errors)) and _worked(before, errors)
+    if before["grade"] == measured.SOME_SERVED and not health.evidence.grades:
+        # Requests cannot tell any more whether the rest is served. A dead server may be the earlier fault.
+        return bool(set(errors) - {*before["errors"], _DEAD_SERVER})
+    if not _worked(before, errors):
+        return False
+    return bool(errors) or _fails_new_senders(before, health, is_replaced=is_replaced)
+
+
+def _fails_new_senders(before: Before, health: ServiceHealth, *, is_replaced: bool) -> bool:
+    """Return whether requests fail, and none of the hosts that sent them can be compared with itself."""
+    if not any(problem.finding.code == "probe-failed" for problem in health.problems):
+        return False
+    senders = list(health.evidence.grades)
+    if is_replaced:  # a probe host sends nothing to a service that is being removed
+        senders = [host for host, _measurement in health.evidence.counted]
+    return before["grades"].keys().isdisjoint(senders)
 
 
 def _list_worse_hosts(before: Before, health: ServiceHealth) -> list[str]:

@@ -106,6 +106,10 @@ class Survey:
         """The findings of a report, without those that the operator ignores."""
         return [finding for finding in (Finding(*row) for row in findings) if finding.code not in self.ignored]
 
+    def format_ignoring(self, *codes: str) -> str:
+        """Return the option that ignores these findings too. It replaces the variable, so it repeats its value."""
+        return f"-e lvs_ignore_findings={','.join(dict.fromkeys([*self.ignored, *codes]))}"
+
     def list_routers(self) -> dict[str, dict[str, Router]]:
         """The virtual router of each address on each director. Its name may differ between them."""
         routers: dict[str, dict[str, Router]] = {}

@@ -40,7 +40,8 @@
       - drill_held_well | bool
     fail_msg: >-
       {{ drill_wrong | map(attribute='what') | join('; ')
-         or ('not exactly one director has ' if drill_mode == 'vrrp' else 'fewer than two directors serve ') ~ drill_address }}
+         or ('not exactly one director has ' if drill_mode == 'vrrp' else 'fewer than two directors serve ') ~ drill_address }}.
+      A second fault could stop all service. lvs.cluster.segment gives the remedy; run the drill again afterwards
     quiet: true
   run_once: true
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 import contextlib
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import SELF, ExpectedState, holders
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import holders
 from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import Observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change.views import SELF, ExpectedState
 from netns import Host, becomes, bridge, plug
 
 pytestmark = pytest.mark.netns(limit=60)

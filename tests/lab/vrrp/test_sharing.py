@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer, views
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe, proof, prover, records
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings, observe
@@ -104,14 +104,14 @@ def test_the_rules_of_a_flushed_table_come_back(segment: Segment, family: str, w
 
 def test_the_guard_of_a_change_takes_the_directors_for_one_holder(segment: Segment, monkeypatch) -> None:
     segment.settle("d1", "d3")
-    monkeypatch.setattr(observer, "read_engine", lambda **_options: judge.View("agent"))  # there is no systemd here
-    expected = judge.ExpectedState("agent", (VIP,))
+    monkeypatch.setattr(observer, "read_engine", lambda **_options: views.View("agent"))  # there is no systemd here
+    expected = views.ExpectedState("agent", (VIP,))
     with segment.directors["d1"]:
         watching = observer.Observer(expected, ["eth0"])
         after = watching.observe(2)
         watching.close()
-    assert judge.holders(after, VIP) == {judge.SELF, "02:4c:56:53:04:33"}
-    assert judge.complaints(judge.View(), after, after, expected) == ()
+    assert judge.holders(after, VIP) == {views.SELF, "02:4c:56:53:04:33"}
+    assert judge.complaints(views.View(), after, after, expected) == ()
 
 
 def view(host: Host) -> dict:

@@ -3,15 +3,20 @@
 """Slips in a working configuration, and simulated plays that apply them.
 
 The check, the protection, the stages, the witnesses and the comparison after a change are the real ones. The network is
-a model. There is no guard, so that it hides no gap of the others.
+a model. The guard judges only where a test asks for it, so that it hides no gap of the others.
 """
 
 from __future__ import annotations
 
 import copy
+from collections import Counter
 from dataclasses import replace
+from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, views
 from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
+from ansible_collections.lvs.cluster.plugins.module_utils.change.untouched import Untouched
+from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import CANCELLED
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.director_io import select_running
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
     REFUSED,
@@ -22,8 +27,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Outcome as Response
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, offers
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, guard, impact, offers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import explain_cancellation
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import regressions, witnesses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import index_paths
@@ -36,6 +44,20 @@ from simulated_plays import Command, Host, Playbook, World, make_revision
 SERVERS = ("192.0.2.11", "192.0.2.12")
 LISTENERS = (("TCP", 80), ("TCP", 443), ("TCP", 8080), ("UDP", 53))
 CONFUSIONS = {"TCP": "UDP", "UDP": "TCP", "DR": "NAT", "real_servers": "r1"}
+
+
+class Fault(NamedTuple):
+    """A server that fails by itself. is_noticed: its check, if it has one, has taken it out."""
+
+    address: str = ""
+    is_noticed: bool = True
+
+
+NO_FAULT = Fault()
+
+
+def draw_fault(rng):
+    return Fault(rng.choice(SERVERS), is_noticed=rng.random() < 0.5)
 
 
 def draw_configuration(rng):
@@ -95,7 +117,8 @@ def read_document(configuration):
 class Network:
     """What clients and the hosts' reports see while the directors run a document."""
 
-    def __init__(self, document):
+    def __init__(self, document, fault=NO_FAULT):
+        self.fault = fault
         self.document, self.expected = document, expectations.derive(document)
         addresses = [item for router in self.expected["routers"] for item in router["addresses"]]
         self.vips = [item["address"] for item in addresses if item["interface"] == "eth0"]
@@ -105,9 +128,21 @@ class Network:
             self.up[service["name"]] = [
                 server
                 for real, server in zip(block.all_servers, service["servers"])
-                if effective.weight(block, real)
-                and (not server["check_port"] or self.listens(server, "TCP", "check_port"))
+                if effective.weight(block, real) and (not server["check_port"] or self.passes_check(server))
             ]
+
+    def passes_check(self, server):
+        is_taken_out = server["address"] == self.fault.address and self.fault.is_noticed
+        return self.listens(server, "TCP", "check_port") and not is_taken_out
+
+    def observe(self):
+        """What the guard sees."""
+        up = {}
+        for name, servers in self.up.items():
+            up[ServiceKey.parse(name)] = frozenset(f"{one['address']}:{one['port']}" for one in servers)
+        return views.View(
+            "agent", up=up, reached={ServiceKey.parse(name): SERVED in self.request(name) for name in self.up}
+        )
 
     @staticmethod
     def listens(server, protocol, port):
@@ -120,11 +155,23 @@ class Network:
         results = []
         for server in self.up[name]:
             listens = self.listens(server, self.services[name]["protocol"], "port")
+            listens = listens and server["address"] != self.fault.address
             results.append(SERVED if listens and server["method"] == "DR" else TIMEOUT)
         return results
 
     def list_working(self):
         return {*self.vips, *(name for name in self.services if set(self.request(name)) == {SERVED})}
+
+    def is_blind(self, name):
+        """Whether neither a request nor a check tests a service."""
+        service = self.services.get(name)
+        return (
+            bool(service) and service["protocol"] == "UDP" and not any(one["has_check"] for one in service["servers"])
+        )
+
+    def grade_services(self):
+        """2 for a service that serves all clients, 1 for one that serves some."""
+        return Counter(self.list_working()) + Counter(name for name in self.services if SERVED in self.request(name))
 
     def describe_running(self, expected):
         running = {}
@@ -149,6 +196,10 @@ class Network:
             report["table"] = {
                 name: {f"{one['address']}:{one['port']}": 1 for one in up} for name, up in self.up.items()
             }
+            for service in expected["services"]:
+                for server in service["servers"]:
+                    if server["check_port"] and server["address"] == self.fault.address:
+                        report["reasons"][str(Member.of(service, server))] = "timed out"
             report["running"] = {
                 name: {**one, "is_local": is_master} for name, one in self.describe_running(expected).items()
             }
@@ -168,20 +219,23 @@ class Network:
 class Change(Playbook):
     """A run of `site` from one network to another. protection: fields of the cluster's record."""
 
-    def __init__(self, rng, old, new, **protection):
+    def __init__(self, rng, old, new, *, has_guard=False, **protection):
         world = World(rng, ())
         world.directors = {host: Host("default", (old.make_revision("old"),)) for host in ("d1", "d2")}
         world.holders = {"default": "d1"}
         world.had_power_cut = True  # test_sequences.py checks the holders, whose model knows no renamed or lost router
         super().__init__(world, Command(Kind.SITE, {"default": new.make_revision("new")}))
         self.old, self.new, self.protection = old, new, protection
+        self.has_guard, self.untouched = has_guard, impact.find_untouched(old.document, new.document)
         survey = old.survey(new.expected)
         verdict = judge_cluster(survey)
         self.baseline = regressions.record_baseline(survey, verdict)
         self.witnesses = witnesses.plan_witnesses(survey, verdict, self.baseline)
         self.working = offers.select_working(old.expected, survey.directors["d1"], old.measure(new.expected))
         probed = [one["service"] for one in old.measure(new.expected) if one["served"]]
-        self.untested = offers.find_untested(old.expected, new.expected, probed, index_paths(survey))
+        self.untested = offers.find_untested(
+            old.expected, new.expected, probed, index_paths(survey), survey.directors["d1"]
+        )
 
     @property
     def network(self):
@@ -190,6 +244,7 @@ class Change(Playbook):
     def read_cluster(self, name):
         cluster = super().read_cluster(name)
         known = {"untested": self.untested, "working": self.working, "offers": offers.list_offers(self.new.expected)}
+        known["running_offers"] = offers.list_offers(self.old.expected)
         directors = {
             host: replace(one, witnesses=self.witnesses.get(host, {}), **known)
             for host, one in cluster.directors.items()
@@ -197,15 +252,26 @@ class Change(Playbook):
         return replace(cluster, directors=directors, **self.protection)
 
     def turn(self, name, request, stage):
-        for witness, watched in request.witnesses.items():
+        accepted = self.protection.get("accepted", ())
+        if self.has_guard and request.real_servers is not None:
+            expected = replace(
+                guard.build_expected_state(self.new.document, "agent"), untouched=self.untouched, accepted=accepted
+            )
+            before, after = self.old.observe(), self.new.observe()
+            if complaints := judge.complaints(before, after, after, expected):
+                return {name: Outcome(rejection=f"{complaints}: {judge.suggest_remedies(before, after, expected)[0]}")}
+        for witness, watched in impact.narrow_witnesses(request.witnesses, self.untouched).items():
             sent = [one for one in self.new.measure(self.new.expected) if one["service"] in watched]
             if failures := witnesses.describe_failures(witness, watched, sent):
-                return {name: Outcome(rejection=f"witnessed: {failures}")}
-        return super().turn(name, request, stage)
+                return {name: Outcome(rejection=f"witnessed: {explain_cancellation([CANCELLED], failures, accepted)}")}
+        return {name: replace(super().turn(name, request, stage)[name], untouched=self.untouched.dump())}
 
     def judge(self, _name, _request, _stage):
-        verdict = judge_cluster(self.network.survey(self.new.expected), after_change=True)
-        found = regressions.find_regressions(self.baseline, verdict, examination.list_changed(self.read_change()))
+        survey, change = self.network.survey(self.new.expected), self.read_change()
+        verdict = judge_cluster(survey, after_change=True)
+        untouched = examination.find_untouched(change).get("default", Untouched())
+        unrelated = regressions.list_unrelated(survey, self.baseline, verdict, untouched)
+        found = regressions.find_regressions(self.baseline, verdict, examination.list_changed(change), unrelated)
         self.regressions = regressions.format_rejections(
             found, self.protection.get("accepted", ()), is_protected=self.protection["is_protected"]
         )

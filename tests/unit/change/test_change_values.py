@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, judge
+from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, views
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, make_unique
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Hold, Standing
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, transaction
@@ -58,7 +58,7 @@ def test_only_servers_of_a_service_with_a_backup_pool_wait():
     servers[1]["backup"] = True
     plain = {"name": f"[{VIP}]:tcp:81", "servers": servers[:1]}
     pooled = {"name": f"[{VIP}]:tcp:80", "servers": servers, "backup_pool": {"in": False}}
-    assert judge.list_waiting([plain, pooled]) == {pooled["name"]: {"192.0.2.12:80"}}
+    assert views.list_waiting([plain, pooled]) == {pooled["name"]: {"192.0.2.12:80"}}
 
 
 KEPT = (Entry("new", 2.0, real_servers={"r1": []}), Entry("old", 1.0, real_servers={"r1": []}))

@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer, views
 
 from lvs_agent.fault_cause import GROUP_FAULT, GROUP_PENDING
 
-HOLD = f"file {judge.HOLD_NAME}"
+HOLD = f"file {views.HOLD_NAME}"
 
 
 @pytest.mark.parametrize(
@@ -25,7 +25,7 @@ HOLD = f"file {judge.HOLD_NAME}"
 def test_only_a_fault_of_its_own_counts_during_a_hold(first, second, held, faulty, monkeypatch):
     instances = {name: {"state": "FAULT", "faults": faults} for name, faults in (("A", first), ("B", second))}
     monkeypatch.setattr(observer, "ask_agent", lambda _what: {"ok": True, "status": {"vrrp": {"instances": instances}}})
-    before = judge.View("agent", instances={"A": "BACKUP", "B": "BACKUP"})
+    before = views.View("agent", instances={"A": "BACKUP", "B": "BACKUP"})
     after = observer.read_engine(ask_keepalived=False, unit=("agent", 0, 1))
-    expected = judge.ExpectedState("agent", held=held)
+    expected = views.ExpectedState("agent", held=held)
     assert [fault.subject for fault in judge.complaints(before, after, after, expected)] == faulty

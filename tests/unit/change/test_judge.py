@@ -7,15 +7,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import (
-    FOREVER,
-    SELF,
-    ExpectedState,
-    RouterKey,
-    View,
-    complaints,
-    find_patience,
-)
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import FOREVER, complaints, find_patience
+from ansible_collections.lvs.cluster.plugins.module_utils.change.views import SELF, ExpectedState, RouterKey, View
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 

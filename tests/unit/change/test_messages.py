@@ -9,9 +9,9 @@ import json
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import install_io, messages
 from ansible_collections.lvs.cluster.plugins.module_utils.change.director_io import Change
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.views import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 
 TEXT = "# \u00e4 \udcff\r\n"

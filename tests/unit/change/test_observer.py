@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer, views
 
 UNITS = "Id=lvs-agent.service\nActiveState=inactive\n\nId=keepalived.service\nActiveState=active\nNRestarts=2\n"
 
@@ -40,4 +40,4 @@ def view_with(monkeypatch, verdict):
 )
 def test_a_track_check_that_begins_to_fail_is_a_complaint_without_a_fault(monkeypatch, was, now, texts):
     before, after = view_with(monkeypatch, was), view_with(monkeypatch, now)
-    assert [each.text for each in judge.complaints(before, after, after, judge.ExpectedState("agent"))] == texts
+    assert [each.text for each in judge.complaints(before, after, after, views.ExpectedState("agent"))] == texts

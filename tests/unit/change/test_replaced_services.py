@@ -9,7 +9,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState, View, complaints
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import complaints
+from ansible_collections.lvs.cluster.plugins.module_utils.change.views import ExpectedState, View
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
 
 VIP, SECOND_VIP, TYPO = "192.0.2.80", "192.0.2.81", "192.0.2.8"

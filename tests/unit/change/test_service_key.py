@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, judge
+from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance, judge, views
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey, ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
@@ -34,7 +34,7 @@ def test_the_guard_watches_each_family_of_a_mark(method, servers):
         f"virtual_server fwmark 7 {{\nip_family {family}\nlvs_method {method}\nreal_server {address} {{\n}}\n}}\n"
         for family, address in servers.items()
     )
-    expected = judge.ExpectedState.of(guard.build_expected_state(guard.read_document(text, "f", "d1"), "").as_json())
+    expected = views.ExpectedState.of(guard.build_expected_state(guard.read_document(text, "f", "d1"), "").as_json())
 
     def observe(emptied=None):
         lines = []
@@ -42,7 +42,7 @@ def test_the_guard_watches_each_family_of_a_mark(method, servers):
             lines.append("FWM  00000007 wlc")
             if family != emptied:
                 lines.append(f"  -> {IN_PROC[address]}:0000 {IN_PROC[method]} 1 0 0")
-        return judge.View(up=ipvs_table.servers_up("\n".join(lines), expected.servers))
+        return views.View(up=ipvs_table.servers_up("\n".join(lines), expected.servers))
 
     assert judge.complaints(observe(), observe(), observe(), expected) == ()
     for family in servers:
@@ -99,17 +99,17 @@ R1, R2, R3 = (f"10.0.0.{number}:80" for number in (1, 2, 3))
 def test_the_guard_names_the_value_that_accepts_a_loss(servers, failing, accepted, needed):
     def expect(names):
         removed = {WEB: frozenset({R1, R2}.difference(servers))}
-        expected = judge.ExpectedState(servers={WEB: frozenset(servers)}, removed=removed, accepted=names)
-        return judge.ExpectedState.of(expected.as_json())
+        expected = views.ExpectedState(servers={WEB: frozenset(servers)}, removed=removed, accepted=names)
+        return views.ExpectedState.of(expected.as_json())
 
-    before = judge.View(up={WEB: frozenset({R1, R2})})
-    after = judge.View(up={WEB: frozenset(servers)}, failing={WEB: dict.fromkeys(failing, "status 404")})
+    before = views.View(up={WEB: frozenset({R1, R2})})
+    after = views.View(up={WEB: frozenset(servers)}, failing={WEB: dict.fromkeys(failing, "status 404")})
     if needed:
         (complaint,) = judge.complaints(before, after, after, expect(accepted))
         assert "status 404" in complaint.text
         assert judge.suggest_remedies(before, after, expect(accepted))[0].endswith(acceptance.format_remedy(needed))
     assert judge.complaints(before, after, after, expect(needed or accepted)) == ()
-    assert judge.complaints(judge.View(), after, after, expect(())) == (), "a service that was down cannot get worse"
+    assert judge.complaints(views.View(), after, after, expect(())) == (), "a service that was down cannot get worse"
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer, views
 
 SHARED, STRANGER = "02:4c:56:53:04:33", "02:00:00:00:00:09"
 
@@ -13,10 +13,10 @@ SHARED, STRANGER = "02:4c:56:53:04:33", "02:00:00:00:00:09"
 @pytest.mark.parametrize(("others", "count"), [({SHARED}, 0), ({SHARED, STRANGER}, 1), ({STRANGER}, 1)])
 def test_only_a_stranger_is_a_second_holder(others, count):
     before, after = (
-        judge.View(holders={"192.0.2.80 eth0": frozenset({judge.SELF, *who})}) for who in ({SHARED}, others)
+        views.View(holders={"192.0.2.80 eth0": frozenset({views.SELF, *who})}) for who in ({SHARED}, others)
     )
-    for earlier in (judge.View(), before):
-        assert len(judge.complaints(earlier, after, after, judge.ExpectedState(addresses=("192.0.2.80",)))) == count
+    for earlier in (views.View(), before):
+        assert len(judge.complaints(earlier, after, after, views.ExpectedState(addresses=("192.0.2.80",)))) == count
 
 
 @pytest.mark.parametrize(("trouble", "count"), [("not supported", 1), ("", 0), ("the switch does not send", 0)])

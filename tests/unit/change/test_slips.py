@@ -4,14 +4,19 @@
 
 from __future__ import annotations
 
+import copy
+import json
 import random
+import re
+import shlex
 from collections import Counter
 from dataclasses import replace
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import losses, report
+from ansible_collections.lvs.cluster.plugins.module_utils.change.untouched import Untouched
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import impact, losses, report
 from plugin_utils.inventories import ROUTER, SERVICE
-from slips import Change, Network, draw_configuration, make_slip, read_document
+from slips import NO_FAULT, SERVERS, Change, Network, draw_configuration, draw_fault, make_slip, read_document
 
 VIP, SECOND = "192.0.2.80", "192.0.2.81"
 TLS = {**SERVICE, "port": 443}
@@ -46,6 +51,118 @@ def test_no_slip_ends_with_fewer_working_services(count):
 def test_without_protection_some_do():
     with pytest.raises(AssertionError, match="outage"):
         run_slips(range(150), is_protected=False)
+
+
+@pytest.mark.parametrize("count", [150, 2000])
+def test_no_slip_hides_behind_an_unrelated_fault(count):
+    """Clients are no worse off than with the same fault and no play."""
+    endings, outages = Counter(), []
+    for seed in range(count):
+        rng = random.Random(seed)
+        configuration = draw_configuration(rng)
+        slipped = read_document(make_slip(rng, configuration))
+        if slipped is None:
+            continue
+        document, fault = read_document(configuration), draw_fault(rng)
+        for age, earlier in (("old", fault), ("new", NO_FAULT)):
+            change = Change(rng, Network(document, earlier), Network(slipped, fault), is_protected=True)
+            endings[age, "stopped" if change.run() else "passed"] += 1
+            result = Network(change.network.document, fault)
+            for name in Network(document, fault).grade_services() - result.grade_services():
+                if result.is_blind(name) and (age == "new" or change.old.is_blind(name)):
+                    endings[age, "nothing can see the fault"] += 1
+                else:
+                    outages.append((seed, age))
+    print(endings)
+    assert outages == []
+
+
+def make_harmless_change(rng, configuration, *, is_fault_new):
+    """Return a changed copy. A new fault of the second server can be told only from changes that leave it alone."""
+    changed = copy.deepcopy(configuration)
+    service = rng.choice(changed["virtual_servers"])
+    edits = [
+        lambda: service.update(snmp_name="shop"),
+        lambda: changed.update(global_defs={"notification_email_from": "lvs@example.org"}),
+        lambda: changed["virtual_servers"].append({**SERVICE, "address": service["address"], "port": 81}),
+    ]
+    if isinstance(service["real_servers"], list) and "TCP_CHECK" in service:
+        edits += [lambda: service["real_servers"][0].update(weight=5)] * 3
+    if not is_fault_new:
+        edits.append(lambda: service.update(lvs_sched="wlc", delay_loop=7))
+        edits.append(lambda: changed["vrrp_instances"][0].update(garp_master_refresh=60))
+    rng.choice(edits)()
+    return changed
+
+
+def list_stopped_changes(seeds):
+    stopped = []
+    for seed in seeds:
+        rng = random.Random(seed)
+        configuration, is_fault_new = draw_configuration(rng), rng.random() < 0.5
+        fault = draw_fault(rng)._replace(address=SERVERS[1]) if is_fault_new else draw_fault(rng)
+        old = Network(read_document(configuration), NO_FAULT if is_fault_new else fault)
+        new = Network(read_document(make_harmless_change(rng, configuration, is_fault_new=is_fault_new)), fault)
+        if failure := Change(rng, old, new, has_guard=True, is_protected=True).run():
+            stopped.append((seed, failure))
+    return stopped
+
+
+@pytest.mark.parametrize("count", [60, 1000])
+def test_harmless_changes_pass_beside_old_and_new_faults(count):
+    assert list_stopped_changes(range(count)) == []
+
+
+def test_harmless_changes_are_reverted_if_every_new_fault_counts(monkeypatch):
+    monkeypatch.setattr(impact, "find_untouched", lambda _old, _new: Untouched())
+    assert list_stopped_changes(range(20))
+
+
+def read_advised_names(text):
+    """The value that a shell gives Ansible for the last advised option."""
+    return json.loads(shlex.split(re.findall(r"-e '.*'", text)[-1])[1])["lvs_accept_regressions"]
+
+
+@pytest.mark.parametrize("count", [100, 2000])
+def test_the_advised_options_get_every_slip_through(count):
+    """Each protection may object once: that of the services, the guard, and the comparison."""
+    for seed in range(count):
+        rng = random.Random(seed)
+        configuration = draw_configuration(rng)
+        slipped = read_document(make_slip(rng, configuration))
+        if slipped is None:
+            continue
+        old, new, accepted = Network(read_document(configuration)), Network(slipped), []
+        for _attempt in range(4):
+            failure = plan(old, new, accepted=accepted, has_guard=True).run()
+            if not failure:
+                break
+            accepted = read_advised_names(failure)
+        assert failure == "", f"seed {seed}"
+
+
+@pytest.mark.parametrize("added", [[], [TLS], [{**TLS, "address": SECOND}]])
+def test_the_advised_rollback_is_not_refused(added):
+    old, new = describe(SERVICE), describe(SERVICE, {**SERVICE, "port": 81}, *added, vips=[VIP, SECOND])
+    change = plan(old, new)
+    change.run()
+    advice = report.list_advice(change.read_change())["default"]
+    assert "takes away" in plan(new, old).run()
+    assert plan(new, old, accepted=read_advised_names(advice)).run() == ""
+
+
+def test_no_rollback_is_advised_without_a_common_revision():
+    change = plan(describe(SERVICE), describe(SERVICE, TLS))
+    change.world.directors["d2"].history = (change.old.make_revision("another"),)
+    change.run()
+    assert "run lvs.cluster.site" in report.list_advice(change.read_change())["default"]
+
+
+def test_a_vip_may_go_only_together_with_its_dead_services():
+    dead = {**SERVICE, "address": SECOND, "port": 81}
+    old = describe(SERVICE, dead, vips=[VIP, SECOND])
+    assert plan(old, describe(SERVICE)).run() == ""
+    assert f"VIP {SECOND}: removed" in plan(old, describe(SERVICE, dead)).run()
 
 
 def describe(*services, vips=(VIP,)):

@@ -9,7 +9,8 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import SELF, ExpectedState, View
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import RETRY
+from ansible_collections.lvs.cluster.plugins.module_utils.change.views import SELF, ExpectedState, View
 from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import (
     BACK,
     CONFIRMED,
@@ -86,7 +87,10 @@ def problems(text: str) -> View:
     return replace(GOOD_VIEW, stuck=(make_finding("engine-stuck", text, text),))
 
 
-GONE = "the change was not confirmed within 5 s after its watch: whoever made it is gone"
+GONE = (
+    "the change was not confirmed within 5 s after its watch: whoever made it is gone."
+    " If the play is only slow, raise director_confirm_within"
+)
 
 
 @pytest.mark.parametrize(
@@ -122,6 +126,9 @@ def test_a_change_ends(world: Fake, state: str, back: float, reason: str) -> Non
     if reason.startswith(str(WEB)):
         *reasons, remedy = reasons
         assert "lvs_accept_regressions" in remedy
+    elif "engine" in reason or reason.endswith(("silent", "on and off")):
+        *reasons, remedy = reasons
+        assert remedy == RETRY
     assert (last_state, list(reasons)) == (state, [reason] if reason else [])
 
 

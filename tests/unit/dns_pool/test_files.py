@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, views
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import from_mapping, shorthand
 from ansible_collections.lvs.cluster.plugins.module_utils.health import dns_servers, expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
@@ -119,19 +119,19 @@ def test_a_start_sends_no_table_that_lacks_the_servers():
     ],
 )
 def test_the_guard_lets_servers_come_and_go_but_not_fail(after, failing, codes):
-    expected = judge.ExpectedState.of(guard.build_expected_state(read(), "agent").as_json())
+    expected = views.ExpectedState.of(guard.build_expected_state(read(), "agent").as_json())
     (key,) = expected.servers
-    before = judge.View("agent", up={key: frozenset({"10.1.0.1:80", "10.1.0.2:80"})})
-    now = judge.View("agent", up={key: frozenset(after)}, failing={key: failing})
+    before = views.View("agent", up={key: frozenset({"10.1.0.1:80", "10.1.0.2:80"})})
+    now = views.View("agent", up={key: frozenset(after)}, failing={key: failing})
     assert [complaint.code for complaint in judge.complaints(before, now, now, expected)] == codes
 
 
 def test_the_guard_waits_for_the_lookup_of_another_name_and_rejects_its_failure():
     assert guard.choose_watch_time(read(), read(name="typo.example"), restarts=False, limit=60)[0] > 5
     assert guard.has_checks_to_try(read(), read(NETWORK, "TCP_CHECK {\nconnect_port 81\n}"), changes_host=False)
-    after = judge.View("agent", problems=(make_finding("dns-failed", "web", "NXDOMAIN"),))
-    assert judge.complaints(judge.View("agent", problems=()), after, after, judge.ExpectedState("agent"))
-    assert not judge.complaints(after, after, after, judge.ExpectedState("agent"))
+    after = views.View("agent", problems=(make_finding("dns-failed", "web", "NXDOMAIN"),))
+    assert judge.complaints(views.View("agent", problems=()), after, after, views.ExpectedState("agent"))
+    assert not judge.complaints(after, after, after, views.ExpectedState("agent"))
 
 
 def test_the_verdict_gets_the_servers_that_the_agent_has():

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import plan
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import advise_floor
 from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table import Row
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
@@ -62,8 +63,8 @@ def test_what_the_agent_s_status_names():
     ("rows", "mine", "record", "floor", "changes", "kept", "refused"),
     [
         ([R1, R2], [R1], {}, 1, ((R1, 0),), {plan.place(R1): 3}, ()),
-        ([R1, R2], [R1], {}, 2, (), {}, (f"{WEB} would have 1 servers left, the floor is 2",)),
-        (ROWS, [R1, R1_DNS], {}, 1, (), {}, (f"{DNS} would have 0 servers left, the floor is 1",)),
+        ([R1, R2], [R1], {}, 2, (), {}, (f"{WEB} would have 1 servers left, the floor is 2", advise_floor(1))),
+        (ROWS, [R1, R1_DNS], {}, 1, (), {}, (f"{DNS} would have 0 servers left, the floor is 1", advise_floor(0))),
         (ROWS, [R1, R1_DNS], {}, 0, ((R1, 0), (R1_DNS, 0)), {plan.place(R1): 3, plan.place(R1_DNS): 1}, ()),
         # Once more: nothing to do, and the weight from before is not forgotten.
         ([OUT, R2], [OUT], {plan.place(R1): 3}, 1, (), {plan.place(R1): 3}, ()),
@@ -99,3 +100,8 @@ def test_a_server_is_brought_back(mine, record, changes, kept):
 )
 def test_ipvsadm_s_words(row, words):
     assert " ".join(plan.command(row, 0)) == words
+
+
+def test_the_advised_floor_suits_all_services():
+    advice = plan.drain(ROWS, [R1, R1_DNS], {}, 3).refused[-1]
+    assert plan.drain(ROWS, [R1, R1_DNS], {}, int(advice.rpartition("=")[2])).changes

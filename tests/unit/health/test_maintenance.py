@@ -18,7 +18,7 @@ def report(cluster, host, code):
 
 def test_a_director_in_standby_is_first_and_the_master_last():
     cluster = running("agent", "agent", "agent")
-    assert plan_turns(cluster.survey())["d1"] == (["d2", "d3", "d1"], "", [])
+    assert plan_turns(cluster.survey())["d1"] == (["d2", "d3", "d1"], "", [], [], [])
     report(cluster, "d3", "in-standby")
     assert plan_turns(cluster.survey())["d1"].order == ["d3", "d2", "d1"]
 
@@ -59,10 +59,36 @@ def test_keepalived_has_no_standby():
     assert "does not run lvs-agent" in plan_turns(running("agent", "keepalived").survey())["d2"].refusal
 
 
-def test_nobody_leaves_a_cluster_that_does_not_serve():
+def test_a_backup_that_could_end_an_outage_stays_until_it_has_taken_over():
     cluster = running("agent", "agent")
     cluster.director("d1")["table"] = {}
     assert "the cluster does not serve" in plan_turns(cluster.survey())["d2"].refusal
+    assert "`lvs-agent takeover V` on d2" in plan_turns(cluster.survey())["d2"].refusal
+    cluster.give_address("d2")
+    assert plan_turns(cluster.survey())["d1"].refusal == ""
+
+
+def test_a_service_that_is_down_everywhere_stops_nothing_and_is_the_same_fault_after_the_handover():
+    cluster = running("agent", "agent")
+    cluster.director("d1")["table"] = cluster.director("d2")["table"] = {}
+    before = plan_turns(cluster.survey())
+    assert [turn.refusal for turn in before.values()] == ["", ""]
+    cluster.give_address("d2")
+    assert plan_turns(cluster.survey())["d1"].faults == before["d1"].faults != []
+
+
+@pytest.mark.parametrize("holders", [(), ("d1", "d2")])
+def test_a_vip_without_exactly_one_master_is_a_fault(holders):
+    cluster = running("agent", "agent")
+    cluster.give_address(*holders)
+    assert plan_turns(cluster.survey())["d1"].faults
+
+
+def test_the_advised_option_accepts_broken_connections():
+    cluster = running("agent", "agent")
+    report(cluster, "d2", "link-no-port")
+    assert "lvs_ignore_findings=clock,link-no-port " in plan_turns(cluster.survey(ignored=["clock"]))["d1"].refusal
+    assert plan_turns(cluster.survey(ignored=["clock", "link-no-port"]))["d1"].refusal == ""
 
 
 def make_status(*, has_run=True, answers=True, returning=None, **instance):

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.health import director_checks, present_file
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import preflight
 
-from .clusters import MACS, STRANGER, VIP, Cluster, links
+from .clusters import MACS, STRANGER, VIP, WEB, Cluster, links, router, service
 
 
 def check(cluster, **options):
@@ -80,3 +81,52 @@ def test_a_conflict_over_an_address_in_use_does_not_block_its_repair():
     cluster = Cluster()
     cluster.give_address("d1", others=[STRANGER])
     assert check(cluster) == []
+
+
+@pytest.mark.parametrize(
+    ("present", "engine", "level"),
+    [
+        ("interface eth0", "agent", "warning"),
+        ("interface eth1 # eth0", "agent", "error"),
+        ("interface eth0", "keepalived", "error"),
+    ],
+)
+def test_an_interface_that_the_running_agent_lacks_already_stops_no_play(present, engine, level):
+    cluster = Cluster()
+    facts = director_checks.Facts({}, [], {}, [], {}, 0, [], is_clock_synchronised=True)
+    cluster.director("d2").update(
+        engine=engine,
+        findings=director_checks.check_director(cluster.expected, facts),
+        inherited=director_checks.list_inherited(cluster.expected, facts, present_file.list_words(present)),
+    )
+    assert check(cluster) == [f"d2 {level} no-such-interface"]
+
+
+WITHOUT_R2 = service().replace("192.0.2.12", "192.0.2.13")
+
+
+@pytest.mark.parametrize(
+    ("present", "extra", "code", "is_warned"),
+    [
+        (WITHOUT_R2, "", "no-listener", True),
+        (WITHOUT_R2 + service(head=f"{VIP} 443"), "", "no-listener", True),
+        (WITHOUT_R2, "", None, True),  # it is not in the inventory
+        (WITHOUT_R2, "", "port-closed", False),  # the play may open it
+        (WITHOUT_R2, "alpha", "no-listener", False),
+        (service(), "", "no-listener", False),
+    ],
+)
+def test_a_new_server_without_its_application_gets_a_warning(present, extra, code, is_warned):
+    cluster = Cluster(router() + service(extra=extra))
+    cluster.director("d1").update(
+        running={WEB: {"is_local": True, "active": ["192.0.2.11"]}},
+        reasons={f"{WEB} 192.0.2.12:80": "refused"},
+        new_servers=present_file.list_new_servers(cluster.expected["services"], present),
+    )
+    cluster.path("r2")["findings"] = [Finding(ERROR, code, "so it is", "")]
+    assert check(cluster, without=[] if code else ["r2"]) == ["d1 warning dead-server"] * is_warned
+
+
+def test_the_advised_option_keeps_what_is_ignored_already():
+    (problem,) = preflight.check_cluster(new_address(others=[STRANGER]).survey(ignored=["no-successor"]), {})
+    assert problem.finding.remedy.endswith("-e lvs_ignore_findings=no-successor,address-in-use")

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer, views
 from ansible_collections.lvs.cluster.plugins.module_utils.health import director_checks, engine_state
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import BY_NAME, CODES
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import ERROR, WARNING, Source
@@ -66,7 +66,7 @@ def run_verdict(status, of_host=(), cluster=None, host="d1"):
 
 def run_guard(before, after):
     view = observer.parse_status(after)
-    complaints = judge.complaints(observer.parse_status(before), view, view, judge.ExpectedState("agent"))
+    complaints = judge.complaints(observer.parse_status(before), view, view, views.ExpectedState("agent"))
     return [complaint.code for complaint in complaints]
 
 

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, views
 from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import guard
@@ -193,8 +193,8 @@ def test_the_guard_complains_of_failed_servers_only(head, before, after, lost):
             key: frozenset(f"{one.address}:{one.port}" for one in entry.destinations)
             for key, entry in table_of(service, now).items()
         }
-        waiting = judge.list_waiting(report(service, now)["checker"]["services"])
-        return judge.View("agent", up=up, waiting=waiting), guard.build_expected_state(
+        waiting = views.list_waiting(report(service, now)["checker"]["services"])
+        return views.View("agent", up=up, waiting=waiting), guard.build_expected_state(
             conf.read(text, "x").document, "agent"
         )
 

@@ -8,7 +8,7 @@ import difflib
 import re
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, views
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, guard
 
@@ -62,7 +62,7 @@ def test_what_the_file_answers_for():
     expected = guard.build_expected_state(document(), "agent")
     assert expected.engine == "agent"
     assert expected.addresses == ("192.0.2.80",)
-    assert expected.routers == (judge.RouterKey("eth0", 4, 51),)
+    assert expected.routers == (views.RouterKey("eth0", 4, 51),)
     web = ServiceKey.parse("TCP 192.0.2.80:80")
     assert expected.servers == {web: {"192.0.2.11:80"}}, "weight 0 and sorry servers take nothing"
     assert expected.probes == (web,)
@@ -73,7 +73,7 @@ def test_what_the_file_answers_for():
 def test_an_ipv6_router_is_expected_under_its_family():
     text = "vrrp_instance V {\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {\n2001:db8::80/64\n}\n}\n"
     expected = guard.build_expected_state(document(text), "agent")
-    assert judge.ExpectedState.of(expected.as_json()).routers == (judge.RouterKey("eth0", 6, 51),)
+    assert views.ExpectedState.of(expected.as_json()).routers == (views.RouterKey("eth0", 6, 51),)
 
 
 @pytest.mark.parametrize(
@@ -209,8 +209,8 @@ def test_a_served_address_that_no_instance_has_any_more_is_watched():
     typo = TEXT.replace("192.0.2.80/24", "192.0.2.81/24")
     expected = guard.build_expected_state(guard.read_document(typo, "f", "d1"), "agent")
     assert expected.addresses == ("192.0.2.81", "192.0.2.80")
-    held, nobody = ({"192.0.2.80 eth0": who} for who in (frozenset({judge.SELF}), judge.NOBODY))
-    before, after = (judge.View("agent", holders=holders) for holders in (held, nobody))
+    held, nobody = ({"192.0.2.80 eth0": who} for who in (frozenset({views.SELF}), views.NOBODY))
+    before, after = (views.View("agent", holders=holders) for holders in (held, nobody))
     assert [one.text for one in judge.complaints(before, before, after, expected) if "holds" in one.text] == [
         "nobody holds 192.0.2.80 any more"
     ]

@@ -9,7 +9,12 @@ from socket import AF_INET
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import Candidate, Pool, find_refusal
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import (
+    Candidate,
+    Pool,
+    advise_floor,
+    find_refusal,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Period
 from scenarios.directors.processes import LoneLoop
 
@@ -45,8 +50,12 @@ POOLS = (Pool("VS", [Candidate(ONE), Candidate(TWO)]), Pool("W", [Candidate(ONE.
     ("new", "floor", "refusal"),
     [
         (Key(DRAIN, "192.0.2.1", 80), 1, ""),
-        (Key(DRAIN, "192.0.2.1", 80), 2, "VS would keep 1 of its servers: fewer than the floor of 2"),
-        (Key(DRAIN, "192.0.2.1"), 1, "W would keep 0 of its servers: fewer than the floor of 1"),
+        (
+            Key(DRAIN, "192.0.2.1", 80),
+            2,
+            f"VS would keep 1 of its servers: fewer than the floor of 2; {advise_floor(1)}",
+        ),
+        (Key(DRAIN, "192.0.2.1"), 1, f"W would keep 0 of its servers: fewer than the floor of 1; {advise_floor(0)}"),
         (Key(DRAIN, "192.0.2.1"), 0, ""),
     ],
 )
