@@ -164,7 +164,8 @@ def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[
     for position, real in enumerate(server.all_servers):
         derived = _derive_server(real.address, real.port, effective.forwarding(server, real), service_port)
         derived["has_check"] = bool(real.checks)
-        awaits_check = any(effective.timing(server, real, check).alpha for check in real.checks)
+        checks = [check for check in real.checks if isinstance(check, model.Check)]
+        awaits_check = any(effective.timing(server, real, check).alpha for check in checks)
         derived["starts_up"] = effective.weight(server, real) > 0 and not awaits_check
         derived["label"] = real.snmp_name or ""
         yield {**derived, "backup": position >= len(server.real_servers), "check_port": _find_check_port(server, real)}

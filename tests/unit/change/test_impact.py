@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import complaints, suggest_remedies
 from ansible_collections.lvs.cluster.plugins.module_utils.change.messages import Preview
 from ansible_collections.lvs.cluster.plugins.module_utils.change.views import SELF, ExpectedState, View
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import Turn
 from health.clusters import SCRIPT, TRACKING, VIP, router, service
@@ -45,7 +46,12 @@ CHECK = add_after("TCP_CHECK {", "connect_port 81")
 
 
 def expect(new, old=FILE, **preview):
-    turn = Turn.read(Preview(changed=True, revision="r", engine="agent", before=old, **preview), "f", "d1", new)
+    turn = Turn.read(
+        Preview(changed=True, revision="r", engine="agent", before=output.masked(old, output.READS), **preview),
+        "f",
+        "d1",
+        new,
+    )
     return ExpectedState.of(turn.plan_watch(20, (), is_revert=False)[0].expected.as_json())
 
 
@@ -82,7 +88,7 @@ def test_a_change_of_the_host_can_cause_anything(preview):
 
 
 def test_a_mask_may_hide_a_new_password():
-    check = "@lvs_agent REDIS_CHECK {\n@lvs_agent password ********\n@lvs_agent }"
+    check = "@lvs_agent REDIS_CHECK {\n@lvs_agent passwd sesame\n@lvs_agent }"
     assert list_blamed(expect(add_after("12 80 {", check, WEIGHT), add_after("12 80 {", check))) == ALL
 
 

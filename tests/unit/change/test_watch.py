@@ -163,7 +163,7 @@ WITH_ADDRESS = replace(WANTED, addresses=("192.0.2.80",))
 def test_a_held_director_follows_the_holder(world: Fake, state: str, back: float, released: float, reason: str) -> None:
     assert guard_held(world, SERVED, WITH_ADDRESS, ("V",), TIMES) == state
     assert (world.back, world.released) == (back, released)
-    assert [reason in text for text in world.states[-1][1] if "lvs_accept_regressions" not in text] == (
+    assert [reason in text for text in world.states[-1][1] if "run the play again" not in text] == (
         [True] if reason else []
     )
 
