@@ -74,12 +74,13 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     virtual = [item["address"] for router in expected["routers"] for item in router["addresses"]]
     configured = [address for address in virtual if address in words]
     engine = next((ENGINE_PROGRAMS[name] for name in facts_io.list_engines() if name in ENGINE_PROGRAMS), "")
-    vrids = facts_io.parse_vrids(host_io.read_text(options.path)) if engine else {}
+    text = host_io.read_text(options.path)
+    vrids = facts_io.parse_vrids(text) if engine else {}
     new = (set(virtual) - set(configured)) | _list_renumbered(expected, vrids)
     neighbours, links, holds, table = _await_election(expected, options.peers, new, wait=options.wait and bool(engine))
     status = _read_status(wait=options.wait) if engine == "agent" else None
     from_dns = dns_servers.read_servers(expected, status)
-    text, configured_services = host_io.read_text(options.path), expected["services"]
+    new_servers = present_file.list_new_servers(expected["services"], text)
     expected = dns_servers.add_servers(expected, from_dns)
     facts = facts_io.collect_facts(expected, links)
     instances, of_engine = _read_engine(engine, expected, status)
@@ -121,7 +122,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "dns_servers": from_dns,
         "agent_view": agent_view.read_view(status, is_outdated=options.wait),
         "inherited": director_checks.list_inherited(expected, facts, present_file.list_words(text)),
-        "new_servers": present_file.list_new_servers(configured_services, text),
+        "new_servers": new_servers,
         "findings": findings,
     }
 

@@ -88,7 +88,7 @@ def test_a_change_of_the_host_can_cause_anything(preview):
 
 
 def test_a_mask_may_hide_a_new_password():
-    check = "@lvs_agent REDIS_CHECK {\n@lvs_agent passwd sesame\n@lvs_agent }"
+    check = "@lvs_agent IMAP_CHECK {\n@lvs_agent login lvs\n@lvs_agent passwd sesame\n@lvs_agent }"
     assert list_blamed(expect(add_after("12 80 {", check, WEIGHT), add_after("12 80 {", check))) == ALL
 
 
