@@ -114,7 +114,9 @@ class Commands:
         if not drain.is_dry_run and (failure := self._keeper.commit(wanted)):
             return _refuse(failure)
         response: Response = {"ok": True, "changed": True}
-        if unheard:
+        if unheard and self._is_serving():
+            response["notes"] = [f"{names} cannot be asked, so only this director has judged the drain"]
+        elif unheard:
             response["notes"] = [f"{names} cannot be asked; see in the master's status whether the drain holds"]
         return response
 
