@@ -130,7 +130,7 @@ def test_a_server_keeps_its_history_when_its_service_moves():
     before = director.read_servers()[TWO]
     director.edit("port")
     assert director.read_servers()[TWO]["last_failure"] == before["last_failure"]
-    assert list(director.checker.history.services) == [f"[{VIP}]:tcp:81"]
+    assert list(director.checker.pools.history.services) == [f"[{VIP}]:tcp:81"]
 
 
 @pytest.mark.parametrize("text", ["", "no JSON", f'["{SERVICE}",{{"{SERVER}":[1]}}]'])

@@ -6,10 +6,9 @@ from __future__ import annotations
 
 import contextlib
 import gc
-import json
 import logging
 import os
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import partial
 from typing import (
     TYPE_CHECKING,
@@ -24,19 +23,19 @@ from ..ipc import messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs
-from ..ipvs.table import ServiceKey
 from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..plan import script_helper
 from ..state_file_io import list_damage
 from ..system import open_files_io
-from .checker import ACCEPT_LOCAL, ANNOUNCES_KEY, BYPASS_KEY, LOCAL_SERVICES_KEY, TIMEOUTS, Checker
+from .checker import Checker, Observers
 from .commands import Commands
 from .examiner import Examiner
 from .group_marks_io import GroupMarks
 from .host_io import Host
 from .host_settings_io import find_blocked_servers, list_lost_settings, list_stuck_clients
+from .inheritance import Inheritance
 from .ledger_keeper import LedgerKeeper
 from .local_node import LocalNode, drop_remote_servers
 from .local_node_io import KERNEL
@@ -53,7 +52,6 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..ipc.channel import Channel
-    from ..ipc.events import StateEvent
     from ..plan import checks as plan_checks
 
 TABLE_LINGER = 1.0
@@ -62,16 +60,17 @@ TABLE_LINGER = 1.0
 
 def release(state: Mapping[str, str]) -> None:
     """Restore the settings that a checker which has ended had changed. state: its last `handover`."""
+    inheritance = Inheritance.parse(state)
     paths = Paths()
-    paths.original.update(json.loads(state.get(ACCEPT_LOCAL, "{}")))
+    paths.original.update(inheritance.accept_local)
     paths.restore()
     timeouts = LvsTimeouts()
-    timeouts.configure(state.get(TIMEOUTS, ""))
+    timeouts.configure(inheritance.timeouts)
     if timeouts.original is not None:
         with contextlib.suppress(OSError), Ipvs() as ipvs:
             timeouts.restore(ipvs)
     release_local_node(state)
-    if state.get(ANNOUNCES_KEY):
+    if inheritance.announces:
         from .announcements_io import release as withdraw  # noqa: PLC0415 - it imports pyroute2, and few need it
 
         withdraw()
@@ -82,9 +81,10 @@ def release_local_node(state: Mapping[str, str]) -> None:
 
     state: the last `handover` of a checker whose table has stayed.
     """
-    keys = [ServiceKey(*key) for key in json.loads(state.get(LOCAL_SERVICES_KEY, "[]"))]
+    inheritance = Inheritance.parse(state)
+    keys = list(inheritance.local_services)
     node = LocalNode(KERNEL)
-    node.owns_sysctl = bool(state.get(BYPASS_KEY))
+    node.owns_sysctl = inheritance.owns_backup_only
     if not keys and not node.owns_sysctl:
         return
     try:
@@ -105,11 +105,6 @@ def _exit_if_kept(channel: Channel, checker: Checker) -> None:
         os._exit(0)
 
 
-def _report_plan(checker: Checker, examiner: Examiner, channel: Channel) -> None:
-    examiner.configure()
-    channel.send(messages.States(checker.handover()))
-
-
 def run(
     channel: Channel,
     document: model.Document,
@@ -127,23 +122,25 @@ def run(
     loop = Loop()
     # It forks before the plan is made: later it would keep the old copy of each page that this process then changes.
     scripts = Scripts(insecure, on_demand=not script_helper.is_needed_by_checker(document))
-    checker = Checker(loop, document, Host.open(scripts, channel.handover_path), planned)
+
+    def on_verdicts(services: Iterable[str]) -> None:
+        examiner.update(services)
+
+    def on_replanned() -> None:
+        examiner.configure()
+
+    observers = Observers(channel.send, on_verdicts, on_replanned, has_snmp)
+    checker = Checker(loop, document, Host.open(scripts, channel.handover_path), observers, planned)
     names = NameFilter(lambda: checker.plan.services)
     logging.getLogger("checker").addFilter(names)
     marks = GroupMarks(loop)
     keeper = LedgerKeeper(checker, channel.send)
     commands = Commands(checker, keeper, channel.send)
     examiner, resets = Examiner(checker, channel.send, find_blocked_servers), Resets(checker)
-    checker.on_verdicts = examiner.update
-    checker.on_replanned = partial(_report_plan, checker, examiner, channel)
     left_out = list_left_out(document, checker.document)
-
-    def send_event(event: StateEvent) -> None:
-        channel.send(messages.Event(event))
 
     def reload(document: model.Document) -> None:
         gc.disable()
-        checker.send_event = send_event if has_snmp(document) else None
         if not scripts.pid and script_helper.is_needed_by_checker(document):
             scripts.launch()
         names.former = checker.plan.services
@@ -153,27 +150,22 @@ def run(
         left_out[:] = list_left_out(document, checker.document)
         marks.configure(document, checker.plan.services.values())
         freeze_heap()
-        channel.send(messages.States(checker.handover()))
+        checker.send_inheritance()
 
-    checker.send_event = send_event if has_snmp(document) else None
-    checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
-        messages.States(checker.handover())
-    )
-    checker.local_node.on_changed = checker.timeouts.changed
     follow_parent(
         channel,
         loop,
         reload,
         checker.status,
         problems=lambda: [
-            *list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
+            *list_problems(checker.runner.context, len(checker.plan.checks), checker.writer.list_drained()),
             *checker.methods.list_problems(),
-            *checker.local_node.list_problems(),
+            *checker.settings.local_node.list_problems(),
             *checker.dns.list_problems(),
             *list_missing_rules(checker.document),
             *list_lost_settings(checker.document, services=checker.plan.services.values()),
             *list_stuck_clients(checker.document, checker.plan.services, checker.states),
-            *checker.notices.notifier.list_problems(),
+            *checker.pools.notices.notifier.list_problems(),
             *resets.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),
@@ -186,7 +178,7 @@ def run(
             messages.DrainJudged: commands.on_judged,
             messages.JudgeDrain: commands.judge_for_peer,
             messages.PeerLedger: keeper.on_peer_ledger,
-            messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
+            messages.VrrpStates: lambda message: checker.settings.on_vrrp_states(message.states),
             messages.AskSettled: examiner.answer_settled,
             messages.Examine: examiner.examine,
             messages.AskQuorums: lambda message: channel.send(
@@ -199,14 +191,13 @@ def run(
             loop, channel.handover_path, TABLE_LINGER, partial(_exit_if_kept, channel, checker)
         ),
     )
-    checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
-    checker.start(resume)
+    checker.start(Inheritance.parse(resume))
     keeper.start()
     UdpFlows(checker).watch()
-    Supervision(loop, scripts, checker.notices.notifier)
+    Supervision(loop, scripts, checker.pools.notices.notifier)
     examiner.configure()
     marks.configure(document, checker.plan.services.values())
-    channel.send(messages.States(checker.handover()))
+    checker.send_inheritance()
     freeze_heap()
     channel.send(messages.Ready())
     loop.run()

@@ -156,10 +156,10 @@ class Commands:
         return bool(effective.global_defs(self._checker.document).peers)
 
     def _is_serving(self) -> bool:
-        return self._shares_clients() or "MASTER" in self._checker.sync.states.values()
+        return self._shares_clients() or "MASTER" in self._checker.settings.sync.states.values()
 
     def _serves_alone(self) -> bool:
-        return not self._shares_clients() and set(self._checker.sync.states.values()) == {"MASTER"}
+        return not self._shares_clients() and set(self._checker.settings.sync.states.values()) == {"MASTER"}
 
     def _shares_clients(self) -> bool:
         instances = self._checker.document.vrrp_instances

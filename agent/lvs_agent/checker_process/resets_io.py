@@ -67,13 +67,15 @@ class Resets:
         for service in self._checker.plan.services.values():
             if service.block.reset_connections:
                 endpoints += (one for one in list_endpoints(service) if one.protocol == "TCP" and one.key in removals)
-                if self._checker.stalls.may_be_cut_off(service.name):
+                if self._checker.checks.stalls.may_be_cut_off(service.name):
                     doubted.update(service.keys)
         if not endpoints:
             return
         for endpoint in endpoints:
             self._failures.pop(endpoint.key, None)
-        self._checker.loop.wake(self, self._checker.loop.now(), self._checker.end_backoff)  # a new primary comes next
+        self._checker.loop.wake(
+            self, self._checker.loop.now(), self._checker.verdicts.end_backoff
+        )  # a new primary comes next
         try:
             clients = self._list_clients(endpoints, removals)
         except (OSError, ValueError) as error:

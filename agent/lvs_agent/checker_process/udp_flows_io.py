@@ -47,7 +47,7 @@ class UdpFlows:
 
     def watch(self, removals: Removals | None = None) -> None:
         """Begin the searches if they are needed. Without removals: an earlier process may have made some."""
-        if not self._checker.sync.configured:
+        if not self._checker.settings.sync.configured:
             return
         if any(removals is None or endpoint.key in removals for endpoint in self._list_endpoints()):
             self._watch_until = self._loop.now() + WATCH_TIME
@@ -71,7 +71,7 @@ class UdpFlows:
         slices.work(self._loop, self, self._search(), lambda: self._plan_search(now))
 
     def _search(self) -> Iterator[bool]:
-        for daemon in self._checker.sync.running:
+        for daemon in self._checker.settings.sync.running:
             if daemon.state == STATE_BACKUP:
                 try:
                     yield from self._redirect_flows(daemon, self._list_endpoints())

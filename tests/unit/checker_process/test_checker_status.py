@@ -47,19 +47,17 @@ def checker(last, failed=False):
         ),
         plan=planned,
         states=states,
-        weights_time=100.0,
+        writer=SimpleNamespace(weights_time=100.0),
         table=SimpleNamespace(
             counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), access_error=""
         ),
-        presence=None,
+        checks=SimpleNamespace(presence=None),
         dns=SimpleNamespace(status=dict),
-        history=History(),
+        pools=SimpleNamespace(history=History(), notices=silent, loads=silent),
         drains=SimpleNamespace(status=list, find_drained=lambda _service: {}),
         weights={},
-        notices=silent,
-        sync=silent,
+        settings=SimpleNamespace(sync=silent),
         announcements=None,
-        loads=silent,
     )
 
 

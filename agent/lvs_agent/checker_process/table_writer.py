@@ -1,0 +1,165 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the kernel's IPVS table in line with the pools.
+
+It does not cache the table: every change is the difference between a new dump and the wanted table. Services that no
+virtual_server names are not changed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import (
+    TYPE_CHECKING,
+)
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+
+from ..ipvs.diff import diff
+from ..plan import checks as plan_checks
+from .drains import FALLBACK_SCHEDULERS, Drains
+from .stranded import drop_failed_servers
+
+if TYPE_CHECKING:
+    from ..ipvs.table import Entry, ServiceKey, Table
+    from ..loop import Loop
+    from .dns_pools import DnsPools
+    from .kernel_table_io import KernelTable
+    from .local_node import LocalNode
+    from .pools import Pools
+    from .stall_watch import StallWatch
+
+UPDATE_BACKOFF_FACTOR = 4.0
+"""After a table update that took t seconds the next waits this factor times t; verdicts are collected meanwhile."""
+
+
+class TableWriter:
+    """Makes the entries of the pools, with regard to drains, DNS, stalled servers and the local node."""
+
+    def __init__(
+        self,
+        loop: Loop,
+        table: KernelTable,
+        pools: Pools,
+        *,
+        drains: Drains,
+        dns: DnsPools,
+        stalls: StallWatch,
+        local_node: LocalNode,
+    ) -> None:
+        self._loop, self._table, self._pools = loop, table, pools
+        self._drains, self._dns, self._stalls, self._local_node = drains, dns, stalls, local_node
+        self.next_update = 0.0
+        """The time until which verdicts are collected."""
+        self.weights_time = 0.0
+        """The time for which slow-start weights were last computed."""
+        self._foreign: set[ServiceKey] = set()
+        """Services of ours that another program had set before the agent started: a stop leaves them."""
+
+    def adopt_services(self, present: set[ServiceKey], inherited: frozenset[ServiceKey]) -> None:
+        """Decide at the start which of the kernel's services are ours, and which have to go."""
+        planned = list_keys(self._pools.plan)
+        if effective.global_defs(self._pools.document).lvs_flush:
+            self._table.to_remove |= present
+        self._table.to_remove |= (present & inherited) - planned
+        self._foreign = (present & planned) - inherited - self._table.to_remove
+        self._local_node.has_foreign_services = bool(present - planned - self._table.to_remove)
+
+    def drop_services(self, before: plan_checks.Plan) -> None:
+        """Let the next `write_all` remove the services that only an earlier plan has."""
+        self._table.to_remove |= list_keys(before) - list_keys(self._pools.plan)
+        self._foreign -= self._table.to_remove
+
+    def list_owned(self) -> frozenset[ServiceKey]:
+        """Return the services that a stop removes."""
+        return frozenset((list_keys(self._pools.plan) | self._table.to_remove) - self._foreign)
+
+    def remove_services(self, current: Table) -> None:
+        """Remove our services from the kernel, or all if the document says so."""
+        if effective.global_defs(self._pools.document).lvs_flush_on_stop != "ALL":
+            owned = self.list_owned()
+            current = {key: entry for key, entry in current.items() if key in owned}
+        self._table.apply(diff(current, {}))
+
+    def write_first(self, current: Table | None) -> None:
+        """Write the table for pools that have just begun."""
+        self.weights_time = self._loop.now()
+        self.write_all(current)
+
+    def write_all(self, current: Table | None = None) -> int:
+        """Bring the kernel's table in line with the pools; return the number of changes."""
+        started = self._loop.now()
+        current = self._table.dump() if current is None else current
+        change_count = 0
+        if current is not None:
+            desired = {
+                e.service.key: e for name in self._pools.states for e in self._entries(self._pools.plan.services[name])
+            }
+            owned = {key: entry for key, entry in current.items() if key in desired or key in self._table.to_remove}
+            self._local_node.has_foreign_services = len(owned) < len(current)
+            change_count = self._table.update(owned, desired, is_whole=True)
+        now = self._loop.now()
+        self.next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
+        return change_count
+
+    def write_services(self, names: list[str]) -> None:
+        """Like `write_all`, for these virtual servers only."""
+        started = self._loop.now()
+        services = [self._pools.plan.services[name] for name in names]
+        current = self._table.dump([key for service in services for key in service.keys])
+        if current is not None:
+            entries = [entry for service in services for entry in self._entries(service)]
+            self._table.update(current, {entry.service.key: entry for entry in entries})
+        now = self._loop.now()
+        self.next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
+
+    def update_weights(self, changed: Sequence[str] = ()) -> None:
+        """Update the table for `changed` virtual servers and for slow starts, and schedule the next slow-start step."""
+        now = self.weights_time = self._loop.now()
+        names = [name for name in self._pools.slow_starting if name in self._pools.states and name not in changed]
+        self.write_services([*changed, *names])
+        self._loop.wake("slow start", self._pools.advance_slow_starts(names, now), lambda _now: self.update_weights())
+
+    def resume_slow_starts(self) -> None:
+        """Continue the slow starts of pools that have begun or were reloaded."""
+        self._pools.slow_starting = {name for name, state in self._pools.states.items() if state.slow_starts}
+        self.update_weights()
+
+    def restore_order(self) -> None:
+        """Keep the order of the servers from DNS, on which sh and mh depend."""
+        pools = (self._pools.plan.services[name] for name in self._dns.pools)
+        hashed = [service for service in pools if service.block.lvs_sched in FALLBACK_SCHEDULERS]
+        if hashed:
+            self._table.restore_order(entry for service in hashed for entry in self._entries(service))
+
+    def list_drained(self) -> list[str]:
+        """The virtual servers that could take new connections, but do not because of drains."""
+        if not self._drains.drains and not self._drains.files:
+            return []
+        return [
+            name
+            for name, service in self._pools.plan.services.items()
+            if not _takes_connections(self._client_entries(service))
+            and _takes_connections(plan_checks.client_entries(service, self._pools.states[name], self.weights_time))
+        ]
+
+    def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
+        entries = (self._stalls.limit_servers(service, entry) for entry in self._client_entries(service))
+        if effective.has_udp_flows(service.block) and self._table.expires_connections():
+            entries = (drop_failed_servers(service, self._pools.states[service.name], entry) for entry in entries)
+        yield from self._local_node.pin_entries(service, entries)
+        yield from service.paths  # a drained server is still checked
+
+    def _client_entries(self, service: plan_checks.Service) -> Iterator[Entry]:
+        entries = plan_checks.client_entries(service, self._pools.states[service.name], self.weights_time)
+        group_keys = [place.key for place in service.services] if service.has_group_mark else ()
+        return self._drains.apply(self._dns.complete_entries(service.name, entries), group_keys)
+
+
+def list_keys(plan: plan_checks.Plan) -> set[ServiceKey]:
+    """Return the kernel's services of a plan."""
+    return {key for service in plan.services.values() for key in service.keys}
+
+
+def _takes_connections(entries: Iterable[Entry]) -> bool:
+    return any(destination.weight for entry in entries for destination in entry.destinations)
