@@ -11,7 +11,7 @@ import struct
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..system import netlink
+from ..system import netlink, netlink_io
 
 if TYPE_CHECKING:
     from .endpoint import Endpoint
@@ -53,11 +53,10 @@ def look_up_route(address: str, source: str | None = None, interface: str | None
         attributes += netlink.attribute(_RTA_MARK, struct.pack("=I", mark))
     family = socket.AF_INET6 if destination.version == 6 else socket.AF_INET
     body = _RTMSG.pack(family, destination.max_prefixlen, source_length) + attributes
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as sock:
-        sock.send(netlink.frame(_RTM_GETROUTE, netlink.REQUEST, 1, body))
-        reply = next(netlink.messages(sock.recv(4096)))
-    if reply.kind == netlink.ERROR:
-        return Route(netlink.error(reply))
+    try:
+        reply = netlink_io.request(netlink_io.ROUTE, netlink.frame(_RTM_GETROUTE, netlink.REQUEST, 1, body))[0]
+    except netlink_io.RefusedError as error:
+        return Route(error.errno or 0)
     found = netlink.attributes(reply.body[_RTMSG.size :])
     (index,) = struct.unpack("=I", found.get(_RTA_OIF, bytes(4)))
     return Route(0, index, _RTA_GATEWAY in found or _RTA_VIA in found)

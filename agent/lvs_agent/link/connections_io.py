@@ -10,13 +10,13 @@ from __future__ import annotations
 import contextlib
 import errno
 import logging
-import os
 import socket
 import time
 from collections.abc import Iterator, Sequence
+from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
-from ..system import netlink
+from ..system import addresses_io, netlink, netlink_io
 from . import connections as wire
 
 if TYPE_CHECKING:
@@ -28,8 +28,6 @@ ROUNDS = (*(0.55 * number for number in range(7)), *range(4, 31))
 """Seconds at which the clients are tickled: there may be no new master yet. Linux answers one in 0.5 s at most."""
 BURST, BURST_PAUSE = 50, 0.001
 """Packets that are sent together, and the seconds after them."""
-_NETLINK_SOCK_DIAG, _RTM_GETADDR, _IFA_ADDRESS, _IFA_LOCAL = 4, 22, 1, 2
-_IFADDRMSG_SIZE = 8
 _IPV6_TRANSPARENT, _SO_SNDBUFFORCE, _SO_BINDTOIFINDEX = 75, 32, 62
 _SEND_BUFFER = 16 << 20
 """Packets for a client that does not answer ARP stay in it for seconds."""
@@ -68,40 +66,26 @@ def reset_connections(name: str, addresses: frozenset[bytes]) -> str:
     return failure
 
 
-def _ask(channel: socket.socket, kind: int, flags: int, body: bytes) -> Iterator[memoryview]:
-    """Yield the bodies of the kernel's response. Raises OSError."""
-    channel.send(netlink.frame(kind, netlink.REQUEST | flags, 1, body))
-    status = None
-    while status is None:
-        bodies, status = netlink.answers(channel.recv(1 << 16), 1)
-        yield from bodies
-    if status:
-        raise OSError(status, os.strerror(status))
-
-
 def _list_connections() -> Iterator[Connection]:
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, _NETLINK_SOCK_DIAG) as channel:
+    with netlink_io.open_socket(netlink_io.SOCK_DIAG) as channel:
         for family in (socket.AF_INET, socket.AF_INET6):
-            for body in _ask(channel, wire.SOCK_DIAG_BY_FAMILY, netlink.DUMP, wire.encode_dump(family)):
-                yield wire.parse_connection(body)
+            dump = netlink.frame(wire.SOCK_DIAG_BY_FAMILY, netlink.REQUEST | netlink.DUMP, 1, wire.encode_dump(family))
+            for reply in netlink_io.exchange(channel, dump):
+                yield wire.parse_connection(reply.body)
 
 
 def _list_addresses() -> set[bytes]:
-    addresses = set()
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as channel:
-        for body in _ask(channel, _RTM_GETADDR, netlink.DUMP, bytes(_IFADDRMSG_SIZE)):
-            attributes = netlink.attributes(body[_IFADDRMSG_SIZE:])
-            addresses.add(bytes(attributes.get(_IFA_LOCAL) or attributes.get(_IFA_ADDRESS) or b""))
-    return addresses
+    return {ip_address(address).packed for address in addresses_io.list_addresses()}
 
 
 def _destroy(connections: Sequence[Connection]) -> str:
     """Abort the local sockets; return why that is not possible, or ""."""
     refusal = ""
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, _NETLINK_SOCK_DIAG) as channel:
+    with netlink_io.open_socket(netlink_io.SOCK_DIAG) as channel:
         for connection in connections:
+            message = netlink.frame(wire.SOCK_DESTROY, netlink.REQUEST | netlink.ACK, 1, connection.request)
             try:
-                list(_ask(channel, wire.SOCK_DESTROY, netlink.ACK, connection.request))
+                list(netlink_io.exchange(channel, message))
             except OSError as error:
                 if error.errno == errno.EOPNOTSUPP:
                     return "this kernel has no SOCK_DESTROY (CONFIG_INET_DIAG_DESTROY)"

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ipaddress import ip_address
 from typing import NamedTuple
 
-from ..system import netlink
+from ..system import netlink, netlink_io
 
 _RTM_NEWROUTE, _RTM_GETROUTE = 24, 26
 _SOL_NETLINK, _STRICT = 270, 12  # NETLINK_GET_STRICT_CHK: the kernel applies the filter (Linux 4.20)
@@ -32,8 +32,7 @@ class Routes:
     """A socket for requests, which stays in the network namespace in which it was opened."""
 
     def __init__(self) -> None:
-        self._socket = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, socket.NETLINK_ROUTE)
-        self._socket.settimeout(5.0)  # the kernel normally answers at once
+        self._socket = netlink_io.open_socket(netlink_io.ROUTE)
         try:
             self._socket.setsockopt(_SOL_NETLINK, _STRICT, 1)
         except OSError:
@@ -44,14 +43,9 @@ class Routes:
         routes: list[KernelRoute] = []
         for family in (socket.AF_INET, socket.AF_INET6):
             body = _ROUTE.pack(family, 0, 0, 0, 0, protocol, 0, 0, 0)
-            self._socket.send(netlink.frame(_RTM_GETROUTE, netlink.REQUEST | netlink.DUMP, 1, body))
-            finished = False
-            while not finished:
-                for answer in netlink.messages(self._socket.recv(1 << 17)):
-                    if answer.kind == netlink.ERROR and (number := netlink.error(answer)):
-                        raise OSError(number, "the kernel does not list its routes")
-                    finished = finished or answer.kind in (netlink.DONE, netlink.ERROR)
-                    routes += decode(answer.kind, bytes(answer.body), protocol)
+            dump = netlink.frame(_RTM_GETROUTE, netlink.REQUEST | netlink.DUMP, 1, body)
+            for reply in netlink_io.exchange(self._socket, dump):
+                routes += decode(reply.kind, bytes(reply.body), protocol)
         return routes
 
     def close(self) -> None:

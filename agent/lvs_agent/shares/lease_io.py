@@ -8,18 +8,16 @@ import contextlib
 import os
 import socket
 
-from ..system.netlink import answers
+from ..system import netlink_io
 from . import lease
 
-TIMEOUT = 5.0
-_NETLINK_NETFILTER, _SO_SNDBUFFORCE = 12, 32
+_SO_SNDBUFFORCE = 32
 
 
 def send_batch(batch: bytes) -> str:
     """Send one transaction; return why it failed, or ''."""
     try:
-        with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, _NETLINK_NETFILTER) as sock:
-            sock.settimeout(TIMEOUT)
+        with netlink_io.open_socket(netlink_io.NETFILTER) as sock:
             with contextlib.suppress(OSError):  # the usual buffer is large enough
                 sock.setsockopt(socket.SOL_SOCKET, _SO_SNDBUFFORCE, len(batch) + 4096)
             sock.send(batch)
@@ -37,16 +35,7 @@ def lacks_rules(family: int, table: str, expected: int) -> bool:
 
 
 def _count_rules(family: int, table: str) -> int:
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, _NETLINK_NETFILTER) as sock:
-        sock.settimeout(TIMEOUT)
-        sock.send(lease.listing(family, table))
-        count, number = 0, None
-        while number is None:
-            rules, number = answers(sock.recv(65536), 0)
-            count += len(rules)
-    if number:
-        raise OSError(number, os.strerror(number))
-    return count
+    return len(netlink_io.request(netlink_io.NETFILTER, lease.listing(family, table)))
 
 
 def delete_tables(table: str) -> None:

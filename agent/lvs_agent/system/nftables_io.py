@@ -6,17 +6,16 @@ from __future__ import annotations
 
 import errno
 import logging
-import socket
 
 from ..programs_io import run_program
 from ..text import octets
-from . import netlink
+from . import netlink, netlink_io
 
 log = logging.getLogger("lvs-agent")
 
 PROGRAM = "nft"
 _TIMEOUT = 5.0
-_NETLINK_NETFILTER, _GET_TABLE, _INET, _TABLE_NAME = 12, 10 << 8 | 1, 1, 1  # linux/netfilter/nf_tables.h
+_GET_TABLE, _INET, _TABLE_NAME = 10 << 8 | 1, 1, 1  # linux/netfilter/nf_tables.h
 _GET_CHAIN, _CHAIN_TYPE = 10 << 8 | 4, 7
 
 
@@ -24,26 +23,21 @@ def is_table_gone(name: str) -> bool:
     """Whether the kernel says that it has no table `inet NAME`. It does not block."""
     body = bytes((_INET, 0, 0, 0)) + netlink.attribute(_TABLE_NAME, octets(name) + b"\0")
     try:
-        with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, _NETLINK_NETFILTER) as asking:
-            asking.send(netlink.frame(_GET_TABLE, netlink.REQUEST, 1, body))
-            return netlink.answers(asking.recv(8192), 1)[1] == errno.ENOENT
-    except OSError:
-        return False
+        netlink_io.request(netlink_io.NETFILTER, netlink.frame(_GET_TABLE, netlink.REQUEST, 1, body), timeout=0)
+    except OSError as error:
+        return error.errno == errno.ENOENT
+    return False
 
 
 def has_nat_chain() -> bool:
     """Whether the kernel lists a chain of the type nat, in any table. It does not block."""
+    dump = netlink.frame(_GET_CHAIN, netlink.REQUEST | netlink.DUMP, 1, bytes(4))
     try:
-        with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, _NETLINK_NETFILTER) as asking:
-            asking.send(netlink.frame(_GET_CHAIN, netlink.REQUEST | netlink.DUMP, 1, bytes(4)))
-            end = None
-            while end is None:
-                chains, end = netlink.answers(asking.recv(65536), 1)
-                if any(bytes(netlink.attributes(chain[4:]).get(_CHAIN_TYPE, b"")) == b"nat\0" for chain in chains):
-                    return True
+        with netlink_io.open_socket(netlink_io.NETFILTER, timeout=0) as sock:
+            chains = (netlink.attributes(reply.body[4:]) for reply in netlink_io.exchange(sock, dump))
+            return any(bytes(chain.get(_CHAIN_TYPE, b"")) == b"nat\0" for chain in chains)
     except OSError:
         return False
-    return False
 
 
 def run_at_exit(commands: str) -> None:
