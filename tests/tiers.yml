@@ -260,7 +260,7 @@ tiers:
   tests/lab/ipvs/test_shared_drains_kernel.py: all
   tests/lab/ipvs/test_sharing_connections.py: all
   tests/lab/ipvs/test_simulate.py: all
-  tests/lab/ipvs/test_stranded_clients.py: {test_a_director_that_was_cut_off_*: all}
+  tests/lab/ipvs/test_stranded_clients.py: {test_a_director_that_was_cut_off_*: all, test_the_next_checker_*: all}
   tests/lab/ipvs/test_sync_daemon.py: all
   tests/lab/ipvs/test_sync_daemon_mishaps.py: all
   tests/lab/ipvs/test_tables_of_files.py: all

@@ -192,6 +192,7 @@ def run(
         ),
     )
     checker.start(Inheritance.parse(resume))
+    resets.resume()
     keeper.start()
     UdpFlows(checker).watch()
     Supervision(loop, scripts, checker.pools.notices.notifier)

@@ -37,6 +37,8 @@ class Host:
     """The records of pools."""
     history: Memory
     """The records of history.py."""
+    resets: Memory
+    """The records of resets_io.py."""
     clock: Callable[[], float]
     """Returns seconds since the epoch."""
     random: Callable[[], float]
@@ -50,6 +52,17 @@ class Host:
         """Those of this host."""
         memory = memory_io.open_memory(handover_path, "checker")
         history = memory_io.open_memory(handover_path, f"checker{memory_io.HISTORY_SUFFIX}")
+        resets = memory_io.open_memory(handover_path, f"checker{memory_io.RESETS_SUFFIX}")
         return cls(
-            load_module, Ipvs, Lookups, scripts, memory, history, time.time, random.random, find_lost_rules, KERNEL
+            load_module,
+            Ipvs,
+            Lookups,
+            scripts,
+            memory,
+            history,
+            resets,
+            time.time,
+            random.random,
+            find_lost_rules,
+            KERNEL,
         )

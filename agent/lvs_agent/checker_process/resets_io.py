@@ -5,6 +5,8 @@
 IPVS sends no reset, and a client that waits for a response sends nothing that could provoke one. So each client is made
 to send an ACK (link/connections.py), which has the sequence number that a reset needs. Only the director that has the
 VIP gets that ACK, so a backup's false alarm ends nothing.
+
+The kernel forgets the connections with their server, so they are recorded for a process that has to continue the work.
 """
 
 from __future__ import annotations
@@ -17,7 +19,7 @@ import socket
 from collections.abc import Iterator, Sequence
 from functools import partial
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from .. import slices
 from ..link import connections as wire
@@ -42,6 +44,8 @@ ROUND_INTERVAL, ROUNDS = 0.55, 10
 RECHECK_ROUNDS = 6
 """If all servers were silent, or no client responds in the first round, this director may have been cut off from a
 healthy server. So from the first response on, its checks get so many rounds to bring the server back."""
+MAX_RECORD_AGE = 30.0
+"""Seconds after which the next process ignores a record, because new connections may have the same ports by then."""
 _BURST = 32
 _HEADERS_SIZE = 80
 _ETHER_TYPES = {socket.AF_INET: 0x0800, socket.AF_INET6: 0x86DD}
@@ -50,6 +54,34 @@ _JUMP_IF_EQUAL, _JUMP_IF_AT_LEAST, _RETURN = 0x15, 0x35, 0x06
 
 _Clients = dict[wire.Connection, tuple[str, int]]
 """Connections with the keys of their destinations."""
+
+
+class _Record(NamedTuple):
+    """The clients that the previous process has not reset."""
+
+    endpoint: str
+    saved_at: float
+    clients: _Clients
+
+
+def _name_endpoint(endpoint: Endpoint) -> str:
+    return f"{endpoint.key} {endpoint.address} {endpoint.ports.start}"
+
+
+def _encode_record(record: _Record) -> object:
+    rows = []
+    for connection, server in record.clients.items():
+        rows.append((connection.address.hex(), connection.port, connection.peer.hex(), connection.peer_port, *server))
+    return record.endpoint, record.saved_at, rows
+
+
+def _parse_record(value: Sequence[Any]) -> _Record:
+    endpoint, saved_at, rows = value
+    clients = {}
+    for vip, port, client, client_port, server, server_port in rows:
+        connection = wire.Connection(bytes.fromhex(vip), int(port), bytes.fromhex(client), int(client_port))
+        clients[connection] = str(server), int(server_port)
+    return _Record(str(endpoint), float(saved_at), clients)
 
 
 class Resets:
@@ -83,8 +115,23 @@ class Resets:
                 self._record_failure(endpoint.key, error)
             return
         for endpoint, pending in clients.items():
-            on_failure = partial(self._record_failure, endpoint.key)
-            _Rounds(self._checker, endpoint, pending, on_failure, is_doubted=endpoint.key in doubted).start()
+            self._start_rounds(endpoint, pending, is_doubted=endpoint.key in doubted)
+
+    def resume(self) -> None:
+        """Continue the resets of the previous process. The checks first get time to bring a server back."""
+        endpoints: dict[str, Endpoint] = {}
+        for service in self._checker.plan.services.values():
+            if service.block.reset_connections:
+                endpoints.update((_name_endpoint(endpoint), endpoint) for endpoint in list_endpoints(service))
+        for record in self._checker.host.resets.recall(_parse_record).values():
+            if record.endpoint in endpoints and 0 <= self._checker.loop.now() - record.saved_at < MAX_RECORD_AGE:
+                self._start_rounds(endpoints[record.endpoint], record.clients, is_doubted=True)
+
+    def _start_rounds(self, endpoint: Endpoint, pending: _Clients, *, is_doubted: bool) -> None:
+        on_failure = partial(self._record_failure, endpoint.key)
+        rounds = _Rounds(self._checker, endpoint, pending, on_failure, is_doubted=is_doubted)
+        rounds.save()
+        rounds.start()
 
     def list_problems(self) -> Iterator[Finding]:
         """Report the services whose last reset failed."""
@@ -131,6 +178,25 @@ class _Rounds:
         self._round, self._is_doubted = 0, is_doubted
         self._first_reset_round: int | None = None
         """None until a client has responded."""
+        self._memory, self._saved_count = checker.host.resets, 0
+
+    def save(self) -> None:
+        """Record the clients that still wait, if they have changed."""
+        if len(self._pending) == self._saved_count:
+            return
+        self._saved_count = len(self._pending)
+        subject = str(id(self))
+        if self._pending:
+            record = _Record(_name_endpoint(self._endpoint), self._loop.now(), self._pending)
+            self._memory.keep(subject, _encode_record(record))
+        else:
+            self._memory.forget(subject)
+        self._memory.save()
+
+    def _end(self) -> None:
+        self._sockets.close()
+        self._pending = {}
+        self.save()
 
     def start(self, delay: float = 0.0) -> None:
         """Plan the next round."""
@@ -142,8 +208,9 @@ class _Rounds:
             returned = {server.key for server in entry.destinations}
             self._pending = {one: server for one, server in self._pending.items() if server not in returned}
         if not self._pending or self._round > ROUNDS + (self._first_reset_round or 0):
-            self._sockets.close()
+            self._end()
             return
+        self.save()
         try:
             self._sender = self._sender or self._open_sockets()
         except OSError as error:
@@ -151,6 +218,7 @@ class _Rounds:
             if error.errno == errno.EADDRNOTAVAIL:  # another director has the VIP
                 self.start(ROUND_INTERVAL)
             else:
+                self._end()
                 self._on_failure(error)
             return
         slices.work(self._loop, self, self._prompt_clients(self._sender), partial(self.start, ROUND_INTERVAL))

@@ -20,6 +20,8 @@ log = logging.getLogger("lvs-agent")
 FORMAT = "memory-1"
 HISTORY_SUFFIX = "-history"
 """After a child's name: its second memory, for records that earlier agents do not know."""
+RESETS_SUFFIX = "-resets"
+"""The same for the connections that wait for a reset. They can be many, so no other change should rewrite them."""
 
 
 def open_memory(handover_path: str, child: str) -> Memory:
@@ -47,7 +49,8 @@ def open_memory(handover_path: str, child: str) -> Memory:
 
 def discard(handover_path: str, child: str, *, unless_of: int | None = None) -> None:
     """Remove each file of a child, unless the process with the pid `unless_of` has written it."""
-    for path in (f"{handover_path}.{child}", f"{handover_path}.{child}{HISTORY_SUFFIX}"):
+    for suffix in ("", HISTORY_SUFFIX, RESETS_SUFFIX):
+        path = f"{handover_path}.{child}{suffix}"
         if unless_of is None or _read(path)[0] != unless_of:
             with contextlib.suppress(OSError):
                 os.unlink(path)

@@ -6,6 +6,9 @@ fo sends every client to r2 while that serves.
 """
 
 import contextlib
+import os
+import re
+import signal
 import socket
 import time
 from types import SimpleNamespace
@@ -142,3 +145,22 @@ def test_a_director_that_was_cut_off_resets_no_client_of_a_healthy_server(lab):
         time.sleep(2 * ROUND_INTERVAL)  # nobody responds in the first round
         set_cables([lab.director], connected=True)
         assert ask(connection) == "r2"
+
+
+def test_the_next_checker_continues_the_resets(lab):
+    def count_resets():
+        return lab.director.log().count(f":{DATABASE}: resetting")
+
+    set_cables([lab.site.servers["r2"]], connected=True)
+    becomes(lambda: len(lab.director.real_servers()), 7, 20)
+    with lab.site.client:
+        connection = connect(lab.vip, DATABASE, PATIENCE)
+    with connection:
+        assert ask(connection) == "r2"
+        before = count_resets()
+        set_cables([lab.site.servers["r2"], lab.site.client], connected=False)
+        becomes(count_resets, before + 1, 20)
+        os.kill(int(re.findall(r"checker child started, pid (\d+)", lab.director.log())[-1]), signal.SIGKILL)
+        set_cables([lab.site.client], connected=True)
+        with pytest.raises(ConnectionResetError):
+            connection.recv(1)
