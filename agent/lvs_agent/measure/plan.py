@@ -33,6 +33,7 @@ class Probe(NamedTuple):
     """The service in the kernel's table."""
     sorry_servers: tuple[tuple[str, int], ...] = ()
     has_snat: bool = False
+    has_uthreshold: bool = False
     is_in_cloud: bool = False
     is_sticky: bool = False
     """Whether all requests of one sender may reach the same server."""
@@ -88,6 +89,7 @@ def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
             key,
             sorry_servers=tuple((one["address"], one["port"]) for one in service["servers"] if one["sorry"]),
             has_snat=bool(service["snat"]),
+            has_uthreshold=service["limits_connections"],
             is_in_cloud=is_in_cloud,
             is_sticky=not service["weights"],
             request=describe_request(service, target["port"]),
@@ -126,7 +128,9 @@ def describe_pool(probe: Probe, entry: Entry | None) -> Pool:
     servers = tuple(server for server in entry.destinations if server.weight)
     if all(server.key in probe.sorry_servers for server in servers):
         return Pool(obstacle="no real server gets clients")
-    if any(server.upper for server in servers):
+    limits = {server.upper for server in servers}
+    is_only_stalled = limits == {0, 1} and not probe.has_uthreshold  # see checker_process/stall_watch.py
+    if any(limits) and not is_only_stalled:
         return Pool(servers, "requests would count towards a server's limit of connections")
     idle = [server for server in entry.destinations if not server.weight and server.key not in probe.sorry_servers]
     if entry.service.timeout and idle:  # requests would keep a drain from ending

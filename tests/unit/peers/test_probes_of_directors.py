@@ -375,3 +375,11 @@ def test_a_server_that_fails_only_clients_is_found_by_their_handshakes(pair, oth
     assert pair.stays(expected, 100)
     pair.clients = {}
     assert pair.after(30) == QUIET
+
+
+def test_a_server_that_stalls_does_not_end_an_alarm(pair):
+    pair.start().after(20)
+    pair.outcome = LOST
+    pair.after(60)
+    pair.servers[0] = replace(pair.servers[0], upper=1)
+    assert pair.stays(ALARM, 60)
