@@ -143,8 +143,8 @@ def test_a_description_in_vars_of_the_import_is_not_taken_for_unchanged(user):
 
 
 def test_the_drills_of_the_page_run(cluster, user):
-    (user.folder / "game-day.yml").write_text(shown("operate", "# game-day.yml"))
-    single, plan = typed("operate", "lvs.cluster.drill")
+    (user.folder / "game-day.yml").write_text(shown("drills", "# game-day.yml"))
+    single, plan = typed("drills", "lvs.cluster.drill")
     user.type(single)
     # Without a terminal nobody is asked. The page's limits are for real hosts.
     print(user.type(f"{plan} -e drill_confirmed_by=network,on-call -e drill_max_blackout=60 -e drill_max_lost=100000"))
@@ -190,7 +190,7 @@ def test_what_serves_is_described_by_the_commands_for_moving(cluster, user):
 
 
 def test_the_commands_for_changes_work(cluster, user):
-    for line in typed("change", "ansible-playbook"):
+    for line in [*typed("upgrade", "ansible-playbook"), *typed("change", "ansible-playbook")]:
         if "director_state=absent" not in line:
             user.type(line)
             assert serves(cluster, "192.0.2.80", NEAR), line  # wlc may choose one server for all
@@ -207,7 +207,7 @@ def test_the_command_that_removes_a_director_leaves_the_other_serving(cluster, u
 
 def test_a_day_s_commands_work(cluster, user):
     for line in typed("operate", "lvs.cluster.drain"):
-        user.type(line.replace("drain_floor=2", "drain_floor=1"))
+        user.type(line)
     for line in typed("operate", "lvs-agent"):
         if "--watch" not in line:  # it goes on until somebody ends it
             cluster.ssh("d1", line)
