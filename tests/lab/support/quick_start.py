@@ -37,6 +37,14 @@ def set_cables(hosts: list[Host], *, connected: bool) -> None:
     subprocess.run(["ip", "-batch", "-"], input=lines, text=True, check=True)
 
 
+def make_facts(director: Director) -> dict:
+    """What Ansible would gather about its networks."""
+    facts: dict = {"interfaces": ["eth0", "eth1"]}
+    for number, name in enumerate(facts["interfaces"]):
+        facts[name] = {"device": name, "ipv4": {"address": f"10.{number}.0.{director.last}", "prefix": "24"}}
+    return facts
+
+
 class Site:
     """A client and the real servers. The client also has all addresses of 10.2.0.0/16."""
 
@@ -113,10 +121,18 @@ class Cluster:
         if daemon:  # the clusters share a segment
             own_daemon = {**daemon, "id": self.number} if isinstance(daemon, dict) else f"{daemon} id {self.number}"
             description["global_defs"]["lvs_sync_daemon"] = own_daemon
+        self.install(description, sysctls)
+
+    def install(self, description: dict, sysctls: dict | None = None) -> None:
+        """Like `configure`, for a description that has this cluster's addresses. It may be in the short form."""
         own = {director.name: f"10.0.0.{director.last}" for director in self.directors}
         hosts = {**own, **self.site.addresses}
         groups = {"all": list(hosts), "directors": list(own), "real_servers": list(self.site.servers)}
-        inventory = Inventory(groups, lambda host: {"lvs_cluster": description, "lvs_address": hosts[host]})
+        common = {"lvs_cluster": description, "director_engine": self.engine}
+        variables = {name: {**common, "lvs_address": address} for name, address in hosts.items()}
+        for director in self.directors:
+            variables[director.name]["ansible_facts"] = make_facts(director)
+        inventory = Inventory(groups, variables.__getitem__)
         for director in self.directors:
             rendering = render.of_host(description, director.name, inventory, "lvs_cluster", self.engine)
             if rendering.errors:
