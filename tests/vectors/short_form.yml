@@ -121,6 +121,7 @@
         redispatch: true
         fail_open: true
         TCP_CHECK: {connect_timeout: 1}
+        UDP_CHECK: {payload: 4c5601000001000000000000096c6f63616c686f73740000010001, require_reply: 4c56, max_reply_length: 512}
         real_servers: pool
       - address: 192.0.2.80
         port: 5432
@@ -280,6 +281,7 @@
         inhibit_on_failure: true
         redispatch: true
         TCP_CHECK: {connect_timeout: 1}
+        UDP_CHECK: {payload: 4c5601000001000000000000096c6f63616c686f73740000010001, require_reply: 4c56, max_reply_length: 512}
         real_servers: pool
       - address: 192.0.2.80
         port: 5432

@@ -154,6 +154,12 @@ def test_a_keyword_overrides_the_type(service, attribute, value):
         ("type: https, HTTP_GET: {connect_port: 80, url: [{path: /}]}", ["TCP_CHECK", "HTTP_GET"]),
         ("checks: [PING_CHECK]", ["PING_CHECK"]),
         ("type: udp, port: 514, PING_CHECK: false", ["UDP_CHECK"]),
+        ("type: udp, port: 514, PING_CHECK: {retry: 3}", ["UDP_CHECK", "PING_CHECK"]),
+        ("type: udp, port: 514, UDP_CHECK: {retry: 3}", ["UDP_CHECK", "PING_CHECK"]),
+        ("type: udp, port: 514, UDP_CHECK: {require_reply: true}", ["UDP_CHECK"]),
+        ("PING_CHECK: {}", ["TCP_CHECK", "HTTP_GET", "PING_CHECK"]),
+        ("type: dns, protocol: TCP", ["TCP_CHECK"]),
+        ("type: dns, protocol: TCP, query: example.com", ["TCP_CHECK", "DNS_CHECK"]),
         ("type: dns, DNS_CHECK: {name: example.com}", ["DNS_CHECK"]),
         ("type: mysql, login: lvs, PING_CHECK: {}", ["MYSQL_CHECK", "PING_CHECK"]),
     ],
@@ -161,6 +167,22 @@ def test_a_keyword_overrides_the_type(service, attribute, value):
 def test_the_checks_of_a_service(service, keywords):
     server = document(cluster(service)).virtual_servers[0].real_servers[0]
     assert sorted(one.keyword for one in server.checks) == sorted(keywords)
+
+
+@pytest.mark.parametrize("service", ["", "query: example.com", "DNS_CHECK: {name: example.com}"])
+def test_a_dns_server_that_hangs_fails_for_both_protocols(service):
+    by_udp, by_tcp = document(cluster(f"type: dns, {service}")).virtual_servers
+    assert by_udp.real_servers[0].checks[0] in by_tcp.real_servers[0].checks
+
+
+def test_a_login_inside_the_check_also_asks_for_the_primary():
+    inside = cluster("type: mysql, MYSQL_CHECK: {login: lvs, passwd: secret}")
+    assert long_form(inside) == long_form(cluster("type: mysql, login: lvs, password: secret"))
+
+
+@pytest.mark.parametrize("track", ["{}", "{interval: 2}", "{script: /bin/true}", "70000", "{port: web}"])
+def test_keepalived_gets_no_track_that_cannot_work(track):
+    assert "lvs_cluster.track" in outcome(cluster(None, f"track: {track}"), "keepalived").errors[0]
 
 
 def test_all_directors_prefer_the_same_database():
@@ -205,10 +227,14 @@ def test_one_director_with_keepalived_decides_for_all():
         ("type: dns, path: /", "", "services[0].path", "http or https"),
         ("type: postgresql", "", "services[0]", "patroni: true"),
         ("type: mysql, TCP_CHECK: {}", "", "services[0]", "`login` and `password`"),
+        ("type: mysql, PING_CHECK: {}", "", "services[0]", "`login` and `password`"),
+        ("type: mysql, login: lvs, checks: [PING_CHECK]", "", "services[0].login", "`checks` removes"),
+        ("type: postgresql, patroni: true, HTTP_GET: false", "", "services[0].patroni", "`HTTP_GET: false` removes"),
         ("type: mysql, password: x", "", "services[0].login", "missing"),
         ("", "services: [http]", "services[0]", "{type: http"),
         ("", "vip: 192.0.2.800", "vip", "not a valid IP address"),
         ("", "vip: [192.0.2.80, 192.0.3.80]", "vip[1]", "add `interface: eth0`"),
+        ("", "gateway: 10.0.0.1, unicast_peer: [192.0.2.1, 192.0.2.2]", "gateway", "`unicast_peer: directors`"),
         ("", "vip: []", "vip", "no VIP"),
         ("", "servics: []", "servics", "did you mean 'services'?"),
         ("", "virtual_router_id: 256", "virtual_router_id", "256"),

@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 
 PATRONI_PORT = 8008
 _BLOCKS = {check.keyword: check for check in model.CHECKS}
+_OF_HOST = ("TCP_CHECK", "PING_CHECK", "BFD_CHECK", "FILE_CHECK")
+"""These do not ask the application, so they cannot take the place of a check that does."""
 _FRONT_PAGE_STATUSES = ("200-399", 401)
 """Unlike a health page, the front page of a working site may redirect, or ask for a login."""
 _ANY_DNS_RESPONSE = {
@@ -58,9 +60,23 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
         if key in written and key not in kind.check_keys:
             fitting = " or ".join(other for other in TYPES if key in TYPES[other].check_keys)
             reading.refuse("unknown-keyword", f"{path}.{key}", f"the type {name} has no {key}", f"it is for {fitting}")
+        elif is_on(written.get(key)):
+            _require_check_of_key(reading, "HTTP_GET" if key == "patroni" else kind.check, written, f"{path}.{key}")
     if kind.primary_query:
         _require_primary_check(reading, kind, written, path)
     return kind
+
+
+def _require_check_of_key(reading: Reading, word: str, written: Block, path: str) -> None:
+    """A key such as `login` must not lose its check in silence."""
+    if _is_removed(word, written):
+        cause = f"`{word}: false`" if word in written else "`checks`"
+        remedy = "remove one of them. Further checks can stand beside `type`, each under its own keyword"
+        reading.refuse("bad-value", path, f"it needs the type's {word}, which {cause} removes", remedy)
+
+
+def _is_removed(word: str, written: Block) -> bool:
+    return habits.truth(written[word]) is False if word in written else "checks" in written
 
 
 def _require_primary_check(reading: Reading, kind: ServiceType, written: Block, path: str) -> None:
@@ -82,8 +98,8 @@ def _require_primary_check(reading: Reading, kind: ServiceType, written: Block, 
 
 
 def list_own_checks(written: Block) -> list[str]:
-    """Return the keywords of the user's checks. A TCP_CHECK does not count, because it examines only the host."""
-    own = [word for word in CHECKS if word in written and word != "TCP_CHECK"]
+    """Return the keywords of the user's checks of the application."""
+    own = [word for word in CHECKS if word in written and word not in _OF_HOST]
     return [word for word in own if habits.truth(written[word]) is not False]
 
 
@@ -100,9 +116,14 @@ def make_application_check(kind: ServiceType, written: Block) -> Block:
         return {"DNS_CHECK": {"type": "SOA", "name": written["query"]}}
     if kind.check == "DNS_CHECK" and kind.check not in written:
         return {"UDP_CHECK": dict(_ANY_DNS_RESPONSE)}
-    if kind.check == "UDP_CHECK" and not own:  # a closed port refuses the datagram, but a dead host refuses nothing
-        return {"UDP_CHECK": {}, "PING_CHECK": {}}
+    if kind.check == "UDP_CHECK" and not _has_option(written, "UDP_CHECK", "require_reply"):
+        return {"UDP_CHECK": {}, "PING_CHECK": {}}  # a closed port refuses the datagram, but a dead host does not
     return {}
+
+
+def _has_option(written: Block, word: str, option: str) -> bool:
+    options = written.get(word)
+    return isinstance(options, dict) and options.get(option, False) is not False
 
 
 def _make_page_check(kind: ServiceType, written: Block) -> Block:
@@ -121,8 +142,8 @@ def _make_primary_check(kind: ServiceType, written: Block) -> Block:
     if is_on(written.get("patroni")):
         port = PATRONI_PORT if habits.truth(written["patroni"]) else written["patroni"]
         keywords.update(HTTP_GET={"connect_port": port, "url": [{"path": "/primary"}]}, standby_status=503)
-    if "login" in written:
-        check = {"login": written["login"], "request": kind.primary_query}
+    if "login" in written or _has_option(written, kind.check, "login"):
+        check = {"login": written.get("login"), "request": kind.primary_query}
         if "password" in written:
             check["passwd"] = written["password"]
         if "database" in written or kind.check == "PGSQL_CHECK":
@@ -138,7 +159,7 @@ def merge_keywords(defaults: Block, written: Block, block: type) -> Block:
         if word not in defaults:
             continue
         options = written.get(word)
-        if habits.truth(options) is False or (word not in written and "checks" in written):
+        if _is_removed(word, written):
             del merged[word]
         elif isinstance(options, dict):
             merged[word] = override(defaults[word], options, _BLOCKS[word])

@@ -22,9 +22,9 @@ class ServiceType(NamedTuple):
     port: int | None
     """None: the user has to name it."""
     keywords: Mapping[str, Keywords]
-    """Those of each virtual server, by protocol. The first one also gets the check of the application."""
+    """Those of each virtual server, by protocol."""
     check: str = ""
-    """The keyword of that check; checks.py has its options."""
+    """The keyword of the application's check; checks.py has its options."""
     check_keys: tuple[str, ...] = ()
     """Those of keys.OF_CHECK."""
     primary_query: str = ""

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 _OF_HASH = ("mh_port", "mh_fallback")
 _ONLY_FOR = {
-    "UDP": ("ops", "DNS_CHECK", "UDP_CHECK"),
+    "UDP": ("ops",),
     "TCP": ("TCP_CHECK", "sloppy_tcp", "redispatch", "reset_connections", "inhibit_on_failure"),
 }
 """In a type with both protocols, these keywords go to only one of them."""
@@ -91,7 +91,8 @@ def _select_keywords(written: Block, other_protocols: Sequence[str]) -> Block:
 
 def _list_defaults(kind: ServiceType, protocol: str, written: Block, method: str) -> Block:
     defaults = {"protocol": protocol, "lvs_method": method, **kind.keywords[protocol]}
-    if protocol == next(iter(kind.keywords)):
+    # The check of DNS uses UDP, which the servers of a service for TCP alone may lack.
+    if protocol == next(iter(kind.keywords)) or "protocol" not in written or "query" in written:
         defaults.update(checks.make_application_check(kind, written))
     if written.keys().isdisjoint(("ports", "fwmark", "group")):
         return {"port": kind.port, **defaults}

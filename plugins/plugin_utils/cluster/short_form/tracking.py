@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
 
 _NAME = "service"
+_PORTS = range(1, 65536)
 _TIMERS = {"interval": 0.2, "timeout": 2, "fall": 2, "rise": 5}
 _DATABASE_TIMERS = {"interval": 0.25, "timeout": 3, "fall": 2}
 """A new primary gets the VIP at its first success, because no other host serves meanwhile."""
@@ -41,12 +42,18 @@ def read_track(reading: Reading, value: object) -> Block:
         reading.refuse("bad-value", path, f"{shape_of(value)} does not belong here", remedy)
         return {}
     reading.check_keys(written, path, keys.OF_TRACK, list_keywords(model.VrrpTrackCheck))
+    port = str(written.get("port", 1))
+    if not (port.isdecimal() and int(port) in _PORTS):  # nothing else reads the port in a script
+        reading.refuse("bad-value", f"{path}.port", f"{port!r} is not a port", "write a number from 1 to 65535")
     if "path" in written:
         written.setdefault("type", "https" if str(written.get("port")) == "443" else "http")
     elif "patroni" in written:
         written.setdefault("type", "postgresql")
     elif "port" in written:
         written.setdefault("type", "tcp")
+    if set(list_keywords(model.VrrpScript)).issuperset(written):
+        remedy = "add `unit`, `port` or `path`. For a script, write `vrrp_scripts` and `track_script` beside `vip`"
+        reading.refuse("missing-keyword", path, "it names nothing to track", remedy)
     return written
 
 

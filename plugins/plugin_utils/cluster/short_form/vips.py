@@ -9,6 +9,7 @@ reordering addresses leaves the other virtual routers as they are.
 
 from __future__ import annotations
 
+import contextlib
 import ipaddress
 import zlib
 from collections.abc import Sequence
@@ -69,7 +70,20 @@ def read_vips(reading: Reading, description: Block, key: str, common: Block) -> 
         if "virtual_ipaddress" in vips[-1].keywords:
             remedy = f"list all addresses in {key}"
             reading.refuse("duplicate-keyword", path, f"{key} takes the place of virtual_ipaddress", remedy)
+        if key == "gateway" and "unicast_peer" not in own and _has_address(common.get("unicast_peer")):
+            remedy = f"write `unicast_peer: directors`, or `gateway: {{address: {text}, unicast_peer: [ADDRESS, ...]}}`"
+            reading.refuse("missing-keyword", path, "unicast_peer has only the addresses for the VIP's network", remedy)
     return vips
+
+
+def _has_address(peers: object) -> bool:
+    """Return whether a peer is written as an address. A host or a group has one in each network."""
+    for peer in habits.as_list(peers):
+        text = str(peer.get("address") if isinstance(peer, dict) else peer)
+        with contextlib.suppress(ValueError):
+            ipaddress.ip_address(text.partition(" ")[0])
+            return True
+    return False
 
 
 def derive_vrid(address: ipaddress.IPv4Address | ipaddress.IPv6Address) -> int:
