@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import shutil
+import signal
 import tempfile
 from contextlib import ExitStack, closing
 from pathlib import Path
@@ -15,7 +16,7 @@ from postgresql_pair import Database
 from quick_start import Cluster, Site, set_cables
 from typed_services import TCP_PORT, UDP_PORT, WRITES, Mariadb, ask, start_nginx, start_unbound
 
-pytestmark = pytest.mark.uml(limit=600, mem="1G")
+pytestmark = pytest.mark.uml(limit=900, mem="1G")
 
 SERVICES = {
     "http": {"type": "http"},
@@ -34,10 +35,10 @@ REQUESTS = 20
 class Lab:
     """The primary is r2, so only the check keeps the writes from r1, which the scheduler prefers."""
 
-    def __init__(self, stack, method="DR"):
+    def __init__(self, stack):
         self.stack = stack
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(dir="/run")))
-        self.site = stack.enter_context(closing(Site(method, web=False)))
+        self.site = stack.enter_context(closing(Site(web=False)))
         self.promotions = []
         for name, host in self.site.servers.items():
             (self.folder / name).mkdir()
@@ -63,9 +64,12 @@ class Lab:
         return primary
 
     def start_cluster(self, engine, names, count=2):
-        cluster = Cluster(self.site, engine, count)
         services = [{**SERVICES[name], "real_servers": "real_servers"} for name in names]
-        cluster.install({"vip": cluster.vip, "services": services})
+        return self.start_directors(engine, {"services": services}, count)
+
+    def start_directors(self, engine, keys, count=2):
+        cluster = Cluster(self.site, engine, count)
+        cluster.install({"vip": cluster.vip, **keys})
         for director in cluster.directors:
             self.stack.callback(director.cut)
             self.stack.callback(lambda director=director: print(director.log()))
@@ -124,3 +128,12 @@ def test_each_type_survives_a_server_and_the_master(lab, engine, services):
 
     set_cables(cluster.directors[:1], connected=False)
     becomes(observe, {kind: {"r1"} for kind in kinds})
+
+
+@pytest.mark.parametrize("track", [80, {"path": "/health?a=1&b=[2]"}], ids=["port", "path"])
+def test_the_scripts_for_keepalived_follow_the_service(lab, track):
+    cluster = lab.start_directors("keepalived", {"track": track})
+    for director in cluster.directors:
+        server = director.web()
+        becomes(lambda: ask(lab.site.client, "http", cluster.vip), director.name, 15)
+        director.stop(server, signal.SIGKILL)

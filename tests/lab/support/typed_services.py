@@ -8,12 +8,15 @@ import contextlib
 import socket
 import ssl
 import struct
-from pathlib import Path
+from typing import TYPE_CHECKING
 
 import service_servers
 from netns import Host, becomes, connect, get
 from postgresql_pair import QueryError, Session
 from real_servers import UNBOUND
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 TCP_PORT, UDP_PORT = 8080, 5300
 TIMEOUT = 4

@@ -43,7 +43,7 @@ def read_track(reading: Reading, value: object) -> Block:
         return {}
     reading.check_keys(written, path, keys.OF_TRACK, list_keywords(model.VrrpTrackCheck))
     port = str(written.get("port", 1))
-    if not (port.isdecimal() and int(port) in _PORTS):  # nothing else reads the port in a script
+    if not (port.isdecimal() and int(port) in _PORTS):  # it may become a part of a shell command
         reading.refuse("bad-value", f"{path}.port", f"{port!r} is not a port", "write a number from 1 to 65535")
     if "path" in written:
         written.setdefault("type", "https" if str(written.get("port")) == "443" else "http")
@@ -98,7 +98,7 @@ def _add_scripts(reading: Reading, config: Block, block: Block, own: Block) -> l
     if "unit" in block:
         commands["unit"] = ["/bin/systemctl", "is-active", "--quiet", "--", block["unit"]]
     if "TCP_CHECK" in block:
-        commands["port"] = ["/bin/bash", "-c", ': <"$0"', f"/dev/tcp/127.0.0.1/{block['TCP_CHECK']['connect_port']}"]
+        commands["port"] = ["/bin/bash", "-c", f": </dev/tcp/127.0.0.1/{block['TCP_CHECK']['connect_port']}"]
     for word, scheme in (("HTTP_GET", "http"), ("SSL_GET", "https")):
         if word in block:
             page = str(block[word]["url"][0]["path"]).removeprefix("/")
