@@ -121,6 +121,8 @@
         redispatch: true
         fail_open: true
         TCP_CHECK: {connect_timeout: 1}
+        connect_timeout: 2
+        retry: 1
         UDP_CHECK: {payload: 4c5601000001000000000000096c6f63616c686f73740000010001, require_reply: 4c56, max_reply_length: 512}
         real_servers: pool
       - address: 192.0.2.80
@@ -281,6 +283,8 @@
         inhibit_on_failure: true
         redispatch: true
         TCP_CHECK: {connect_timeout: 1}
+        connect_timeout: 2
+        retry: 1
         UDP_CHECK: {payload: 4c5601000001000000000000096c6f63616c686f73740000010001, require_reply: 4c56, max_reply_length: 512}
         real_servers: pool
       - address: 192.0.2.80

@@ -44,7 +44,8 @@ _CONNECTIONS: Keywords = {
     **_HOST_CHECK,
 }
 _FLOWS: Keywords = {**_HASH, **_TIMERS, "connect_timeout": 2, "fail_open": True}
-_QUERIES: Keywords = {"lvs_sched": "rr", "ops": True, **_TIMERS, "connect_timeout": 2, "retry": 1, "fail_open": True}
+_QUERY_TIMERS: Keywords = {"connect_timeout": 2, "retry": 1}
+_QUERIES: Keywords = {"lvs_sched": "rr", "ops": True, **_TIMERS, **_QUERY_TIMERS, "fail_open": True}
 _ONE_PRIMARY: Keywords = {
     "lvs_sched": "fo",
     "weight": BY_ORDER,
@@ -62,7 +63,7 @@ TYPES = {
     "https": ServiceType(443, {"TCP": _CONNECTIONS}, "SSL_GET", _PAGE),
     "tcp": ServiceType(None, {"TCP": _CONNECTIONS}),
     "udp": ServiceType(None, {"UDP": _FLOWS}, "UDP_CHECK"),
-    "dns": ServiceType(53, {"UDP": _QUERIES, "TCP": _CONNECTIONS}, "DNS_CHECK", ("query",)),
+    "dns": ServiceType(53, {"UDP": _QUERIES, "TCP": {**_CONNECTIONS, **_QUERY_TIMERS}}, "DNS_CHECK", ("query",)),
     "postgresql": ServiceType(
         5432,
         {"TCP": {**_ONE_PRIMARY, **_HOST_CHECK}},
