@@ -64,6 +64,7 @@ class ActionModule(DelegatedAction):
 
     def _write_blueprint(self, path: str, variables: dict[str, Any]) -> None:
         known = inventory.of_task(variables)
+        network_hosts = facts.find_use(self.scope, known).network_hosts
         assumed = facts.assume_facts(self.scope, known, inventory.plain(variables[facts.STATED]))
         for host in (*known.every_director(), *known.groups.get(known.real_servers_group, ())):
             for name in _OWN_VARIABLES:
@@ -73,7 +74,7 @@ class ActionModule(DelegatedAction):
                         " the import of lvs.cluster.sandbox, or pass it with -e"
                     )
         sources, warnings = variables["ansible_inventory_sources"], variables["check_result"]["warned"]
-        described = blueprint.describe_inventory(known, sources, warnings, assumed)
+        described = blueprint.describe_inventory(known, sources, warnings, assumed, network_hosts)
         Path(path).write_text(json.dumps(inventory.plain(described)), encoding="utf-8")
 
     def _make_request(self, args: dict[str, Any], variables: dict[str, Any]) -> blueprint.Request:

@@ -201,7 +201,8 @@ class _Deriving:
         if "peer_key" not in instance or {"peer", "peers"} & set(instance):
             return instance
         others = [one for one in self.order if one != self.host]
-        addresses = [self.inventory.address(one, 4) or self._address(one, 6, f"{path}.global_defs") for one in others]
+        where = path if instance["peer_key"] == peer_link.MANAGED_KEY else f"{path}.global_defs"
+        addresses = [self.inventory.address(one, 4) or self._address(one, 6, where) for one in others]
         return {**instance, "peer": [one for one in addresses if one]} if any(addresses) else instance
 
     def _each(self, blocks: Iterable[object], path: str, change: Callable[[Block, str], Block | None]) -> list[Any]:

@@ -60,7 +60,7 @@ class Assumptions:
         for host in blueprint["facts"]:
             if self._list_stated(host):
                 self._assume(host, f"the facts are as the inventory and {HOSTS} say")
-            else:
+            elif host not in blueprint["network_hosts"]:
                 self._guess(host, f"what depends on facts: they were made up. Use a fact cache, or {HOSTS}")
 
     def add_listeners(self, listeners: Mapping[str, Collection[Listener]]) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from collections.abc import Collection
 from typing import TYPE_CHECKING, Any, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, fwmarks
@@ -71,11 +72,17 @@ class Blueprint(TypedDict):
     inventories: list[str]
     facts: dict[str, dict[str, object]]
     """Those that had to be assumed, by host."""
+    network_hosts: list[str]
+    """The directors whose facts only tell the networks of the VIPs. The verdict lists each network by itself."""
     warnings: list[str]
 
 
 def describe_inventory(
-    known: Inventory, sources: list[str], warnings: list[str], facts: dict[str, dict[str, object]]
+    known: Inventory,
+    sources: list[str],
+    warnings: list[str],
+    facts: dict[str, dict[str, object]],
+    network_hosts: Collection[str] = (),
 ) -> Blueprint:
     """Return the blueprint of the clusters that lvs_clusters selects. Raises SandboxError."""
     texts = check.check_all(known).texts
@@ -111,6 +118,7 @@ def describe_inventory(
         "accounts": accounts,
         "inventories": sources,
         "facts": facts,
+        "network_hosts": sorted(network_hosts),
         "warnings": warnings,
     }
 
