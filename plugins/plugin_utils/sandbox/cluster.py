@@ -197,6 +197,8 @@ class Cluster:
     def _list_checked_ports(self) -> Iterator[Listener]:
         for service, real, check in self._list_checks():
             address, port = effective.check_target(service, real, check)
+            if isinstance(check, model.PingCheck):
+                port = 0
             address = real_server_plan.normalise(real.address if check.data_path else address)
             listener = Listener(address, endpoints.check_protocol(service, check), port or substitutes.STAND_IN_PORT)
             yield listener

@@ -36,7 +36,7 @@ def find_obstacle(document: model.Document) -> Obstacle | None:
         name = f"virtual_server {lvs.name(server)}"
         if server.lvs_sched != "mh":
             harm = f"with {server.lvs_sched or 'wlc'}, a new master would send connections of {name} to other servers"
-            return Obstacle(harm, "write lvs_sched mh and mh-fallback there, or take sloppy_tcp away")
+            return Obstacle(harm, "write lvs_sched mh and mh-fallback there, or turn sloppy_tcp off in all services")
         if effective.persistence_timeout(server, document.virtual_server_groups) and (server.mh_port or server.flag_2):
             harm = f"with mh-port, a new master would send persistent clients of {name} to other servers"
             return Obstacle(harm, "take mh-port away there")
