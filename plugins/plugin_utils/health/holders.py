@@ -106,6 +106,8 @@ def _check_split_brain(
     """Report a second master, in the inventory or outside it."""
     if len(masters) > 1 and not router["shared"]:
         cause = f"{' and '.join(masters)} each hold {address}: they do not receive each other's adverts"
+        if reported := _list_reported_causes(survey, router):
+            cause = f"{' and '.join(masters)} each hold {address}; {reported[0]}"
         remedy = f"ansible-playbook -i INVENTORY lvs.cluster.segment -e segment_address={address}"
         yield Problem("", Finding(ERROR, "two-holders", cause, remedy, router["name"]))
     known = {link["mac"] for host in survey.directors for link in survey.reports[host]["links"].values()}
@@ -113,6 +115,16 @@ def _check_split_brain(
         if owner.kind == ROUTER and owner.name not in known and not _is_virtual(owner):
             cause = f"{owner.name}, which is no examined director, is master of {address} beside {masters[0]}"
             yield Problem("", Finding(ERROR, "unknown-holder", cause, _ADD_OR_STOP))
+
+
+def _list_reported_causes(survey: Survey, router: Router) -> list[str]:
+    """An agent knows whether the adverts are lost, or why it discards them."""
+    causes = []
+    for host, report in survey.directors.items():
+        for finding in survey.list_findings(report["findings"]):
+            if finding.code == "two-masters" and finding.subject == router["name"]:
+                causes.append(f"{host} reports: {finding.cause}")
+    return causes
 
 
 def _check_unknown_master(survey: Survey, address: str, router: Router, others: list[Owner]) -> Iterator[Problem]:

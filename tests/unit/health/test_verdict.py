@@ -290,3 +290,12 @@ def test_the_names_of_the_file_need_no_report_of_the_host():
     del cluster.director("d1")["table"][WEB]["192.0.2.12:80"]
     line = judge_cluster(cluster.survey(without=["r2"])).lines[2]
     assert line.startswith(f"shop {WEB} (DR): 1 of 2 servers up; down: big (")
+
+
+def test_a_split_brain_has_the_cause_that_an_agent_knows():
+    cluster = Cluster()
+    cluster.give_address("d1", "d2")
+    name = cluster.survey().expected["d2"]["routers"][0]["name"]
+    cluster.director("d2")["findings"] = [Finding("warning", "two-masters", "the passwords differ", "", name)]
+    (problem,) = [one for one in judge_cluster(cluster.survey()).problems if one.finding.code == "two-holders"]
+    assert problem.finding.cause.endswith("d2 reports: the passwords differ")
