@@ -72,6 +72,11 @@ ORDINARY = [
     ("type: https, virtualhost: www.example.com, path: /health", ""),
     ("type: tcp, port: 1883", ""),
     ("type: udp, port: 514", ""),
+    ("type: udp, ports: [1812-1813], persistence_timeout: 300", ""),
+    ("type: tcp, port: [25, 587], SMTP_CHECK: {}", "global_defs: {lvs_timeouts: {tcp: 7200}}"),
+    ("type: tcp, port: 3306, TCP_CHECK: false, fail_open: false, HTTP_GET: {connect_port: 9200}", ""),
+    (None, "track: {script: /usr/local/bin/is-master}"),
+    (None, "track: {unit: redis, script: [/usr/local/bin/role, master]}"),
     ("type: dns", ""),
     ("type: dns, query: example.com", ""),
     ("persistence_timeout: 600", ""),
@@ -180,9 +185,28 @@ def test_a_login_inside_the_check_also_asks_for_the_primary():
     assert long_form(inside) == long_form(cluster("type: mysql, login: lvs, password: secret"))
 
 
-@pytest.mark.parametrize("track", ["{}", "{interval: 2}", "{script: /bin/true}", "70000", "{port: web}"])
+@pytest.mark.parametrize("track", ["{}", "{interval: 2}", "70000", "{port: web}"])
 def test_keepalived_gets_no_track_that_cannot_work(track):
     assert "lvs_cluster.track" in outcome(cluster(None, f"track: {track}"), "keepalived").errors[0]
+
+
+def test_each_port_of_a_list_gets_a_service():
+    assert [service.port for service in document(cluster("port: [80, 8080]")).virtual_servers] == [80, 8080]
+
+
+@pytest.mark.parametrize(
+    ("beside", "stays"),
+    [
+        ("track: {script: /bin/true}", True),
+        ("vrrp_scripts: [{name: s, script: /bin/true}], track_script: [s]", True),
+        ("track_interface: [eth1]", True),
+        ("vrrp_scripts: [{name: s, script: /bin/true, weight: -20}], track_script: [s]", False),
+        ("track_interface: [eth1 weight -20]", False),
+        ("preempt: true", False),
+    ],
+)
+def test_a_floating_ip_stays_unless_a_weight_has_to_move_it(beside, stays):
+    assert bool(document(cluster(None, beside)).vrrp_instances[0].nopreempt) is stays
 
 
 def test_all_directors_prefer_the_same_database():
@@ -216,6 +240,7 @@ def test_one_director_with_keepalived_decides_for_all():
     [
         ("type: postgres", "", "services[0].type", "did you mean 'postgresql'?"),
         ("type: tcp", "", "services[0].port", "no default port"),
+        ("port: 1812-1813", "", "services[0].port", "`ports: [1812-1813]`"),
         ("port: 70000", "", "services[0].port", "70000"),
         ("pth: /x", "", "services[0].pth", "did you mean 'path'?"),
         ("path: ", "", "services[0].path", "no value"),

@@ -165,6 +165,9 @@ def merge_keywords(defaults: Block, written: Block, block: type) -> Block:
             merged[word] = override(defaults[word], options, _BLOCKS[word])
         elif options is None or habits.truth(options):
             merged[word] = defaults[word]
+    for word in ("HTTP_GET", "SSL_GET"):
+        if word not in defaults and isinstance(written.get(word), dict):
+            merged[word] = override({"url": [{"path": "/"}]}, written[word], _BLOCKS[word])
     return merged
 
 

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
 
 _LONG_FORM_KEYS = ("peer_link", "announce", *list_keywords(model.Document))
+_TRACKERS = ("track_", "vrrp_script", "vrrp_track_", "bfd_instance")
 _GROUP = "VIPS"
 _FAST_ADVERTS, _USUAL_ADVERTS = 0.2, 1
 """Seconds. Fast adverts cause needless failovers, which are harmless only while the agents hand connections over."""
@@ -64,7 +65,7 @@ def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
     for service, place in list_items(description.get("services"), f"{path}.services"):
         services.add_service(reading, config, service, place, served, "NAT" if gateways else "DR")
     derived = [str(vip.address) for vip in (*addresses, *gateways) if "virtual_router_id" not in vip.keywords]
-    return Expansion(config, reading.findings, reading.places, derived)
+    return Expansion(config, list(dict.fromkeys(reading.findings)), reading.places, derived)
 
 
 def _split_keywords(reading: Reading, description: Block) -> tuple[Block, Block]:
@@ -109,7 +110,9 @@ def _add_routers(reading: Reading, config: Block, description: Block, addresses:
 
 
 def _may_have_weights(description: Block, track: Block) -> bool:
-    return "weight" in track or any(key.startswith("track_") for key in description)
+    """A tracked file has a weight by default."""
+    trackers = [value for key, value in description.items() if key.startswith(_TRACKERS)]
+    return "weight" in track or "track_file" in description or "weight" in str(trackers)
 
 
 def _add_sync_group(reading: Reading, config: Block, instances: Sequence[Block], *, has_weights: bool) -> None:

@@ -49,6 +49,7 @@ OF_CHECK = {
 OF_SERVICE = {
     "type": Key(("string",), "the kind of service"),
     "vip": Key(("string", "array"), "the VIPs of this service (default: all)"),
+    "port": Key(("integer", "array"), "the port, or a list of ports that each get such a service"),
     **OF_CHECK,
 }
 """The other keys are the keywords of virtual_server."""
@@ -56,6 +57,7 @@ OF_SERVICE = {
 OF_TRACK = {
     "type": Key(("string",), "the kind of service on the port (default: http with `path`, otherwise tcp)"),
     "port": Key(("integer",), "the port on 127.0.0.1"),
+    "script": Key(("string", "array"), "a command that must exit with 0"),
     **OF_CHECK,
 }
 """The other keys are the keywords of vrrp_track_check."""

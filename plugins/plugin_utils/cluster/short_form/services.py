@@ -39,6 +39,10 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
         remedy = "write a mapping such as {type: http, real_servers: web}"
         reading.refuse("bad-value", path, f"{shape_of(written)} does not belong here", remedy)
         return
+    if isinstance(written.get("port"), list) and written["port"]:
+        for port in written["port"]:
+            add_service(reading, config, {**written, "port": port}, path, vips, method)
+        return
     reading.check_keys(written, path, keys.OF_SERVICE, [*list_keywords(model.VirtualServer), *CHECKS])
     kind = checks.read_type(reading, written, path)
     if kind is None:
@@ -64,6 +68,8 @@ def _require_values(reading: Reading, kind: ServiceType, written: Block, path: s
     if kind.port is None and written.keys().isdisjoint(("port", "ports", "fwmark", "group")):
         remedy = "add the port that clients connect to"
         reading.refuse("missing-keyword", f"{path}.port", "this type has no default port", remedy)
+    if re.fullmatch("[0-9]+-[0-9]+", str(written.get("port"))):
+        reading.refuse("bad-value", f"{path}.port", "this is a range", f"write `ports: [{written['port']}]`")
     if not any(written.get(key) for key in ("real_servers", "real_server", "dns_pool")):
         remedy = "add the name of a group of the inventory, or a list of hosts or addresses"
         reading.refuse("missing-keyword", f"{path}.real_servers", "the service has no servers", remedy)
@@ -83,7 +89,7 @@ def _list_addresses(reading: Reading, written: Block, path: str, vips: Sequence[
 
 
 def _select_keywords(written: Block, other_protocols: Sequence[str]) -> Block:
-    left_out = set(keys.OF_SERVICE)
+    left_out = keys.OF_SERVICE.keys() - {"port"}
     for protocol in other_protocols:
         left_out.update(_ONLY_FOR[protocol])
     return {key: value for key, value in written.items() if key not in left_out}

@@ -25,6 +25,7 @@ _TIMERS = {"interval": 0.2, "timeout": 2, "fall": 2, "rise": 5}
 _DATABASE_TIMERS = {"interval": 0.25, "timeout": 3, "fall": 2}
 """A new primary gets the VIP at its first success, because no other host serves meanwhile."""
 _SCRIPT_TIMERS = {"interval": 1, "fall": 3, "rise": 2}
+_SCRIPT_KEYS = frozenset(list_keywords(model.VrrpScript))
 _CURL = ("/usr/bin/curl", "-fskg", "--noproxy", "127.0.0.1", "-o", "/dev/null")
 
 
@@ -51,14 +52,25 @@ def read_track(reading: Reading, value: object) -> Block:
         written.setdefault("type", "postgresql")
     elif "port" in written:
         written.setdefault("type", "tcp")
-    if set(list_keywords(model.VrrpScript)).issuperset(written):
-        remedy = "add `unit`, `port` or `path`. For a script, write `vrrp_scripts` and `track_script` beside `vip`"
+    if "script" not in written and _SCRIPT_KEYS.issuperset(written):
+        remedy = "add `unit`, `port`, `path` or `script`"
         reading.refuse("missing-keyword", path, "it names nothing to track", remedy)
     return written
 
 
 def add_tracker(reading: Reading, config: Block, written: Block) -> Block:
     """Add the blocks that examine the service. Returns the keywords that the instances get for it."""
+    conditions = {key: value for key, value in written.items() if key != "script"}
+    keywords = {} if _SCRIPT_KEYS.issuperset(conditions) else _add_conditions(reading, config, conditions)
+    if "script" in written:
+        options = {key: value for key, value in written.items() if key in _SCRIPT_KEYS}
+        script = {"user": "root", **_SCRIPT_TIMERS, **options, "name": f"{written.get('name', _NAME)}_script"}
+        reading.append_block(config, "vrrp_script", script, f"{reading.root}.track")
+        keywords.setdefault("track_script", []).append(script["name"])
+    return keywords
+
+
+def _add_conditions(reading: Reading, config: Block, written: Block) -> Block:
     path = f"{reading.root}.track"
     defaults: Block = {"name": _NAME, **_TIMERS}
     of_instance: Block = {}
@@ -88,7 +100,7 @@ def add_tracker(reading: Reading, config: Block, written: Block) -> Block:
 
 def _fits_scripts(written: Block) -> bool:
     """Otherwise cluster/track_scripts.py refuses the tracked check, and names the nearest script."""
-    known = {"type", "unit", "port", "path", "patroni", *list_keywords(model.VrrpScript)}
+    known = {"type", "unit", "port", "path", "patroni", *_SCRIPT_KEYS}
     return known.issuperset(written) and str(written.get("type")).lower() not in ("udp", "dns")
 
 
