@@ -157,6 +157,7 @@
         TCP_CHECK: {connect_timeout: 1}
         PGSQL_CHECK: {login: lvs, request: select 1 where not pg_is_in_recovery(), database: postgres}
         no_row_is_standby: true
+        floor: 1
         real_servers: pool
       - address: 192.0.2.80
         port: 3306
@@ -172,6 +173,7 @@
         connect_timeout: 3
         MYSQL_CHECK: {login: lvs, request: 'select 1 from dual where concat(@@global.read_only) in (''0'', ''OFF'')'}
         no_row_is_standby: true
+        floor: 1
         real_servers: pool
       - address: 192.0.2.80
         port: 5353

@@ -7,14 +7,14 @@ from __future__ import annotations
 import shutil
 import signal
 import tempfile
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 import pytest
 from netns import becomes, seen_during
-from postgresql_pair import Database
+from postgresql_pair import Database, QueryError
 from quick_start import Cluster, Site, set_cables
-from typed_services import TCP_PORT, UDP_PORT, WRITES, Mariadb, ask, start_nginx, start_unbound
+from typed_services import TCP_PORT, UDP_PORT, WRITES, Mariadb, MysqlSession, ask, start_nginx, start_unbound
 
 pytestmark = pytest.mark.uml(limit=900, mem="1G")
 
@@ -137,3 +137,26 @@ def test_the_scripts_for_keepalived_follow_the_service(lab, track):
         server = director.web()
         becomes(lambda: ask(lab.site.client, "http", cluster.vip), director.name, 15)
         director.stop(server, signal.SIGKILL)
+
+
+def test_a_full_database_keeps_its_clients_until_there_is_another_primary(lab):
+    lab.start_mariadb().root.ask("SET GLOBAL max_connections = 10")
+    cluster = lab.start_cluster("agent", ["mysql"], count=1)
+    becomes(lambda: ask(lab.site.client, "mysql", cluster.vip), "r2", 30)
+    sessions = []
+
+    def fill_database():
+        session = lab.stack.enter_context(closing(MysqlSession(lab.site.client)))
+        session.connection.settimeout(30)
+        with suppress(OSError, QueryError):
+            session.open(cluster.vip)
+            sessions.append(session)
+        return "all-servers-down" in [problem["code"] for problem in cluster.directors[0].status()["problems"]]
+
+    becomes(fill_database, True, 30)
+    assert seen_during(3, lambda: sessions[0].ask("SELECT @@report_host")) == {"r2"}
+    assert {session.ask("SELECT @@report_host") for session in sessions} == {"r2"}
+    lab.promotions[0]()
+    with pytest.raises(ConnectionResetError):
+        sessions[0].ask("SELECT sleep(3600)")
+    assert ask(lab.site.client, "mysql", cluster.vip) == "r1"

@@ -214,9 +214,14 @@ def quorum_can_be_reached(context: RuleContext, server: model.VirtualServer) -> 
 
 
 def failing_open_is_safe(context: RuleContext, server: model.VirtualServer) -> None:
-    """A service has one way to fail open, and none if its checks tell a primary from its replicas."""
+    """A service has one way to fail open, and none if its checks tell a primary from its replicas.
+
+    But with alpha, a floor of 1 keeps only the last primary, and if a query calls that a standby, it is read-only.
+    """
+    keeps_last_primary = server.floor == 1 and server.alpha and not server.standby_status
     word = "floor" if server.floor else "fail_open"
-    if (server.floor or server.fail_open) and (server.standby_status or server.no_row_is_standby):
+    has_standbys = server.standby_status or server.no_row_is_standby
+    if (server.floor or server.fail_open) and has_standbys and not keeps_last_primary:
         message = f"with {word}, replicas would get the writes while there is no primary"
         context.error("contradiction", message, server, word, help_text=f"take {word} away")
     elif server.floor and server.fail_open:

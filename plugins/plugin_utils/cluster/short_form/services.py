@@ -100,12 +100,24 @@ def _list_defaults(kind: ServiceType, protocol: str, written: Block, method: str
     # The check of DNS uses UDP, which the servers of a service for TCP alone may lack.
     if protocol == next(iter(kind.keywords)) or "protocol" not in written or "query" in written:
         defaults.update(checks.make_application_check(kind, written))
+    if _keeps_last_primary(kind, written):
+        defaults["floor"] = 1
     if written.keys().isdisjoint(("ports", "fwmark", "group")):
         return {"port": kind.port, **defaults}
     # The servers of several ports are listed without one, so their checks need it.
     ports = [int(number) for number in re.findall("[0-9]+", str(written.get("ports")))]
     port = kind.port if kind.port in ports or not ports else ports[0]
     return checks.set_port(defaults, port) if port else defaults
+
+
+def _keeps_last_primary(kind: ServiceType, written: Block) -> bool:
+    """A full database refuses the check too. After a reset of its clients, their dead sessions would keep it full.
+
+    The verdict of Patroni or of another check may fence a primary, so it always counts.
+    """
+    others = written.keys() & {*CHECKS, "sorry_server", "fail_open"} - {kind.check, "TCP_CHECK", "PING_CHECK"}
+    is_checked_first = is_on(written.get("alpha", True))
+    return bool(kind.primary_query) and is_checked_first and not others and not is_on(written.get("patroni"))
 
 
 def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) -> None:
