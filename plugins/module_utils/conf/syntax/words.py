@@ -131,9 +131,11 @@ def command(argv: tuple[str, ...]) -> str:
 
 def _escaped(argument: str) -> str:
     pieces = []
-    for char in argument:
+    for char, following in zip(argument, argument[1:] + " "):
         if char in "\"$\\'" or not char.isprintable():
-            pieces += [f"\\x{byte:02x}" for byte in octets(char)]
+            # keepalived 2.2.7 would take a third hexadecimal digit as a part of the escape.
+            form = "\\{:03o}" if following in _HEX else "\\x{:02x}"
+            pieces += [form.format(byte) for byte in octets(char)]
         else:
             pieces.append(char)
     return "".join(pieces)
