@@ -6,14 +6,19 @@ from __future__ import annotations
 
 import contextlib
 import json
+import socket
 import threading
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import director_io
+from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations, host_io
 from netns import wait
 from routed_site import ROUTES, SERVICES, Site
-from sabotage import CASES, DR, NAT, TUN, ip, rule
+from sabotage import CASES, DR, NAT, TUN, Sabotage, ip, rule
 
 from lvs_agent.control import unix
+from lvs_agent.plan.probe_targets import plan_targets
 
 pytestmark = pytest.mark.uml(limit=500, mem="600M")
 
@@ -99,8 +104,8 @@ def test_a_drain_a_reload_and_a_failover_give_no_alarm(site):
         await_round(site, "d1")
         assert site.run("d1", "undrain", "10.9.1.11").returncode == 0
         for name in logs:
-            conf = site.locate(name, "conf")
-            conf.write_text(conf.read_text().replace("delay_loop 5", "delay_loop 6"))
+            file = site.locate(name, "conf")
+            file.write_text(file.read_text().replace("delay_loop 5", "delay_loop 6"))
             assert site.run(name, "reload").returncode == 0
         await_round(site, "d1")
         assert site.run("d1", "standby").returncode == 0
@@ -121,6 +126,25 @@ def test_doctor_names_the_server_on_the_master_and_the_service_on_the_backup(sit
             f"TCP {TUN}:80 -> 10.9.1.11:80",
         ]
         assert list_subjects(site, "d2", "not-served") == [f"TCP {DR}:80", f"TCP {TUN}:80"]
+
+
+def test_a_play_on_the_master_names_each_broken_server(site):
+    expected = expectations.derive(conf.read(site.locate("d1", "conf").read_text(), "conf").document)
+    targets = plan_targets("", {"directors": {"d1": expected}}, (), ())
+    vips = {item["address"] for router in expected["routers"] for item in router["addresses"]}
+    with broken(site, CASES["server-lacks-the-VIP-DR"], CASES["tunnel-down-TUN"]), site.hosts["d1"]:
+        failing = director_io.find_failing_servers(targets, expected, host_io.read_links(), vips)
+    assert {row["address"]: row["server"] for row in failing} == {DR: "10.9.1.12", TUN: "10.9.1.11"}
+
+
+def test_doctor_notes_a_udp_server_that_never_replies(site):
+    file = site.locate("d1", "udp.conf")
+    file.write_text(f"virtual_server {NAT} 53 {{\nprotocol UDP\nlvs_method NAT\nreal_server 10.9.1.99 53 {{\n}}\n}}\n")
+    add = f"ipvsadm -A -u {NAT}:53 -s rr; ipvsadm -a -u {NAT}:53 -r 10.9.1.99 -m"
+    with broken(site, Sabotage("d1", add, f"ipvsadm -D -u {NAT}:53")):
+        with site.hosts[""], socket.socket(type=socket.SOCK_DGRAM) as client:
+            client.sendto(b"query", (NAT, 53))
+        assert wait(lambda: "note[no-way-back]" in site.run("d1", "doctor", str(file)).stdout, 20, 2) is not None
 
 
 def test_doctor_finds_a_nat_server_that_responds_past_the_director(site):

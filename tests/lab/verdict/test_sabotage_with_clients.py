@@ -31,13 +31,20 @@ class Trial(NamedTuple):
     served: list
 
 
+def is_probed(site, service):
+    try:
+        return site.read_states("d1").get(service) == "served"
+    except OSError:  # several sites start on one processor
+        return False
+
+
 def try_case(number, name):
     method = next((method for method in VIPS if name.endswith(method)), "DR")
     families = (4, 6) if "IPv6" in name else (4,)
     service = next(service for service, (vip, _source) in SERVICES.items() if vip == VIPS[method][families[-1]])
     with contextlib.closing(Site(f"c{number}")) as site, ThreadPoolExecutor(20) as clients:
         site.start_pair(methods=[method], families=families, settings=RECOMMENDED)
-        assert wait(lambda: site.read_states("d2").get(service) == "served", 60, 2) is not None
+        assert wait(lambda: is_probed(site, service), 60, 2) is not None
         apply(site, name, is_repair=False)
         began, requests, critical = time.monotonic(), [], []
         while not critical and time.monotonic() < began + WATCH_TIME:
