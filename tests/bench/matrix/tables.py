@@ -77,16 +77,16 @@ def list_worse_cells(results: Results) -> list[tuple[str, ...]]:
 
 def show_headlines(results: Results) -> None:
     cells = {(key.fault, key.contender): add_rounds(rounds) for key, rounds in results.items() if key.method == "DR"}
-    for what, fault, workloads, figure, unit, other in (
-        ("lost when a server dies", "power", ("requests",), "lost", "requests", DEFAULTS),
-        ("longest wait when the master crashes", "crash", ("requests",), "wait", "s", DEFAULTS),
-        ("lost when the master crashes", "crash", CONNECTIONS, "lost", "connections", DEFAULTS),
-        ("lost when the master pauses for 1 s", "pause1", CONNECTIONS, "lost", "connections", SAME),
+    for what, fault, workloads, figure, unit in (
+        ("lost when a server dies", "power", ("requests",), "lost", "requests"),
+        ("longest wait when the master crashes", "crash", ("requests",), "wait", "s"),
+        ("lost when the master crashes", "crash", CONNECTIONS, "lost", "connections"),
+        ("lost when the master pauses for 1 s", "pause1", CONNECTIONS, "lost", "connections"),
     ):
-        rows = [cells.get((fault, name), {}) for name in (OURS, other)]
+        rows = [cells.get((fault, name), {}) for name in (OURS, SAME)]
         if all(name in row for row in rows for name in workloads):
             ours, theirs = (getattr(sum((row[name] for name in workloads), Cell()), figure) for row in rows)
-            show(Headline(what, ours, theirs, unit, TITLES[other]))
+            show(Headline(what, ours, theirs, unit, TITLES[SAME]))
             if figure == "lost":
                 show(Target(f"{unit} {what}", ours, 0))
 

@@ -37,6 +37,8 @@ def draw(headlines: Sequence[Headline]) -> str:
 def _draw_bar(headline: Headline, top: int) -> list[str]:
     what, ours, theirs, unit, other = headline
     ratio = ours / theirs if theirs else math.inf
+    if ours == theirs:  # also if neither has lost anything
+        ratio = 1
     length = DECADE * math.log10(max(10**-DECADES, min(10**DECADES, ratio)))
     colour, anchor, gap = (WIN, "end", -5) if ratio <= 1 else (LOSS, "start", 5)
     return [

@@ -165,6 +165,11 @@ def test_bars_point_to_their_side_and_stay_in_the_picture():
     assert [(left / chart.DECADE, width / chart.DECADE) for left, width in ends] == [(-2, 2), (-1, 1), (0, 1), (0, 2)]
 
 
+def test_no_loss_on_either_side_is_drawn_as_a_tie():
+    _ground, bar = ET.fromstring(chart.draw([Headline("lost", 0, 0, "requests")])).findall("{*}rect")
+    assert float(bar.get("width")) == 0
+
+
 def test_each_section_has_its_program_and_its_place_and_all_fit_the_time():
     names = [*(section.name for section in SECTIONS), "headlines", "machine"]
     assert sorted(page.PLACE.findall(TEXT.read_text())) == sorted(names)
