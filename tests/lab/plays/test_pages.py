@@ -190,7 +190,10 @@ def test_what_serves_is_described_by_the_commands_for_moving(cluster, user):
 
 
 def test_the_commands_for_changes_work(cluster, user):
-    for line in [*typed("upgrade", "ansible-playbook"), *typed("change", "ansible-playbook")]:
+    # upgrade.md asks for this interval before a change of engine. The play of change.md deploys it.
+    (user.folder / "group_vars/all.yml").write_text(describe("dr").replace("  vip:", "  advert_int: 1\n  vip:"))
+    (rollback,) = typed("change", "lvs.cluster.rollback")
+    for line in [*typed("change", "lvs.cluster.site"), *typed("upgrade", "ansible-playbook"), rollback]:
         if "director_state=absent" not in line:
             user.type(line)
             assert serves(cluster, "192.0.2.80", NEAR), line  # wlc may choose one server for all

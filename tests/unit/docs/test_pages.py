@@ -49,7 +49,7 @@ def test_the_recipe_for_ipv6_gets_no_warning():
 @pytest.mark.parametrize("line", [line for line in TYPED if "lvs.cluster." in line])
 def test_plays_and_modules_that_are_typed_are_there(line):
     for name in re.findall(r"lvs\.cluster\.(\w+)", line):
-        folder = "playbooks" if line.startswith("ansible-playbook") else "plugins/modules"
+        folder = "playbooks" if line.removeprefix("lab exec ").startswith("ansible-playbook") else "plugins/modules"
         assert list((ROOT / folder).glob(f"{name}.*")) or (ROOT / "roles" / name).is_dir()
 
 
