@@ -16,3 +16,5 @@ bugfixes:
     a probe that has never passed while nothing else shows a fault.
   - >-
     agent - ``all-servers-down`` is a warning while a service fails open to servers that can be reached.
+  - >-
+    agent - an allow-list on the servers of a persistent service is no longer taken for an outage while clients connect.

@@ -43,3 +43,22 @@ def test_a_service_that_fails_open_is_critical_only_if_its_servers_cannot_be_rea
         (master,) = site.directors
         master.run_check = lambda _check: (0.01, Outcome(False, result))
         site.run_until(lambda: "all-servers-down" in list_codes(master, severity), timeout=30, step=1)
+
+
+@pytest.mark.parametrize("stops", [False, True])
+def test_a_restart_in_an_outage_does_not_end_the_alarm(stops):
+    with linked_site.start(rest=files.service(80, [R1, R2])) as site:
+        master, backup = site.directors
+        site.run(30)
+        site.broken_paths.update((R1, R2))
+        site.run_until(lambda: list_codes(master) == ["not-served"], timeout=60, step=1)
+        for director in (backup, master):
+            if stops:
+                director.stop()
+                site.run(10)
+                director.start()
+            else:
+                director.restart()
+            site.run(5)
+        site.run(90)
+        assert list_codes(master) == ["not-served"]

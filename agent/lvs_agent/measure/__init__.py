@@ -4,5 +4,5 @@
 
 plan.py says what may be sent, and host_io.py sends it. For failed requests, failures.py collects the facts that
 module_utils/client_probe/judge.py weighs, with those about real clients from clients.py. record.py follows a probe over
-time, and messages.py has what the directors tell each other.
+time, passes.py beyond a restart, and messages.py has what the directors tell each other.
 """

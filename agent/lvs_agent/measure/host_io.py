@@ -10,7 +10,8 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io, servers_io
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import NOT_MEASURED
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import CONNECTION_FAILURES, NOT_MEASURED
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.wire_io import WireTransport
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
 
@@ -20,7 +21,7 @@ from ..ipvs.table import Forward, Tunnel
 from . import clients, failures
 from .messages import Result
 from .plan import describe_pool, plan_probes
-from .record import Answers, Questions
+from .record import Answers, Failure, Questions
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement, Target
@@ -99,7 +100,26 @@ class Prober:
                 own = clients.select_clients(new[name], probe.target["address"], probe.target["port"])
                 if server := clients.find_stuck_server(own, pool.servers, is_sticky=probe.is_sticky):
                     answers.stuck_servers[name] = server
+        self._find_allow_lists(answers.failures, pools, {name: new[name] for name in questions.failing if name in new})
         return answers
+
+    def _find_allow_lists(
+        self, failed: dict[str, Failure], pools: Mapping[str, Pool], new: Mapping[str, list[Connection]]
+    ) -> None:
+        """Where the probe sticks to a server without clients, ask one that has some. It may keep directors out too."""
+        paths, links = {}, self._read_links()
+        for name, failure in failed.items():
+            probe, facts = self.plan.probes[name], failure.facts
+            if facts.clients is not Clients.UNKNOWN or facts.has_connected or facts.is_partial:
+                continue
+            own = clients.select_clients(new.get(name, ()), probe.target["address"], probe.target["port"])
+            for server in pools[name].servers if probe.target["protocol"] == "TCP" else ():
+                path = make_path(probe, server)
+                if clients.judge_server(own, server) is Clients.SERVED and servers_io.may_ask(path, links):
+                    paths[name] = path
+        for name, measurement in zip(paths, servers_io.measure(list(paths.values()), links, self.plan.vips)):
+            if measurement["detail"] in CONNECTION_FAILURES:
+                failed[name] = failed[name]._replace(facts=failed[name].facts._replace(clients=Clients.SERVED))
 
     def _read_links(self, *, is_urgent: bool = False) -> dict[str, Link]:
         if is_urgent or time.monotonic() >= self._links_expire_at:

@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ..config.revision_io import read_revision
-from ..ipc import messages
+from ..ipc import memory_io, messages
 from ..ipc.child_loop import follow_parent
 from ..loop import Loop
 from ..plan import peers as plan_peers
@@ -40,7 +40,8 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
     directors = Directors(loop, channel.send, line, Host.open(loop), first)
     directors.comparison.resume(resume)
     stored = StoredServers(loop, lambda quiet: directors.configure(replace(directors.cluster.plan, quiet=quiet)))
-    probes = Probes(loop, directors.cluster, directors.host.streams)
+    passes = memory_io.open_memory(channel.handover_path, "probes")  # no child has this name, so it outlasts a stop
+    probes = Probes(loop, directors.cluster, directors.host.streams, passes)
     stops: list[messages.Stop] = []
     releases: list[messages.Released] = []
 

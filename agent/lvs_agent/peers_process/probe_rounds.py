@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from ..measure.host_io import Prober
     from ..measure.messages import Result
+    from ..measure.passes import Passes
     from ..measure.plan import Pool
 
 MAX_REQUESTS, MAX_SERVERS = 4, 16
@@ -49,6 +50,7 @@ class Ports(NamedTuple):
     on_judged: Callable[[], None]
     read_checks: Callable[[str], Checks]
     """Takes the checker's name of a service."""
+    passes: Passes
 
 
 class Rounds:
@@ -96,6 +98,7 @@ class Rounds:
             self.records[name] = Record(history=History.PASSED)
         elif state is State.EXCUSED:
             self.records[name] = Record()
+            self._ports.passes.discard(self._director, self._prober.plan.probes[name])
 
     def on_results(self, number: int, results: dict[str, Result]) -> None:
         """Take the director's response."""
@@ -138,6 +141,8 @@ class Rounds:
             methods = {int(server.forward) for server in pool.servers}
             if methods != self._methods.get(name, methods):  # served requests with DR prove nothing for NAT
                 self.records[name] = Record()
+            if self._ports.passes.has_passed(self._director, self._prober.plan.probes[name], methods):
+                self.records[name] = self.records[name]._replace(history=History.PASSED)
             self._methods[name] = methods
             self._asked[name] = min(MAX_REQUESTS, len(pool.servers) or 1)
         if self._asked:
@@ -183,7 +188,18 @@ class Rounds:
                 self.records[name] = note_served(self._find_next_turn())
         for name, clients in answers.clients.items():
             self.records[name] = note_clients(self.records[name], clients, now)
+        self._save_passes()
         self._finish()
+
+    def _save_passes(self) -> None:
+        passes = self._ports.passes
+        for name in self._pools:
+            probe, state = self._prober.plan.probes[name], self.records[name].state
+            if state is State.SERVED:
+                passes.add(self._director, probe, self._methods[name])
+            elif state is State.EXCUSED:
+                passes.discard(self._director, probe)
+        passes.save()
 
     def _finish(self) -> None:
         self.pause()

@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 from ..measure.messages import MAX_ROWS, Probing
+from ..measure.passes import Passes
 from ..peers.ability import Health
 from ..problem import Finding, make_finding
 from . import wire
@@ -30,6 +31,7 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from ..measure.host_io import Prober
     from ..measure.messages import Result
+    from ..memory import Memory
     from ..peers.stream_io import Stream
     from .handover import Cluster
     from .streams import Streams
@@ -53,9 +55,10 @@ def open_prober(document: model.Document) -> Prober:
 class Probes:
     """Takes its messages from `streams`, and passes all others on."""
 
-    def __init__(self, loop: Loop, cluster: Cluster, streams: Streams) -> None:
+    def __init__(self, loop: Loop, cluster: Cluster, streams: Streams, memory: Memory) -> None:
         self._loop, self._cluster, self._streams = loop, cluster, streams
         self._pass_on, streams.on_message = streams.on_message, self._on_message
+        self._passes = Passes(memory)
         self._reader, self._sender = Worker(loop), Worker(loop)
         self._document: model.Document | None = None
         self._prober: Prober | None = None
@@ -126,7 +129,7 @@ class Probes:
         if self._prober is None:
             return
         self._prober.forget_addresses()
-        ports = Ports(self._read, self._send, self._is_ready, self._publish, self._read_checks)
+        ports = Ports(self._read, self._send, self._is_ready, self._publish, self._read_checks, self._passes)
         held = [name for name in self._prober.plan.probes if self._find_state(name) == "MASTER"]
         before, self._rounds = self._rounds, {}
         for director in self._cluster.peers:

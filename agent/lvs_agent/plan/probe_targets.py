@@ -174,8 +174,11 @@ def _plan_request(protocol: str, address: str, port: int, check: ClientCheck | N
 def _plan_tcp_request(address: str, port: int, check: ClientCheck) -> Request:
     protocol = check.get("protocol")
     if protocol == "http":
-        head = _format_head(check["verb"], check["name"], check["host"] or format_host(address))
-        return _make_checked_request(HTTP, head, check)
+        host = check["host"] or format_host(address)
+        request = _make_checked_request(HTTP, _format_head(check["verb"], check["name"], host), check)
+        if check.get("fails_open") and check["name"] != "/":
+            request["front_page"] = _format_head("GET", "/", host).hex()
+        return request
     if protocol == "greeting":
         return _make_checked_request(EXCHANGE, b"", check)
     if protocol == "mysql" or port == MYSQL_PORT:

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from ..health.agent_view import CLIENTS_CONNECT
 from .facts import Checks, Clients, Facts, History, ReturnPath, ServerFacts
-from .records import BAD_RESPONSE, HTTP_STATUS, NO_MASTER, NO_RESPONSE, TIMEOUT
+from .records import BAD_RESPONSE, FRONT_PAGE_FAILS, HTTP_STATUS, NO_MASTER, NO_RESPONSE, TIMEOUT
 
 
 class Excuse(NamedTuple):
@@ -97,15 +97,22 @@ def _excuse_server(facts: Facts, server: ServerFacts) -> Excuse | None:
 
 def _excuse_rate_limit(facts: Facts) -> Excuse | None:
     """nginx limits with status 503. A server that really is unavailable fails its check too."""
-    passes_otherwise = facts.is_partial and facts.request.repeats_check and facts.checks is Checks.PASS
-    if facts.detail == f"{HTTP_STATUS} 429" or (facts.detail == f"{HTTP_STATUS} 503" and passes_otherwise):
+    passes_as_check = facts.request.repeats_check and facts.checks is Checks.PASS
+    may_be_limit = facts.detail.startswith(f"{HTTP_STATUS} 503") and passes_as_check
+    if facts.detail == f"{HTTP_STATUS} 429" or (may_be_limit and facts.is_partial):
         return Excuse(f"has met a rate limit ({facts.detail})", may_hide_outage=False)
+    if may_be_limit:
+        remedy = "try the VIP from a client; if that works, exempt the directors from the limit"
+        return Excuse(f"may have met a rate limit that its health checks use up ({facts.detail})", remedy)
     return None
 
 
 def _excuse_failing_check(facts: Facts) -> Excuse | None:
-    """With fail_open, the operator has said that this URL can fail while the site works. Passing checks refute it."""
-    if facts.result not in (BAD_RESPONSE, TIMEOUT) or not facts.has_connected:
+    """With fail_open, the operator has said that this URL can fail while the site works.
+
+    Passing checks refute it, and so does a failing front page.
+    """
+    if facts.result not in (BAD_RESPONSE, TIMEOUT) or not facts.has_connected or FRONT_PAGE_FAILS in facts.detail:
         return None
     if facts.request.is_optional and facts.checks is not Checks.PASS:
         remedy = "give the service a `probe` with a page that clients use"
@@ -155,9 +162,9 @@ _RULES = (
     _excuse_master_firewall,
     _excuse_connecting_clients,
     _excuse_servers,
-    _excuse_rate_limit,
     _excuse_failing_check,
     _excuse_unknown_site,
+    _excuse_rate_limit,
     _excuse_unseen_filter,
     _excuse_never_passed,
 )

@@ -23,6 +23,8 @@ CONNECTION_FAILURES = (NO_RESPONSE, PORT_CLOSED, ICMP_ERROR)
 """The details of a request that has failed without a connection."""
 HTTP_STATUS = "HTTP status"
 """Begins the detail of a response with an unexpected status."""
+FRONT_PAGE_FAILS = ", and the front page fails too"
+"""Ends the detail of a failed request that has a `front_page`."""
 SOURCE_PORTS = range(61000, 65536)
 """Of a director's TCP requests. Linux gives them to no client, so a master can tell requests from clients."""
 CALL_ID = b"lvs-probe-call-id"
@@ -32,6 +34,8 @@ CALL_ID = b"lvs-probe-call-id"
 class _RequestOptions(TypedDict, total=False):
     may_be_slow: bool
     """Servers that are too slow for their checks still get clients."""
+    front_page: str
+    """The payload for `/`, if the request's own URL may fail while the site works."""
 
 
 class Request(_RequestOptions):

@@ -13,7 +13,18 @@ from typing import TYPE_CHECKING, Callable, NamedTuple, Protocol
 
 from .dialogue import Dialogue
 from .position import PositionError
-from .records import BAD_RESPONSE, HTTP_STATUS, NO_MASTER, NOT_MEASURED, SERVED, TIMEOUT, skip, summarize
+from .records import (
+    BAD_RESPONSE,
+    CONNECTION_FAILURES,
+    FRONT_PAGE_FAILS,
+    HTTP_STATUS,
+    NO_MASTER,
+    NOT_MEASURED,
+    SERVED,
+    TIMEOUT,
+    skip,
+    summarize,
+)
 
 if TYPE_CHECKING:
     from .records import Measurement, Outcome, Request, Target
@@ -116,7 +127,25 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
             is_checked = targets[index]["request"].get("is_checked", True)
             if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed, is_checked=is_checked):
                 failed.append(index)
+    _try_front_pages(targets, measurements, open_transport)
     return measurements
+
+
+def _try_front_pages(targets: Sequence[Target], measurements: list[Measurement], open_transport: OpenTransport) -> None:
+    """Tell a broken site from a broken health page by one request, and add a failure to the measurement's detail."""
+    all_series = {}
+    for index, (target, measurement) in enumerate(zip(targets, measurements)):
+        payload = target["request"].get("front_page")
+        has_connected = measurement["detail"] not in CONNECTION_FAILURES
+        if payload and has_connected and measurement["result"] in (BAD_RESPONSE, TIMEOUT) and not measurement["served"]:
+            request: Request = {**target["request"], "payload": payload}
+            all_series[index] = _plan_retry({**target, "count": 1, "request": request}, measurement)
+            all_series[index].next_start = time.monotonic() + LIMITED_SPACING
+    if not all_series:
+        return
+    for index, front_page in zip(all_series, _run_round(list(all_series.values()), open_transport, TIMEOUT_OF_RETRY)):
+        if _has_failed(front_page):
+            measurements[index]["detail"] += FRONT_PAGE_FAILS
 
 
 def _has_failed(measurement: Measurement) -> bool:

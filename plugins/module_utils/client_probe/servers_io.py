@@ -39,6 +39,13 @@ def find_obstacle(path: DataPath, links: dict[str, Link]) -> str:
     return ""
 
 
+def may_ask(path: DataPath, links: dict[str, Link]) -> bool:
+    """Return whether requests can take a path again and again without harm."""
+    if path.method == "NAT" and path.target["request"]["kind"] == HALF_OPEN:
+        return False  # on a busy host the kernel completes the handshake, which the server may hold against us
+    return not find_obstacle(path, links)
+
+
 def measure(paths: Sequence[DataPath], links: dict[str, Link], vips: Collection[str]) -> list[Measurement]:
     """Return a measurement of one request for each path."""
     transports: dict[str, rounds_io.OpenTransport] = {
@@ -80,10 +87,8 @@ def _group_paths(paths: Sequence[DataPath], links: dict[str, Link]) -> list[list
     groups: dict[object, list[DataPath]] = {}
     for path in paths:
         target = path.target
-        if find_obstacle(path, links):
+        if not may_ask(path, links):
             continue
-        if path.method == "NAT" and target["request"]["kind"] == HALF_OPEN:
-            continue  # on a busy host the kernel completes the handshake, which the server may hold against us
         key = (target["service"], target["address"], target["port"], path.method, is_neighbour(path.address, links))
         groups.setdefault(key, []).append(path)
     return [group for group in groups.values() if len(group) > 1]

@@ -11,7 +11,11 @@ from typing import NamedTuple
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Outcome, summarize
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
+    FRONT_PAGE_FAILS,
+    Outcome,
+    summarize,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, agent_view
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import regressions, witnesses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import plan_targets
@@ -74,8 +78,17 @@ SITUATIONS = {
     "the site's name gets an error": Situation(True, (ERROR,), False, keyword=NAMED, witness_lacks=NO_WITNESS),
     "a rate limit with 429": Situation(False, (SERVED, Outcome("bad-response", "HTTP status 429"))),
     "a rate limit with 503": Situation(False, (SERVED, UNAVAILABLE), witness_lacks="the checks"),
+    "the checks use up the limit": Situation(False, (UNAVAILABLE,), keyword=NAMED, witness_lacks="the checks"),
+    "the checks get 503 too": Situation(True, (UNAVAILABLE,), checks_pass=False, keyword=FAIL_OPEN),
     "only the check's URL fails": Situation(
         False, (ERROR,), checks_pass=False, keyword=FAIL_OPEN, path="/health", witness_lacks="the checks"
+    ),
+    "the check's URL and the front page fail": Situation(
+        True,
+        (Outcome(ERROR.result, ERROR.detail + FRONT_PAGE_FAILS),),
+        checks_pass=False,
+        keyword=FAIL_OPEN,
+        path="/health",
     ),
     "the front page fails": Situation(True, (ERROR,), checks_pass=False, keyword=FAIL_OPEN),
     "fail-open to silence": Situation(True, checks_pass=False, keyword=FAIL_OPEN, path="/health"),

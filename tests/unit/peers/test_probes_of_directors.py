@@ -20,6 +20,7 @@ from lvs_agent.ipvs.table import Destination, Entry, Forward, Service
 from lvs_agent.measure import clients, host_io
 from lvs_agent.measure.messages import MAX_PROBES, MAX_ROWS, Probing
 from lvs_agent.measure.plan import plan_probes
+from lvs_agent.memory import Memory
 from lvs_agent.peers.returning import Peer
 from lvs_agent.peers.session import LONGEST
 from lvs_agent.peers_process import probes, wire
@@ -81,7 +82,7 @@ class Pair:
             find_answering=lambda _now: [other] * self.is_linked,
             find_serving=lambda _now: [self.master] * self.is_linked,
         )
-        self.directors[name] = probes.Probes(self.loop, cluster, self.streams[name])
+        self.directors[name] = probes.Probes(self.loop, cluster, self.streams[name], Memory())
 
     def elect(self, master, others="BACKUP"):
         self.master = master
@@ -383,3 +384,11 @@ def test_a_server_that_stalls_does_not_end_an_alarm(pair):
     pair.after(60)
     pair.servers[0] = replace(pair.servers[0], upper=1)
     assert pair.stays(ALARM, 60)
+
+
+@pytest.mark.parametrize(("at_their_server", "expected"), [(LOST, QUIET), (SERVED, ALARM)])
+def test_clients_of_another_server_count_if_it_keeps_the_directors_out_too(pair, at_their_server, expected):
+    pair.start().after(20)
+    pair.outcome, pair.probed_server = LOST, R1
+    pair.clients, pair.direct_outcomes = {R2: "FIN_WAIT"}, {R1: LOST, R2: at_their_server}
+    assert pair.after(90) == expected
