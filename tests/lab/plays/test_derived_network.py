@@ -91,3 +91,11 @@ def test_another_vip_does_not_disturb_the_first(user):
 def test_a_rollback_reaches_the_servers_without_their_group(user):
     play(user, [SECOND, VIP], f"""lvs.cluster.rollback -e '{{"lvs_accept_regressions": ["{SECOND}"]}}'""")
     assert SECOND not in user.cluster.ssh("r1", "ip -o address").stdout
+
+
+def test_a_dead_director_changes_nothing(user):
+    user.cluster.kill("d2")
+    output = play(user, VIP, check=False)
+    print(output)
+    assert "the cluster serves" in output
+    assert not any(pages.changes(output).values())

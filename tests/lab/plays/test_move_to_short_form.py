@@ -87,11 +87,3 @@ def test_the_written_long_form_changes_nothing(user):
 def test_a_lost_service_is_refused(user):
     output = play(user, "lvs_cluster: {vip: 192.168.140.140, virtual_router_id: 51}", check=False)
     assert "the change takes away what works now" in output
-
-
-def test_a_dead_director_changes_nothing(user):
-    user.cluster.kill("d2")
-    output = play(user, KEPT, check=False)
-    print(output)
-    assert "the cluster serves" in output
-    assert not any(pages.changes(output).values())
