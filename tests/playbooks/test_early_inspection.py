@@ -26,10 +26,10 @@ def examine(monkeypatch):
     def run_step(_action, step, args, _variables, extra=None):
         return step.run(Task({**args, **(extra or {})}, False, print))
 
-    def run(found=FOUND, **own):
+    def run(found=None, **own):
         def look(task):
             task.warn("a warning")
-            return found
+            return FOUND if found is None else found
 
         monkeypatch.setattr(preflight_io.look_ahead_io, "run", look)
         variables = {"inventory_hostname": "d1", "groups": {}, "hostvars": {"d1": own}}
