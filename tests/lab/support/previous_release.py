@@ -31,6 +31,8 @@ WITH_REVISIONS = "c9fb5f587068d653d47cdfbffa5400f015ea3282"
 """The first commit with stored revisions and weights."""
 WITH_COMPARISON = "ab65e0fb649f3c201575011615625d7220007541"
 """Version 1.1, whose directors compare their services, but take no leases."""
+WITH_LEASES = "a789b83f3a99f56cc84d52f62fd7bdb04dd1835d"
+"""Version 1.2."""
 METHODS = ("DR", "NAT", "TUN")
 SETTLED = 60  # s
 STATE = ("/var/lib/lvs-cluster", "/var/lib/lvs-agent", "/run/lvs-cluster", "/run/lvs-agent")
