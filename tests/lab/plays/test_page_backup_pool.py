@@ -33,6 +33,8 @@ real_servers:
     r3: {ansible_host: 192.0.2.13}
 """
 SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
+UNLINKED = shown(PAGE, "lvs_cluster:").replace("  peer_link: true\n", "")
+"""The peer link would pass a weight on, and hide whether the playbook sets it on each director."""
 
 
 @pytest.fixture(scope="module")
@@ -53,7 +55,7 @@ def before(cluster):
 def user(cluster, before, tmp_path_factory):
     assert before
     user = pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
-    (user.folder / "group_vars/all.yml").write_text(shown(PAGE, "lvs_cluster:"))
+    (user.folder / "group_vars/all.yml").write_text(UNLINKED)
     return user
 
 
@@ -99,7 +101,7 @@ def test_the_backup_server_takes_over_and_gives_way(cluster):
 
 
 def test_a_play_can_make_a_serving_server_a_backup_server(cluster, user):
-    text = shown(PAGE, "lvs_cluster:").replace("[r1, r2]", "[r1]").replace("[r3]", "[r2, r3]")
+    text = UNLINKED.replace("[r1, r2]", "[r1]").replace("[r3]", "[r2, r3]")
     (user.folder / "group_vars/all.yml").write_text(text)
     output = user.type(f"{SITE} --diff")
     assert "1 of 1 servers up; 2 of 2 backup servers ready" in output
