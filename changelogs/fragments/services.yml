@@ -1,10 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-breaking_changes:
+major_changes:
   - >-
     If you copied an example of version 1.2, remove ``connect_timeout: 1`` from its ``HTTP_GET`` or its virtual server, and add
     ``TCP_CHECK: {connect_timeout: 1}`` and ``fail_open: true``. With the short timeout, pages that take over a second put every
-    server out of service. The page "Common services" has the recommended settings for each kind of service.
+    server out of service. You can also move to the short form, which has all recommended settings. The page "Upgrades" shows both ways.
 minor_changes:
   - With ``sloppy_tcp`` in a virtual server with ``mh`` or ``fo``, a crash of the master does not break the youngest connections by DR or TUN.
   - With ``reset_connections`` in a virtual server, the clients of a failed server or a former primary get a reset at once.
