@@ -11,3 +11,4 @@ bugfixes:
   - Facts are gathered for every setting, also those of real servers, those behind ``default``, and when the fact cache has only other facts.
     The sandbox's hosts have the facts of the interfaces in ``lvs_sandbox_hosts``.
   - An advert setting that the installed keepalived does not know, such as ``v3_checksum_as_v2``, gets a warning instead of a refusal.
+  - With recent patch releases of Python, the sandbox failed with ``No usable temporary directory name found``.

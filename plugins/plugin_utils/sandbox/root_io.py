@@ -14,7 +14,7 @@ import ctypes
 import os
 import re
 import shutil
-import tempfile
+import uuid
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -71,7 +71,7 @@ class _Root:
         # In a user namespace, root's directories belong to nobody. One that the upper layer has too is ours.
         self._written = [] if is_real_root() else _list_written_directories()
         self.error = ""
-        self.top = tempfile.mkdtemp(dir=MEMORY)
+        self.top = _make_directory()
         mount("tmpfs", self.top, "mode=755")
 
     def mirror(self, path: Path) -> None:
@@ -100,13 +100,20 @@ class _Root:
             self.mirror(entry)
 
     def _overlay(self, path: Path, target: Path) -> None:
-        upper, work = tempfile.mkdtemp(dir=MEMORY), tempfile.mkdtemp(dir=MEMORY)
+        upper, work = _make_directory(), _make_directory()
         shutil.copymode(path, upper)
         for directory in self._written:
             if path in directory.parents:
                 Path(upper, directory.relative_to(path)).mkdir(parents=True, exist_ok=True)
         os.chdir(path)  # its name may have commas and colons
         mount("overlay", str(target), f"lowerdir=.,upperdir={upper},workdir={work}")
+
+
+def _make_directory() -> str:
+    """Each host is a fork with pid 1, so `tempfile` would try the same names in all of them, and give up after 20."""
+    path = Path(MEMORY, uuid.uuid4().hex)
+    path.mkdir(mode=0o700)
+    return str(path)
 
 
 def _list_written_directories() -> list[Path]:
