@@ -126,7 +126,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import (
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import describe_instance
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ServiceError, ask_agent
@@ -173,7 +173,7 @@ def main() -> None:
             stored = {revision.id: present_io.parse(revision.path, revision.data) for revision in history}
     except (OSError, ServiceError, HostError, RecordError) as error:
         module.warn(f"the revision is not known: {error}")
-        standing = Standing(engine=engine or "", holds=tuple(holds), routers=list_routers(document))
+        standing = DirectorStanding(engine=engine or "", holds=tuple(holds), routers=list_routers(document))
     # A rollback prints this result with -v, and the status has a fast hash of the file with its secrets.
     agent_status = ask_agent("status") if engine == "agent" and not module.params["revisions"] else None
     module.exit_json(

@@ -17,7 +17,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.lvs.cluster.plugins.action import director_commit
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, messages, state_io, views
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 
@@ -55,7 +55,7 @@ class Director(director_commit.ActionModule):
         self.requests.append(messages.load_request(json.loads(json.dumps(module_args[messages.REQUEST]))))
         if isinstance(self.requests[-1], messages.PreviewRequest):
             return {messages.RESPONSE: self.preview.dump()}
-        result = self.results.pop(0) if self.results else messages.ApplyResult("b", Standing("b"))
+        result = self.results.pop(0) if self.results else messages.ApplyResult("b", DirectorStanding("b"))
         return {messages.RESPONSE: result.dump()}
 
     def _low_level_execute_command(self, command, sudoable):

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import playbook_values
 
 
@@ -15,7 +15,11 @@ def test_a_director_without_the_drains_asks_the_other_one():
             "lvs_change": {"kind": "site", "time": 1},
             "lvs_changes_directors": True,
             "health_first": {"report": {"director": report}},
-            "director_inspection": {"standing": Standing("none").dump(), "version": "ab", "settled": bool(engine)},
+            "director_inspection": {
+                "standing": DirectorStanding("none").dump(),
+                "version": "ab",
+                "settled": bool(engine),
+            },
         }
 
     hostvars = {"d1": make_variables("", None), "d2": make_variables("agent", ["the drain of r1"])}

@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.action import director_drift_info
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, Entry
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.results import Run
 from health.clusters import expect, router, service
 from plugin_utils.inventories import GROUPS, inventory
@@ -23,7 +23,7 @@ POOL = router() + service(extra="@lvs_agent dns_pool web.test {\n@lvs_agent netw
     ids=["same", "unconfirmed", "wider"],
 )
 def test_only_a_confirmed_and_unchanged_pool_counts(monkeypatch, running, revision, pooled):
-    standing = Standing(revision, "agent", history=(Entry("a"),)).dump()
+    standing = DirectorStanding(revision, "agent", history=(Entry("a"),)).dump()
     looked = {"differs": ["file"], "standing": standing, "director": {"engine": "agent"}, "leaves": False}
     monkeypatch.setattr(director_drift_info.steps, "run_reading", lambda *_args: looked)
     task = Mock(args={"revision": "b"}, async_val=0, check_mode=False)

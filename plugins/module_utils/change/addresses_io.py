@@ -70,7 +70,9 @@ def announce(interface: str, address: str, holder: str = "") -> None:
     with contextlib.suppress(OSError), socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0) as sender:
         sender.bind((interface, 0))
         hardware = sender.getsockname()[4]
-        for _turn in range(REPEAT if len(hardware) == 6 else 0):
+        if len(hardware) != 6:  # not Ethernet
+            return
+        for _turn in range(REPEAT):
             sender.send(build_announcement(frames.mac_text(hardware), holder or frames.mac_text(hardware), address))
 
 

@@ -181,7 +181,9 @@ def _write_own_files(revision: Revision, paths: Sequence[str], *, reload: bool) 
 def prune_programs(history: Sequence[Revision]) -> None:
     """Remove the versions of the agent that no revision needs."""
     current, needed = package.read_installed_digest(), {revision.program for revision in history}
-    for name in layout.list_outdated(os.listdir(layout.TOP), current, None) if current else ():
+    if not current:
+        return
+    for name in layout.list_outdated(os.listdir(layout.TOP), current, None):
         if name not in needed:
             shutil.rmtree(f"{layout.TOP}/{name}", ignore_errors=True)
 

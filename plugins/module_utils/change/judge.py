@@ -129,13 +129,14 @@ def _list_new_problems(before: View, after: View) -> Iterator[Finding]:
 
 def _routers(before: View, after: View, expected: ExpectedState) -> Iterator[Finding]:
     # A director without an engine served nothing, so a FAULT of its first start is no regression.
-    for name, state in after.instances.items() if before.engine else ():
-        if state != FAULT or before.instances.get(name) == FAULT:
-            continue
-        # During a hold, only a FAULT with a reason of its own counts.
-        reasons = after.faults.get(name, "")
-        if reasons or not expected.held:
-            yield make_finding("vrrp-fault", name, f"vrrp_instance {name} is in FAULT state {reasons}".rstrip())
+    if before.engine:
+        for name, state in after.instances.items():
+            if state != FAULT or before.instances.get(name) == FAULT:
+                continue
+            # During a hold, only a FAULT with a reason of its own counts.
+            reasons = after.faults.get(name, "")
+            if reasons or not expected.held:
+                yield make_finding("vrrp-fault", name, f"vrrp_instance {name} is in FAULT state {reasons}".rstrip())
     for address in expected.addresses:
         for place, now in sorted(after.holders.items()):
             # Each interface is compared separately, because a host can answer on one interface for an address of
@@ -145,7 +146,9 @@ def _routers(before: View, after: View, expected: ExpectedState) -> Iterator[Fin
                 yield make_finding(RIVALS, place, f"{place} has two holders: {who}")
         if holders(before, address) and not holders(after, address):
             yield make_finding(ABANDONED, address, f"nobody holds {address} any more")
-    for router in () if expected.held else expected.routers:
+    if expected.held:
+        return
+    for router in expected.routers:
         was, now = before.adverts.get(router, NOBODY), after.adverts.get(router, NOBODY)
         if len(now) > 1 and len(was) <= 1:
             text = f"virtual router {router} has two masters: {' and '.join(sorted(now))}"

@@ -15,7 +15,7 @@ from dataclasses import asdict, dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from ..text import from_octets, octets
-from .standing import Standing
+from .standing import DirectorStanding
 from .views import ExpectedState
 
 if TYPE_CHECKING:
@@ -223,7 +223,7 @@ class ApplyResult:
     """
 
     revision: str = ""
-    standing: Standing | None = None
+    standing: DirectorStanding | None = None
     is_outdated: bool = False
     rejection: Sequence[str] | None = None
 
@@ -234,7 +234,7 @@ class ApplyResult:
     @classmethod
     def load(cls, data: Document) -> ApplyResult:
         """Read a JSON document."""
-        standing = Standing.load(data["standing"]) if data["standing"] else None
+        standing = DirectorStanding.load(data["standing"]) if data["standing"] else None
         return cls(data["revision"], standing, data["is_outdated"], data["rejection"])
 
 

@@ -24,7 +24,7 @@ from .standing import UNLOADED
 if TYPE_CHECKING:
     from ..conf import model
     from .snapshot_io import DirectorState
-    from .standing import Standing
+    from .standing import DirectorStanding
 
 
 def parse(path: str, data: bytes | None) -> model.Document | None:
@@ -87,7 +87,7 @@ def capture(director: DirectorState, history: Sequence[Revision], wanted: Revisi
     return _name(present, history), edit
 
 
-def read_standing(director: DirectorState, path: str) -> Standing:
+def read_standing(director: DirectorState, path: str) -> DirectorStanding:
     """Where this director stands."""
     history = read_history(path)
     present, edit = capture(director, history, Revision("", path, None, {path: original_state.read_file_state(path)}))

@@ -86,7 +86,8 @@ class Revision:
 def push(history: Sequence[Revision], before: Revision | None, confirmed: Revision) -> tuple[Revision, ...]:
     """The history after a change. before: what it replaced, or None if that was rejected and is to be forgotten."""
     newest: dict[str, Revision] = {}
-    for revision in (confirmed, *((before, *history) if before else history[1:])):
+    earlier = (before, *history) if before else history[1:]
+    for revision in (confirmed, *earlier):
         newest.setdefault(revision.id, revision)
     return tuple(newest.values())[:HISTORY_LENGTH]
 

@@ -160,7 +160,7 @@ class Entry:
 
 
 @dataclass(frozen=True)
-class Standing:
+class DirectorStanding:
     """Where a director stands.
 
     revision: the id of what it runs. holds: its virtual addresses at the moment. pending: whether a change is neither
@@ -186,7 +186,7 @@ class Standing:
         return self.edit or self.stopped or self.revision
 
     @classmethod
-    def load(cls, data: Mapping[str, Any]) -> Standing:
+    def load(cls, data: Mapping[str, Any]) -> DirectorStanding:
         """The value of a JSON document."""
         history = tuple(
             Entry(

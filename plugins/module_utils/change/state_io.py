@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..director_files import file_io
 from . import guard_states, undo
-from .standing import Hold, Standing
+from .standing import DirectorStanding, Hold
 
 if TYPE_CHECKING:
     from .revision import Revision
@@ -97,11 +97,11 @@ def is_pending() -> bool:
     return undo.is_armed() or is_guarded()
 
 
-def make_standing(present: Revision, history: Sequence[Revision], addresses: Collection[str]) -> Standing:
+def make_standing(present: Revision, history: Sequence[Revision], addresses: Collection[str]) -> DirectorStanding:
     """Where the director stands. present: what it runs. addresses: all that it has."""
     virtual = dict.fromkeys(address for router in present.routers for address in router.addresses)
     state = read_state() if is_guarded() else {}
-    return Standing(
+    return DirectorStanding(
         revision=present.id,
         engine=present.engine or "",
         holds=tuple(address for address in virtual if address in addresses),

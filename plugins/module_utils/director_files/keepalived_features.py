@@ -68,6 +68,7 @@ def _list_essential(block: Declared) -> Iterator[Lack]:
         yield Lack(word, parse_version(keyword.since or ""), reason, is_refused)
     for attribute, keyword in declarations.items():
         value = getattr(block, attribute)
-        for inner in value if isinstance(value, tuple) else (value,):
+        inner_values = value if isinstance(value, tuple) else (value,)
+        for inner in inner_values:
             if isinstance(inner, Declared) and not keyword.agent:
                 yield from _list_essential(inner)

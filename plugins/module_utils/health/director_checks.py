@@ -112,7 +112,8 @@ def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Findi
                 "use an address that `ip address` shows there; in an inventory, correct lvs_address or ansible_host"
             )
             yield Finding(ERROR, "no-such-address", f"this host has no address {address} ({keyword})", remedy)
-    for module in ["ip_vs"] if "ip_vs" in facts.missing_modules else facts.missing_modules:
+    reported_modules = ["ip_vs"] if "ip_vs" in facts.missing_modules else facts.missing_modules
+    for module in reported_modules:
         remedy = (
             f"`modprobe {shlex.quote(module)}` shows why: install the modules of the running kernel, reboot if it was"
             " upgraded, or load the module on the host of a container"
@@ -180,7 +181,9 @@ def _check_router(router: Router, facts: Facts) -> Iterator[Finding]:
         yield Finding(ERROR, "vrrp-blocked", cause, remedy, name)
     own = list_addresses(facts.links)
     devices = {own.get(one["address"], "lo") for one in router["addresses"] if one["interface"] == interface}
-    for device in sorted(devices - {interface, "lo"}) if router["own_device"] and router["family"] == 4 else ():
+    if not router["own_device"] or router["family"] != 4:
+        return
+    for device in sorted(devices - {interface, "lo"}):
         if max(facts.sysctls.get(RP_FILTER.format(one), "") for one in ("all", device)) == "1":
             cause = f"strict rp_filter on {device} drops what clients send to the addresses of {name}"
             yield Finding(ERROR, "rp-filter", cause, f"sysctl -w {shlex.quote(RP_FILTER.format(device))}=2", name)

@@ -57,7 +57,9 @@ def list_stuck_parts(status: Status | None) -> Iterator[Finding]:
     if checker and checker.get("kernel", "ok") != "ok":
         cause = f"lvs-agent cannot set the kernel's table: {checker['kernel']}"
         yield make_finding("engine-stuck", "", cause, look_up("no-ipvs").remedy)
-    for address, share in peers.get("shares", {}).items() if peers else ():
+    if not peers:
+        return
+    for address, share in peers.get("shares", {}).items():
         if share.get("broken"):
             cause = f"active_active does not work for {address}: {share['trouble']}"
             yield make_finding("engine-stuck", address, cause, look_up("share-failed").remedy)

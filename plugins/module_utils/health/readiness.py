@@ -45,9 +45,11 @@ def list_duties(status: Status | None) -> list[str]:
         elif instance["reason"] == "standby" and instance["since_seconds"] < HANDOVER_TIME:
             duties.append(f"it hands over the connections of {name}")
     peers = status.get("peers")
-    for name in peers.get("handing_over_to", ()) if peers else ():  # an earlier agent does not tell
+    if not peers:
+        return duties
+    for name in peers.get("handing_over_to", ()):  # an earlier agent does not tell
         duties.append(f"{name} fetches its connections")
-    for address, share in peers["shares"].items() if peers else ():
+    for address, share in peers["shares"].items():
         if share["share"] or not share["agreed"]:
             duties.append(f"it has clients of {address}")
     return duties
@@ -68,15 +70,17 @@ def list_waits(status: Status | None, linked: Collection[str] = ()) -> list[str]
         if instance["state"] == "INIT" or (instance["state"] == "BACKUP" and not instance["master"]):
             waits.append(f"the election for {name}")
     checker, peers = status.get("checker"), status.get("peers")
-    for service in checker["services"] if checker else ():
-        checks = [check for server in service["servers"] for check in server["checks"]]
-        if not service.get("suspended") and any(not check["has_run"] and "ok" not in check for check in checks):
-            waits.append(f"the first checks of {service['name']}")
+    if checker:
+        for service in checker["services"]:
+            checks = [check for server in service["servers"] for check in server["checks"]]
+            if not service.get("suspended") and any(not check["has_run"] and "ok" not in check for check in checks):
+                waits.append(f"the first checks of {service['name']}")
     answering = list_answering(status)
     waits += [f"a response of {name} on the peer link" for name in linked if name not in answering]
     if vrrp["returning"]:
         waits += (peers["waits_for"] if peers else []) or ["the end of its return"]
-    for address, share in peers["shares"].items() if peers else ():
-        if not share["agreed"]:
-            waits.append(f"the agreement on the clients of {address}")
+    if peers:
+        for address, share in peers["shares"].items():
+            if not share["agreed"]:
+                waits.append(f"the agreement on the clients of {address}")
     return waits

@@ -82,7 +82,8 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
     )
     if server["method"] == "TUN" or has_other_route:
         findings += _check_path_filter(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port))
-    for first, last in [(port, port)] if port else service["ports"]:
+    port_ranges = [(port, port)] if port else service["ports"]
+    for first, last in port_ranges:
         # A checked port may be served without a socket, and the ports of a range are opened on demand.
         is_optional = (protocol, first) == ("tcp", server["check_port"]) or first != last
         findings += [

@@ -49,7 +49,10 @@ def build_notrack_rules(direct: Sequence[Endpoint], nat: Sequence[Endpoint]) -> 
     rules = _by_port([one for one in direct if one.port], "notrack")
     rules += _by_port([one for one in nat if one.address in all_ports and one not in direct], "return")
     for one in direct:
-        for protocol in () if one.port else [one.protocol] if one.protocol else ["tcp", "udp", "sctp"]:
+        if one.port:
+            continue
+        protocols = [one.protocol] if one.protocol else ["tcp", "udp", "sctp"]
+        for protocol in protocols:
             rules.append(f"{_to([one.address])} {protocol} dport != {_LOCAL_PORTS} notrack")
     for family, match in _PATH_MTU.items():
         addresses = [one.address for one in direct if family_of(one.address) == family]
@@ -88,7 +91,8 @@ def nft_answers(servers: Iterable[Endpoint]) -> list[nft_rules.Rule]:
     rules = []
     for one in servers:
         family = family_of(one.address)
-        for protocol in [one.protocol] if one.protocol else ["tcp", "udp"]:
+        protocols = [one.protocol] if one.protocol else ["tcp", "udp"]
+        for protocol in protocols:
             match = f"{protocol} sport {one.port}" if one.port else f"meta l4proto {protocol}"
             match += " tcp flags & (syn|ack) != syn" if protocol == "tcp" else ""
             rules.append((family, f"{_HEADERS[family]} saddr {one.address} {match} accept"))

@@ -127,7 +127,9 @@ def missing_modules(run: Run, plan: Plan) -> list[str]:
 
 def forget_units(run: Run, units: Sequence[str]) -> None:
     """Remove units whose files are gone from systemd's list. Without that, one that ran at boot stays active."""
-    for command in ("stop", "reset-failed") if units else ():
+    if not units:
+        return
+    for command in ("stop", "reset-failed"):
         run(["systemctl", command, *units], None)
 
 
@@ -143,7 +145,9 @@ def sysctl_files() -> dict[str, str]:
     """
     contents: dict[str, str] = {}
     for folder in sysctl_order.FOLDERS:
-        for name in os.listdir(folder) if os.path.isdir(folder) else ():
+        if not os.path.isdir(folder):
+            continue
+        for name in os.listdir(folder):
             if name.endswith(".conf"):
                 contents.setdefault(name, f"{folder}/{name}")
     paths = [*(contents[name] for name in sorted(contents)), sysctl_order.LAST]

@@ -89,7 +89,9 @@ def live(services: Sequence[Service], route: str = "policy") -> Desired:
 def tunnel_entries(services: Sequence[Service]) -> Iterator[TunnelEntry]:
     """The virtual addresses of the TUN services. Raises AddressError."""
     for service in services:
-        for text in service.get("virtual_ipaddress") or () if service.get("lvs_method") == "TUN" else ():
+        if service.get("lvs_method") != "TUN":
+            continue
+        for text in service.get("virtual_ipaddress") or ():
             address, version = _address(text)
             tunnel = _tunnel(service, version)
             yield TunnelEntry(address.split("/")[0], tunnel.local, tunnel)
@@ -175,10 +177,12 @@ def owners(record: Record) -> list[str]:
 
 def one_way(desired_sets: Iterable[Desired], route: str) -> None:
     """Raises AddressError if the route is `default` and the services have different gateways."""
+    if route != "default":
+        return
     ways: dict[str, set[str]] = {}
     for setting in (one for desired in desired_sets for one in desired if one.kind is Kind.ROUTE):
         ways.setdefault(setting.name[0], set()).add(gateway(setting))
-    for family, gateways in ways.items() if route == "default" else ():
+    for family, gateways in ways.items():
         if len(gateways) > 1:
             listing = " and by ".join(sorted(gateways))
             raise AddressError(

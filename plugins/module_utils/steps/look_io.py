@@ -14,7 +14,7 @@ from ..change import history_io, state_io
 from ..change.install_io import run_tool
 from ..change.revision import MARKER
 from ..change.snapshot_io import DirectorState
-from ..change.standing import Standing
+from ..change.standing import DirectorStanding
 from ..director_files import bird_io, file_io, peer_key_io, scripts
 from ..engine import commands
 from ..engine import install_io as package
@@ -112,14 +112,14 @@ def read_fingerprint() -> str:
         return ""
 
 
-def read_standing(present: DirectorState | None, own: set[str]) -> Standing | None:
+def read_standing(present: DirectorState | None, own: set[str]) -> DirectorStanding | None:
     """Where the director stands, if it is new or runs its last revision. None: director_info has to find out."""
     if present is None:
         return None
     if not present.units:
-        return Standing("none")
+        return DirectorStanding("none")
     if present.before is None and not (present.engine or history_io.list_paths() or state_io.is_pending()):
-        return Standing("none")
+        return DirectorStanding("none")
     history = history_io.read_history()
     if history and history_io.is_in_place(history[0], present.engine):
         return state_io.make_standing(history[0], history, own)

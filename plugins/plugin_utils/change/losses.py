@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer, list_retired_vips
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.frontends import Frontend, list_retired_vips
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster
@@ -23,80 +23,82 @@ PROTECT = "lvs_protect_services"
 
 
 class Loss(NamedTuple):
-    """An offer that goes.
+    """A frontend that goes.
 
     connections: those that were open before the change.
-    successors: the new offers of its kind that have its address or its ports.
-    untested: the offer stays, but its clients move to these servers, which nothing tests.
+    successors: the new frontends of its kind that have its address or its ports.
+    untested: the frontend stays, but its clients move to these servers, which nothing tests.
     """
 
-    offer: Offer
+    frontend: Frontend
     connections: int = 0
-    successors: Sequence[Offer] = ()
+    successors: Sequence[Frontend] = ()
     untested: Sequence[str] = ()
 
     def __str__(self) -> str:
         fate = f"replaced by {', '.join(map(str, self.successors))}" if self.successors else "removed"
         if self.untested:
             fate = f"moved to {', '.join(self.untested)}, which no check and no request tests"
-        if self.offer.is_vip:
-            return f"{self.offer}: {fate}"
-        return f"{self.offer}: {fate}, with {self.connections} open connection{'' if self.connections == 1 else 's'}"
+        if self.frontend.is_vip:
+            return f"{self.frontend}: {fate}"
+        return f"{self.frontend}: {fate}, with {self.connections} open connection{'' if self.connections == 1 else 's'}"
 
 
 def list_losses(cluster: Cluster) -> list[Loss]:
     """Return what the turns of a cluster take away. Raises RefusalError."""
     directors, turns = cluster.directors, progress.plan_turns(cluster)
     targets = _find_targets(cluster)
-    remaining = {offer for offers in targets.values() for offer in offers}
-    working = {offer for director in directors.values() for offer in director.working}
+    remaining = {frontend for frontends in targets.values() for frontend in frontends}
+    working = {frontend for director in directors.values() for frontend in director.working}
     unheld = _list_unheld(cluster)
     retired = list_retired_vips(_list_running(cluster), working, remaining)
-    retired -= {Offer(address, address) for director in directors.values() for address in director.responding}
+    retired -= {Frontend(address, address) for director in directors.values() for address in director.responding}
     new = remaining - working
     lost = {}
     for host in turns.keys() & targets.keys():
         director = directors[host]
-        for offer in director.working.keys() - retired:
+        for frontend in director.working.keys() - retired:
             # Clients stay with a master that keeps the VIP, whatever the other directors offer.
-            is_master = director.initial is not None and offer.address in director.initial.holds
-            keeps_clients = is_master and Offer(offer.address, offer.address) in targets[host]
-            if offer.address in unheld:
+            is_master = director.initial is not None and frontend.address in director.initial.holds
+            keeps_clients = is_master and Frontend(frontend.address, frontend.address) in targets[host]
+            if frontend.address in unheld:
                 continue
-            if not offer.is_among(targets[host] if keeps_clients else remaining):
-                lost[offer] = Loss(offer, _count_connections(cluster, offer), _list_successors(offer, new))
-            elif offer.name in director.untested:
-                lost[offer] = Loss(offer, _count_connections(cluster, offer), untested=director.untested[offer.name])
-    return [lost[offer] for offer in sorted(lost)]
+            if not frontend.is_among(targets[host] if keeps_clients else remaining):
+                lost[frontend] = Loss(frontend, _count_connections(cluster, frontend), _list_successors(frontend, new))
+            elif frontend.name in director.untested:
+                lost[frontend] = Loss(
+                    frontend, _count_connections(cluster, frontend), untested=director.untested[frontend.name]
+                )
+    return [lost[frontend] for frontend in sorted(lost)]
 
 
-def list_additions(cluster: Cluster) -> list[Offer]:
+def list_additions(cluster: Cluster) -> list[Frontend]:
     """Return what the turns of a cluster add, and a rollback would take away again. Raises RefusalError."""
-    added: set[Offer] = set()
-    for host, offers in _find_targets(cluster).items():
-        running = cluster.directors[host].running_offers or _list_running(cluster)
-        added.update(offer for offer in offers if not offer.is_among(running))
+    added: set[Frontend] = set()
+    for host, frontends in _find_targets(cluster).items():
+        running = cluster.directors[host].running_frontends or _list_running(cluster)
+        added.update(frontend for frontend in frontends if not frontend.is_among(running))
     return sorted(added)
 
 
-def _list_running(cluster: Cluster) -> set[Offer]:
-    return {offer for director in cluster.directors.values() for offer in director.running_offers}
+def _list_running(cluster: Cluster) -> set[Frontend]:
+    return {frontend for director in cluster.directors.values() for frontend in director.running_frontends}
 
 
-def _find_targets(cluster: Cluster) -> dict[str, frozenset[Offer]]:
+def _find_targets(cluster: Cluster) -> dict[str, frozenset[Frontend]]:
     """Return what each director that stays will offer."""
-    targets = {host: director.offers for host, director in cluster.directors.items() if not director.leaves}
+    targets = {host: director.frontends for host, director in cluster.directors.items() if not director.leaves}
     for host, step in progress.plan_turns(cluster).items():
         if step.restore:
-            targets[host] = cluster.directors[host].stored_offers.get(step.restore.id, frozenset())
+            targets[host] = cluster.directors[host].stored_frontends.get(step.restore.id, frozenset())
     return targets
 
 
-def _count_connections(cluster: Cluster, offer: Offer) -> int:
+def _count_connections(cluster: Cluster, frontend: Frontend) -> int:
     """Return the open connections on the master. Backups have copies of these, or stale ones of their own."""
     directors = list(cluster.directors.values())
-    masters = [one for one in directors if one.initial and offer.address in one.initial.holds]
-    return max(director.working.get(offer, 0) for director in masters or directors)
+    masters = [one for one in directors if one.initial and frontend.address in one.initial.holds]
+    return max(director.working.get(frontend, 0) for director in masters or directors)
 
 
 def _list_unheld(cluster: Cluster) -> set[str]:
@@ -111,20 +113,20 @@ def _list_unheld(cluster: Cluster) -> set[str]:
     return vips - held
 
 
-def _list_successors(lost: Offer, new: Collection[Offer]) -> list[Offer]:
-    """Return the new offers that look like a replacement: of the same kind, with the same address or ports."""
-    similar = [offer for offer in sorted(new) if offer.is_vip == lost.is_vip]
-    return [offer for offer in similar if offer.address == lost.address or offer.ports == lost.ports]
+def _list_successors(lost: Frontend, new: Collection[Frontend]) -> list[Frontend]:
+    """Return the new frontends that look like a replacement: of the same kind, with the same address or ports."""
+    similar = [frontend for frontend in sorted(new) if frontend.is_vip == lost.is_vip]
+    return [frontend for frontend in similar if frontend.address == lost.address or frontend.ports == lost.ports]
 
 
 def describe_unaccepted(losses: Sequence[Loss], accepted: Sequence[str], *, is_protected: bool) -> str:
     """Return the refusal or the warning for the losses that the operator has not named, or ''."""
-    names = {loss.offer: [loss.offer.name, loss.offer.exact_name, loss.offer.address] for loss in losses}
-    unnamed = [loss for loss in losses if not acceptance.is_accepted(names[loss.offer], accepted)]
+    names = {loss.frontend: [loss.frontend.name, loss.frontend.exact_name, loss.frontend.address] for loss in losses}
+    unnamed = [loss for loss in losses if not acceptance.is_accepted(names[loss.frontend], accepted)]
     if not unnamed:
         return ""
     lines = ["the change takes away what works now:", *(f"  {loss}" for loss in unnamed)]
     if not is_protected:
         return "\n".join([*lines, f"  help: `{PROTECT}: true` refuses such a change"])
-    remedy = acceptance.format_remedy([loss.offer.exact_name for loss in unnamed], accepted)
+    remedy = acceptance.format_remedy([loss.frontend.exact_name for loss in unnamed], accepted)
     return "\n".join([*lines, f"  help: {PROTECT} is set. Check the configuration and its indentation; {remedy}"])

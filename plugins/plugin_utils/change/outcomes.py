@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
 
@@ -37,7 +37,7 @@ def load_outcome(entry: Variables) -> Outcome:
         is_lost=bool(entry.get("is_lost")),
         is_changed=bool(entry.get("is_changed")),
         rejection=str(entry.get("rejection", "")),
-        standing=Standing.load(plain(entry["standing"])) if entry.get("standing") else None,
+        standing=DirectorStanding.load(plain(entry["standing"])) if entry.get("standing") else None,
         outdated=tuple(entry.get("outdated", ())),
         joined=tuple(entry.get("joined", ())),
         unprepared=tuple(entry.get("unprepared", ())),

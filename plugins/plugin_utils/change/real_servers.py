@@ -16,7 +16,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+    from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
         Change,
         Cluster,
@@ -198,12 +198,12 @@ def describe_use(directors: Iterable[str]) -> Obstacle:
     return Obstacle(f"it is still a real server on {', '.join(directors)}")
 
 
-def _find_last_standing(cluster: Cluster, host: str) -> Standing | None:
+def _find_last_standing(cluster: Cluster, host: str) -> DirectorStanding | None:
     director = cluster.directors[host]
     return director.latest or director.outcomes.get(Stage.ASK_USERS, Outcome()).standing
 
 
-def _find_used(standing: Standing) -> Settings | None:
+def _find_used(standing: DirectorStanding) -> Settings | None:
     """The settings that a director uses, or would use when its engine starts again. None if they are not known."""
     if standing.pending:
         return None

@@ -30,8 +30,8 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import compare_routers
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Router, Standing
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.offers import Offer
+    from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, Router
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.frontends import Frontend
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.witnesses import Witnesses
 
 Membership = Mapping[str, Any]
@@ -95,7 +95,7 @@ class Outcome:
     is_lost: bool = False
     is_changed: bool = False
     rejection: str = ""
-    standing: Standing | None = None
+    standing: DirectorStanding | None = None
     outdated: tuple[str, ...] = ()
     joined: tuple[str, ...] = ()
     unprepared: tuple[str, ...] = ()
@@ -126,15 +126,15 @@ class Director:
     only_reloads: it needs nothing but a new file.
     witnesses: the hosts that send requests during its turn, if it is master.
     working: the VIPs and services that it runs and that can have clients, with their open connections.
-    offers: those of the cluster configuration.
-    running_offers: those of the file that runs, working or not.
+    frontends: those of the cluster configuration.
+    running_frontends: those of the file that runs, working or not.
     responding: the addresses that have served a request.
-    untested: see offers.find_untested.
-    stored_offers: in a rollback, those of each stored revision.
+    untested: see frontends.find_untested.
+    stored_frontends: in a rollback, those of each stored revision.
     """
 
     is_selected: bool = True
-    inspected: Standing | None = None
+    inspected: DirectorStanding | None = None
     needs_change: bool = False
     revision: str = ""
     target: tuple[Router, ...] = ()
@@ -155,26 +155,26 @@ class Director:
     regression: str = ""
     only_reloads: bool = False
     witnesses: Witnesses = field(default_factory=dict)
-    working: Mapping[Offer, int] = field(default_factory=dict)
-    offers: frozenset[Offer] = frozenset()
-    running_offers: frozenset[Offer] = frozenset()
+    working: Mapping[Frontend, int] = field(default_factory=dict)
+    frontends: frozenset[Frontend] = frozenset()
+    running_frontends: frozenset[Frontend] = frozenset()
     responding: frozenset[str] = frozenset()
     untested: Mapping[str, Sequence[str]] = field(default_factory=dict)
-    stored_offers: Mapping[str, frozenset[Offer]] = field(default_factory=dict)
+    stored_frontends: Mapping[str, frozenset[Frontend]] = field(default_factory=dict)
     outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)
 
     @property
-    def initial(self) -> Standing | None:
+    def initial(self) -> DirectorStanding | None:
         """Where it stood before the turns. None if the play does not change it."""
         ended = self.outcomes.get(Stage.END_PENDING)
         return None if ended and ended.error else self.inspected
 
     @property
-    def latest(self) -> Standing | None:
+    def latest(self) -> DirectorStanding | None:
         """Where it stands now. None if that is not known."""
         return self.find_standing(Stage.SETTLE_REVERTS)
 
-    def find_standing(self, last: Stage) -> Standing | None:
+    def find_standing(self, last: Stage) -> DirectorStanding | None:
         """Return where the director stood after a stage. None if that is not known."""
         standing = self.initial
         for stage in (Stage.TURN, Stage.SETTLE, Stage.REREAD, Stage.REVERT, Stage.SETTLE_REVERTS):

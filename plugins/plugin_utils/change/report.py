@@ -135,7 +135,7 @@ def _describe_way_back(change: Change, name: str) -> str:
     if len(change.clusters) > 1:
         command.append(f"-e {admission.CLUSTERS}={name}")
     if cluster.is_protected and added:
-        command.append(acceptance.format_option([offer.exact_name for offer in added], ()))
+        command.append(acceptance.format_option([frontend.exact_name for frontend in added], ()))
     return f"{' '.join(command)} undoes it"
 
 

@@ -25,8 +25,8 @@ from typing import TYPE_CHECKING, Any, Callable
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import offers, progress
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, load_routers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import frontends, progress
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS, parse_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.outcomes import Variables, dump_outcomes, load_outcome
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
@@ -230,7 +230,7 @@ class Run:
             for host in hosts
         }
         cluster = Cluster(
-            self._add_offers(name, directors),
+            self._add_frontends(name, directors),
             {host: [one for one in memberships if one["name"] == name] for host, memberships in settings.items()},
             is_rollback=self.kind is Kind.ROLLBACK,
             force=any(boolean(value, strict=False) for value in forces),  # type: ignore[no-untyped-call]
@@ -260,7 +260,7 @@ class Run:
             host for host in self._servers if named.isdisjoint(map(normalise, self._inventory.addresses(host)))
         )
 
-    def _add_offers(self, cluster: str, directors: Mapping[str, Director]) -> dict[str, Director]:
+    def _add_frontends(self, cluster: str, directors: Mapping[str, Director]) -> dict[str, Director]:
         """Add to each director the VIPs and services that work now, and those that it will have. See losses.py."""
         configured = self._check.get("expected", {}).get(cluster, {}).get("directors", {})
         measurements = []
@@ -281,12 +281,14 @@ class Run:
             report = self._read_before(cluster, host).get("report", {}).get("director")
             completed[host] = replace(
                 director,
-                working=offers.select_working(running, report, measurements) if running and report else {},
-                offers=offers.list_offers(wanted) if wanted else frozenset(),
-                running_offers=offers.list_offers(running) if running else frozenset(),
+                working=frontends.select_working(running, report, measurements) if running and report else {},
+                frontends=frontends.list_frontends(wanted) if wanted else frozenset(),
+                running_frontends=frontends.list_frontends(running) if running else frozenset(),
                 responding=frozenset(one["address"] for one in measurements if one["served"]),
-                untested=offers.find_untested(running, wanted, probed, examined, report) if running and wanted else {},
-                stored_offers={name: offers.list_offers(plain(expected)) for name, expected in stored.items()},
+                untested=frontends.find_untested(running, wanted, probed, examined, report)
+                if running and wanted
+                else {},
+                stored_frontends={name: frontends.list_frontends(plain(expected)) for name, expected in stored.items()},
             )
         return completed
 
@@ -314,7 +316,7 @@ class Run:
         if not inspection.get("standing"):
             leaves = self._inventory.variables(host).get("director_state") == "absent"
             return Director(is_selected=host in self._selected, leaves=leaves, outcomes=outcomes)
-        standing = Standing.load(plain(inspection["standing"]))
+        standing = DirectorStanding.load(plain(inspection["standing"]))
         checked = self._check.get("directors", {}).get(host, {})
         report = self._read(host, "health_first")["report"].get("director")
         own_key = inspection.get("key_fingerprint")

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
 
 if TYPE_CHECKING:
@@ -47,5 +47,5 @@ def runs_confirmed(result: Result) -> bool:
     """Return whether the file in a result of director_info is that of the last confirmed revision."""
     if not result.get("expected"):
         return False
-    standing = Standing.load(result["standing"])
+    standing = DirectorStanding.load(result["standing"])
     return bool(standing.history) and standing.history[0].id in (standing.revision, standing.stopped)

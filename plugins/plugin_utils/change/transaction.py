@@ -19,17 +19,17 @@ from typing import Optional
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import (
     UNLOADED,
+    DirectorStanding,
     Entry,
     Hold,
     Router,
-    Standing,
     compare_routers,
     digest_routers,
     is_same_revision,
     replaces_id,
 )
 
-Standings = Mapping[str, Optional[Standing]]
+Standings = Mapping[str, Optional[DirectorStanding]]
 """The directors of a cluster in the order of the inventory. None: it cannot be reached, or the play leaves it out."""
 FORCE = "director_force"
 
@@ -102,7 +102,7 @@ def plan_turns(
 
 
 def _find_joint_change(
-    known: Mapping[str, Standing], targets: Mapping[str, Sequence[Router]], switching: Collection[str]
+    known: Mapping[str, DirectorStanding], targets: Mapping[str, Sequence[Router]], switching: Collection[str]
 ) -> _JointChange:
     """Compare the adverts that each running director sends with those that it will send."""
     joint = _JointChange()
@@ -118,7 +118,7 @@ def _find_joint_change(
     return joint
 
 
-def _choose_holder(known: Mapping[str, Standing], joint: _JointChange) -> str:
+def _choose_holder(known: Mapping[str, DirectorStanding], joint: _JointChange) -> str:
     """Return the director with the most addresses of the changing routers, old or new. '' if none has any."""
     addresses: set[str] = set()
     for router in joint.routers:
@@ -154,7 +154,7 @@ def _check_holder(holder: str, own: Sequence[Router], held: Sequence[Router]) ->
             )
 
 
-def may_release(held: Standing, standings: Standings) -> bool:
+def may_release(held: DirectorStanding, standings: Standings) -> bool:
     """Whether the holder has confirmed the adverts for which a director is held.
 
     Version 1.1 has computed `expects` from unsalted secrets, so only the revision tells for its holds.

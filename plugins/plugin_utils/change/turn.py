@@ -21,7 +21,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.views import Ex
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, guard, impact, losses, offers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs, frontends, guard, impact, losses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 
 if TYPE_CHECKING:
@@ -93,17 +93,17 @@ class Turn:
             service = destination.partition(" -> ")[0].removesuffix(":0")
             connections[service] = connections.get(service, 0) + active
         running, wanted = expectations.derive(self.old), expectations.derive(self.wanted)
-        remaining = offers.list_offers(wanted)
-        untested = offers.find_untested(running, wanted, probed=())
-        present = offers.list_offers(running) if self.preview.has_engine else frozenset()
-        working = {offer for offer in present if offer.is_vip or offer.name in connections}
-        retired = offers.list_retired_vips(present, working, remaining)
+        remaining = frontends.list_frontends(wanted)
+        untested = frontends.find_untested(running, wanted, probed=())
+        present = frontends.list_frontends(running) if self.preview.has_engine else frozenset()
+        working = {frontend for frontend in present if frontend.is_vip or frontend.name in connections}
+        retired = frontends.list_retired_vips(present, working, remaining)
         lost = []
-        for offer in sorted(working - retired):
-            if not offer.is_among(remaining):
-                lost.append(losses.Loss(offer, connections.get(offer.name, 0)))
-            elif offer.name in untested:
-                lost.append(losses.Loss(offer, connections[offer.name], untested=untested[offer.name]))
+        for frontend in sorted(working - retired):
+            if not frontend.is_among(remaining):
+                lost.append(losses.Loss(frontend, connections.get(frontend.name, 0)))
+            elif frontend.name in untested:
+                lost.append(losses.Loss(frontend, connections[frontend.name], untested=untested[frontend.name]))
         return lost
 
     def list_diffs(self) -> list[Mapping[str, str]]:

@@ -267,7 +267,9 @@ def _local_nodes(
 ) -> Iterator[str]:
     """Errors about directors that are also real servers. As a backup, such a director must not forward again what the
     master has sent to it."""
-    for host in local_nodes(documents, inventory) if len(directors) > 1 else ():
+    if len(directors) < 2:
+        return
+    for host in local_nodes(documents, inventory):
         document = real_server_plan.without_dns_pools(documents[host])
         if all(server.snat for server, _own in real_server_plan.uses_of(document, inventory.addresses(host))):
             continue  # the master sends to its own address, where no virtual service is

@@ -285,7 +285,8 @@ class _Deriving:
         if habits.is_by_name(model.RealServer, items) or not (alone or isinstance(items, (list, tuple))):
             return items
         servers: list[Any] = []
-        for number, item in enumerate([items] if alone else items):
+        listed_items = [items] if alone else items
+        for number, item in enumerate(listed_items):
             where = path if alone else f"{path}[{number}]"
             for server, places in self._servers_of_item(service, item, where):
                 at = f"{path}[{len(servers)}]"

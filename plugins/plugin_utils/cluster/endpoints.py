@@ -37,7 +37,8 @@ class Destination(NamedTuple):
 
 def destinations(server: model.VirtualServer, *, with_dns: bool = True) -> Iterator[Destination]:
     """The real servers, the backup servers and the sorry server. with_dns: and one that stands for the dns_pool."""
-    for real in server.server_blocks if with_dns else server.all_servers:
+    real_servers = server.server_blocks if with_dns else server.all_servers
+    for real in real_servers:
         yield Destination(real.address, effective.real_server_port(server, real), effective.forwarding(server, real))
     if server.sorry_server is not None:
         port = effective.sorry_server_port(server)
@@ -56,7 +57,9 @@ def list_stated_endpoints(
             endpoints += [
                 Endpoint(address, protocol, str(member.port or "")) for address in expand_member(member, MAX_ADDRESSES)
             ]
-    for number, family in () if server.ports else marks_of(document, server):
+    if server.ports:
+        return endpoints
+    for number, family in marks_of(document, server):
         for mark in marks:
             addresses = [one for one in mark.addresses if mark.fwmark == number and family_of(one) == family]
             ports = [(mark.protocol, port) for port in mark.ports] or [("", "")]

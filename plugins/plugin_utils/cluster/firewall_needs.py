@@ -110,7 +110,9 @@ def _neighbors(document: model.Document, description: object) -> list[Endpoint]:
     ]
     if isinstance(description, dict) and "announce" in description:
         announced, _findings = announce.read(description["announce"], "announce")
-        for router in announced.routers if announced else ():
+        if not announced:
+            return neighbors
+        for router in announced.routers:
             neighbors.append(Endpoint(router.address, "tcp", str(BGP_PORT)))
             neighbors += [Endpoint(router.address, "udp", str(BFD_PORT))] if router.bfd else []
     return neighbors

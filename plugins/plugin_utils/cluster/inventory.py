@@ -157,7 +157,8 @@ class Inventory(NamedTuple):
             hosts = self.hosts(str(variables.get("drill_probe_host") or "drill_probes")) or []
         else:
             hosts = []
-            for name in named if isinstance(named, list) else filter(None, str(named).split(",")):
+            probe_names = named if isinstance(named, list) else filter(None, str(named).split(","))
+            for name in probe_names:
                 members = self.hosts(str(name).strip())
                 if members is None:
                     raise ValueError(f"lvs_probe_hosts: the inventory has no host or group {name!r}; add it there")

@@ -105,7 +105,9 @@ def _outside(document: model.Document, inventory: Inventory) -> Iterator[str]:
         if inventory.variables(host).get("lvs_address") is not None:
             continue
         methods = {one["lvs_method"] for one in real_server_plan.services(document, inventory.addresses(host))}
-        for text in inventory.addresses(host) if "DR" in methods else ():
+        if "DR" not in methods:
+            continue
+        for text in inventory.addresses(host):
             address = ipaddress.ip_address(text)
             near = [network for network in networks if network.version == address.version]
             if near and not address.is_loopback and not any(address in network for network in near):

@@ -119,7 +119,9 @@ def ports(document: model.Document, addresses: Collection[str], marks: Sequence[
                 distinct[endpoint, own, True] = None
         for real in server.server_blocks:
             is_own = _is_within(own, real.networks) if isinstance(real, model.DnsPool) else real.address == own
-            for check in real.checks if is_own else ():
+            if not is_own:
+                continue
+            for check in real.checks:
                 if isinstance(check, model.ConnectOptions) and not isinstance(check, model.PingCheck):
                     address, number = effective.check_target(server, real, check)
                     if normalise(address) in (normalise(own), normalise(real.address)):

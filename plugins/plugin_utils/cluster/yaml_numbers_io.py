@@ -54,7 +54,8 @@ def find_in_inventory(inventory: Inventory) -> list[str]:
     search = _Search()
     for host in inventory.every_director():
         variables = inventory.variables(host)
-        for name in ("director_config" if "director_config" in variables else "lvs_cluster", fwmarks.VARIABLE):
+        config_variable = "director_config" if "director_config" in variables else "lvs_cluster"
+        for name in (config_variable, fwmarks.VARIABLE):
             with suppress(AnsibleError):  # whatever uses the variable reports that
                 search.visit(variables.get(name), name, None, secret=False)
     for host in inventory.groups.get(inventory.real_servers_group, ()):

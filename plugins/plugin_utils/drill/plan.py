@@ -291,7 +291,8 @@ def _hosts(drill: Mapping[str, Any], catalogue: Catalogue, scenario: Mapping[str
         yield "probe_host", InvalidValue("it is missing", need, code="missing-keyword")
     for name in ("probe_host", "target", "directors", "real_servers"):
         value = drill.get(name) or []
-        for host in value if isinstance(value, list) else [value]:
+        named_hosts = value if isinstance(value, list) else [value]
+        for host in named_hosts:
             if host not in catalogue.hosts and not (name == "probe_host" and host in CONTROLLER):
                 yield name, _unknown("unknown-host", "the inventory has no host", host, catalogue.hosts)
     if len(drill["directors"]) < 2:

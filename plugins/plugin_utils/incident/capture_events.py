@@ -120,9 +120,9 @@ def _describe_start(sender: str, router: str, one: Advert, before: Advert | None
         return f"{sender} gives {router} up: an advert with priority 0"
     if before is not None and before.priority:
         return f"{sender}'s adverts for {router} have priority {one.priority}, before {before.priority}"
-    guard = f", {one.guard}" if one.guard else ""
-    about = f"VRRP version {one.version}, VRID {one.vrid}, priority {one.priority}, every {one.interval:g} s{guard}"
-    return f"adverts of {sender} for {router}: {about}"
+    authentication = f", {one.authentication}" if one.authentication else ""
+    about = f"VRRP version {one.version}, VRID {one.vrid}, priority {one.priority}, every {one.interval:g} s"
+    return f"adverts of {sender} for {router}: {about}{authentication}"
 
 
 def _holders(host: str, holders: list[Holder], names: Names) -> list[Event]:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import math
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
@@ -177,10 +178,10 @@ def _outages(report: Report, scale: Scale) -> list[Lane]:
 def _ticks(scale: Scale) -> list[Tick]:
     """At most ten ticks at round times of day."""
     length = scale.end - scale.begin
-    step = next((step for step in _STEPS if length / step <= 10), _DAY * max(1, -(-length // (10 * _DAY))))
+    step = next((step for step in _STEPS if length / step <= 10), _DAY * max(1, math.ceil(length / (10 * _DAY))))
     utc_offset = dt.datetime.fromtimestamp(scale.begin).astimezone().utcoffset()
     zone = utc_offset.total_seconds() if utc_offset else 0.0
-    number = -(-(scale.begin + zone) // step)
+    number = math.ceil((scale.begin + zone) / step)
     rows: list[Tick] = []
     while number * step - zone <= scale.end:
         at = number * step - zone

@@ -58,9 +58,10 @@ class EventIndex:
         self.known_since: dict[str, float] = {}
         """The time since which the states of each router are known on all its hosts. Empty if a host's log is
         missing."""
-        for host, log in ({} if missing else logs).items():
-            for router, at in holders.known_since(host, log, routers).items():
-                self.known_since[router] = max(at, self.known_since.get(router, at))
+        if not missing:
+            for host, log in logs.items():
+                for router, at in holders.known_since(host, log, routers).items():
+                    self.known_since[router] = max(at, self.known_since.get(router, at))
         self._by: dict[tuple[str, ...], tuple[list[float], list[Event]]] = {}
         for one in self.events:
             subject = _SUBJECTS.get(one.kind)

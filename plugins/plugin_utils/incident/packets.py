@@ -48,7 +48,7 @@ class CaptureError(Exception):
 
 
 class Advert(NamedTuple):
-    """A VRRP advertisement. interval: seconds; guard: how it is authenticated, '' if not."""
+    """A VRRP advertisement. interval: seconds; authentication: how it is authenticated, '' if not."""
 
     at: float
     source: str
@@ -58,7 +58,7 @@ class Advert(NamedTuple):
     priority: int
     interval: float
     addresses: tuple[str, ...]
-    guard: str = ""
+    authentication: str = ""
 
 
 class Holder(NamedTuple):
@@ -188,14 +188,14 @@ def of_frame(frame: Any) -> Packet | None:
 def _advert(mac: str, network: Any, advert: Any, sealed: bool) -> Advert:
     rest = bytes(advert.payload)
     if sealed:
-        guard = "AH"
+        authentication = "AH"
     elif len(rest) >= _TRAILER and rest[0] == 1:  # draft-cassen-vrrp-auth-hmac
-        guard = f"signed with key {rest[1]}"
+        authentication = f"signed with key {rest[1]}"
     else:
-        guard = "password" if advert.version == 2 and advert.authtype == 1 else ""
+        authentication = "password" if advert.version == 2 and advert.authtype == 1 else ""
     interval = advert.adv / (1 if advert.version == 2 else 100)
     head = (0.0, str(network.src), mac, advert.version, advert.vrid, advert.priority)
-    return Advert(*head, interval, tuple(str(one) for one in advert.addrlist), guard)
+    return Advert(*head, interval, tuple(str(one) for one in advert.addrlist), authentication)
 
 
 def _arp(message: Any) -> Holder | None:

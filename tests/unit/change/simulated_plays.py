@@ -12,7 +12,7 @@ from collections import Counter
 from dataclasses import dataclass, field, replace
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, push
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Hold, Router, Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, Hold, Router
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.original_state import File
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, report, stages
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
@@ -109,7 +109,7 @@ class World:
         is_master = name == self.holders[host.cluster] or self.is_deaf(name)
         holds = host.runs.routers[0].addresses if is_master and host.runs.routers else ()
         history = tuple(revision.entry for revision in host.history)
-        return Standing(host.runs.id, "agent", holds, host.runs.routers, bool(host.pending), host.hold, history)
+        return DirectorStanding(host.runs.id, "agent", holds, host.runs.routers, bool(host.pending), host.hold, history)
 
 
 @dataclass

@@ -29,7 +29,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, guard, impact, offers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, frontends, guard, impact
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import explain_cancellation
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
@@ -231,9 +231,9 @@ class Change(Playbook):
         verdict = judge_cluster(survey)
         self.baseline = regressions.record_baseline(survey, verdict)
         self.witnesses = witnesses.plan_witnesses(survey, verdict, self.baseline)
-        self.working = offers.select_working(old.expected, survey.directors["d1"], old.measure(new.expected))
+        self.working = frontends.select_working(old.expected, survey.directors["d1"], old.measure(new.expected))
         probed = [one["service"] for one in old.measure(new.expected) if one["served"]]
-        self.untested = offers.find_untested(
+        self.untested = frontends.find_untested(
             old.expected, new.expected, probed, index_paths(survey), survey.directors["d1"]
         )
 
@@ -243,8 +243,12 @@ class Change(Playbook):
 
     def read_cluster(self, name):
         cluster = super().read_cluster(name)
-        known = {"untested": self.untested, "working": self.working, "offers": offers.list_offers(self.new.expected)}
-        known["running_offers"] = offers.list_offers(self.old.expected)
+        known = {
+            "untested": self.untested,
+            "working": self.working,
+            "frontends": frontends.list_frontends(self.new.expected),
+        }
+        known["running_frontends"] = frontends.list_frontends(self.old.expected)
         directors = {
             host: replace(one, witnesses=self.witnesses.get(host, {}), **known)
             for host, one in cluster.directors.items()

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, views
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, make_unique
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Hold, Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, Entry, Hold
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, transaction
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster, Director
 
@@ -35,8 +35,8 @@ def routers(**instances):
 def test_a_hold_survives_json_alone_and_in_a_standing():
     hold = Hold(("V", "W"), "d1", "digest", 150.0)
     assert Hold.load(json.loads(json.dumps(hold.dump()))) == hold
-    standing = Standing("new", "agent", (), routers(V=(51, 80)), pending=True, hold=hold)
-    assert Standing.load(standing.dump()) == standing
+    standing = DirectorStanding("new", "agent", (), routers(V=(51, 80)), pending=True, hold=hold)
+    assert DirectorStanding.load(standing.dump()) == standing
 
 
 def test_a_director_without_a_file_or_an_engine_has_no_revision():
@@ -62,11 +62,11 @@ def test_only_servers_of_a_service_with_a_backup_pool_wait():
 
 
 KEPT = (Entry("new", 2.0, real_servers={"r1": []}), Entry("old", 1.0, real_servers={"r1": []}))
-OLD, NEW = Standing("old", "agent", history=KEPT[1:]), Standing("new", "agent", history=KEPT)
+OLD, NEW = DirectorStanding("old", "agent", history=KEPT[1:]), DirectorStanding("new", "agent", history=KEPT)
 
 
 def test_behind_routers_a_new_director_does_not_join_while_the_file_changes():
-    new = Director(inspected=Standing("none"), needs_change=True, has_new_file=True, is_behind_routers=True)
+    new = Director(inspected=DirectorStanding("none"), needs_change=True, has_new_file=True, is_behind_routers=True)
     present = replace(new, inspected=OLD)
     with pytest.raises(transaction.RefusalError, match=r"d2 is a new director.* of d1 changes.*--limit '!d2'"):
         progress.plan_turns(Cluster({"d1": present, "d2": new}))
@@ -76,11 +76,11 @@ def test_behind_routers_a_new_director_does_not_join_while_the_file_changes():
 
 @pytest.mark.parametrize(("changed", "reverts"), [(["d2"], {"d2": KEPT[1]}), ([], {})])
 def test_a_director_whose_engine_stopped_returns_only_if_this_play_changed_it(changed, reverts):
-    stopped = Standing("none", history=KEPT, stopped="new")
+    stopped = DirectorStanding("none", history=KEPT, stopped="new")
     assert transaction.find_reverts({"d1": OLD, "d2": OLD}, {"d1": OLD, "d2": stopped}, changed, "d1") == reverts
 
 
 def test_directors_on_revisions_that_the_other_lacks_return_to_the_last_common_one():
-    other = Standing("other", "agent", history=(Entry("other", 3.0), KEPT[1], Entry("oldest")))
+    other = DirectorStanding("other", "agent", history=(Entry("other", 3.0), KEPT[1], Entry("oldest")))
     ahead = replace(NEW, history=(*KEPT, Entry("oldest")))
     assert transaction.choose_rollback({"d1": ahead, "d2": other}) == "old"

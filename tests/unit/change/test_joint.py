@@ -8,9 +8,9 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change import addresses_io, adverts
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import (
+    DirectorStanding,
     Entry,
     Router,
-    Standing,
     compare_routers,
     digest_value,
     dump_routers,
@@ -82,7 +82,7 @@ def test_a_held_file_tracks_the_hold_and_sends_the_same_adverts():
 
 OLD, NEW = ((Router("V", ("a",), {"virtual_router_id": vrid}),) for vrid in "12")
 OTHER = Router("W", ("b",), {"virtual_router_id": "3"})
-BACKUP, MASTER = Standing("r", "agent", (), OLD), Standing("r", "agent", ("a",), OLD)
+BACKUP, MASTER = DirectorStanding("r", "agent", (), OLD), DirectorStanding("r", "agent", ("a",), OLD)
 
 
 @pytest.mark.parametrize(
@@ -90,13 +90,23 @@ BACKUP, MASTER = Standing("r", "agent", (), OLD), Standing("r", "agent", ("a",),
     [
         ({"d1": MASTER, "d2": BACKUP}, {"d1": OLD, "d2": OLD}, False, "d2 d1"),
         ({"d1": BACKUP, "d2": MASTER}, {"d1": OLD, "d2": OLD}, False, "d1 d2"),
-        ({"d1": Standing(), "d2": Standing()}, {"d1": OLD, "d2": OLD}, False, "d2 d1"),  # the future master is last
+        (
+            {"d1": DirectorStanding(), "d2": DirectorStanding()},
+            {"d1": OLD, "d2": OLD},
+            False,
+            "d2 d1",
+        ),  # the future master is last
         ({"d1": MASTER, "d2": None}, {"d1": OLD}, False, "d1"),
-        ({"d1": MASTER, "d2": BACKUP, "d3": Standing()}, {"d1": NEW, "d2": NEW, "d3": NEW}, False, "(d2) (d3) d1"),
+        (
+            {"d1": MASTER, "d2": BACKUP, "d3": DirectorStanding()},
+            {"d1": NEW, "d2": NEW, "d3": NEW},
+            False,
+            "(d2) (d3) d1",
+        ),
         ({"d1": MASTER, "d2": None}, {"d1": NEW}, True, "d1"),
         ({"d1": MASTER}, {"d1": NEW}, False, "d1"),
         # d1 was away during a joint change, and is a second master now.
-        ({"d1": MASTER, "d2": Standing("s", "agent", ("a",), NEW), "d3": None}, {"d1": NEW}, False, "d1"),
+        ({"d1": MASTER, "d2": DirectorStanding("s", "agent", ("a",), NEW), "d3": None}, {"d1": NEW}, False, "d1"),
     ],
 )
 def test_order(standings, targets, force, order):
@@ -106,10 +116,10 @@ def test_order(standings, targets, force, order):
 
 def test_a_director_whose_engine_stopped_on_the_new_revision_is_reverted_jointly():
     old, new = Entry("old", routers=OLD), Entry("new", routers=NEW)
-    before = {"d1": Standing("old", "agent", ("a",), OLD), "d2": Standing("old", "agent", (), OLD)}
+    before = {"d1": DirectorStanding("old", "agent", ("a",), OLD), "d2": DirectorStanding("old", "agent", (), OLD)}
     now = {
-        "d1": Standing("new", "agent", ("a",), NEW, history=(new, old)),
-        "d2": Standing("none", "", (), NEW, history=(new, old)),
+        "d1": DirectorStanding("new", "agent", ("a",), NEW, history=(new, old)),
+        "d2": DirectorStanding("none", "", (), NEW, history=(new, old)),
     }
     assert find_reverts(before, now, ["d1", "d2"], "d2") == {"d1": old, "d2": old}
     turns = plan_turns(now, {"d1": OLD, "d2": OLD}, (), force=True)
@@ -118,19 +128,19 @@ def test_a_director_whose_engine_stopped_on_the_new_revision_is_reverted_jointly
 
 def test_a_director_whose_guard_has_restored_its_lost_file_is_not_reverted_further():
     history = (Entry("last"), Entry("older"))
-    before = {"d1": Standing("lost", "agent", history=history)}
-    now = {"d1": Standing("last", "agent", history=history)}
+    before = {"d1": DirectorStanding("lost", "agent", history=history)}
+    now = {"d1": DirectorStanding("last", "agent", history=history)}
     assert find_reverts(before, now, ["d1"], "d1") == {}
 
 
-@pytest.mark.parametrize("standing", [MASTER, Standing("r", "agent", (), OLD)], ids=["holder", "backup"])
+@pytest.mark.parametrize("standing", [MASTER, DirectorStanding("r", "agent", (), OLD)], ids=["holder", "backup"])
 def test_a_joint_change_needs_all_directors(standing):
     with pytest.raises(RefusalError, match=r"virtual_router_id must change on all .* reach d2.*director_force=true"):
         plan_turns({"d1": standing, "d2": None}, {"d1": NEW}, [], force=False)
 
 
 def test_an_instance_is_not_held_on_all_its_directors():
-    second = Standing("r", "agent", ("b",), (*OLD, OTHER))
+    second = DirectorStanding("r", "agent", ("b",), (*OLD, OTHER))
     targets = {"d1": NEW, "d2": (*NEW, Router("W", ("b",), {"virtual_router_id": "4"}))}
     with pytest.raises(RefusalError, match="nobody would serve W"):
         plan_turns({"d1": MASTER, "d2": second}, targets, [], force=False)

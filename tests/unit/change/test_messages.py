@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import install_io, messages
 from ansible_collections.lvs.cluster.plugins.module_utils.change.director_io import Change
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding
 from ansible_collections.lvs.cluster.plugins.module_utils.change.views import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 
@@ -38,7 +38,7 @@ def test_a_request_arrives(request_):
 @pytest.mark.parametrize(
     "response",
     [
-        messages.ApplyResult("ab", Standing("ab")),
+        messages.ApplyResult("ab", DirectorStanding("ab")),
         messages.ApplyResult(rejection=[]),
         messages.Preview(
             changed=True, orders=["a"], before=TEXT, stored=TEXT, diffs=[], warnings=[],

@@ -15,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import (
     state_io,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, Entry
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.original_state import read_file_state
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_io
@@ -78,7 +78,7 @@ def test_the_standing_has_the_stored_settings_of_the_real_servers(path):
 def test_a_new_host_needs_no_full_inspection(path):
     path.unlink()
     history_io.remove()
-    assert inspect(path, None)[0] == Standing("none")
+    assert inspect(path, None)[0] == DirectorStanding("none")
 
 
 def test_a_director_whose_inspection_failed_is_not_taken_for_a_new_host():
@@ -132,6 +132,6 @@ def test_a_rollback_of_the_cluster_passes_over_an_edit_that_never_ran(path):
     path.write_text(EDITED)
     history = history_io.read_history()
     running, edit = present_io.capture(read_director(path), history, history[0])
-    standings = {"d1": Standing("one", "agent", history=(running.entry, edit.entry, Entry("earlier", 0)))}
+    standings = {"d1": DirectorStanding("one", "agent", history=(running.entry, edit.entry, Entry("earlier", 0)))}
     assert choose_rollback(standings) == "earlier"
     assert choose_rollback(standings, with_edits=True) == edit.id

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, install_io, present_io, request_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, push
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Standing, stretch_id
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, Entry, stretch_id
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import RefusalError, choose_rollback
 
@@ -77,7 +77,9 @@ def test_where_a_rollback_goes(directors, revision):
     """
     ids = {name: name for name in "abcx"} | {"B": stretch_id("b") + "0000", "F": stretch_id("b") + "ffff"}
     standings = {
-        f"d{number}": Standing(ids[text[0]], "agent", history=tuple(Entry(ids[name], ord(name)) for name in text[2:]))
+        f"d{number}": DirectorStanding(
+            ids[text[0]], "agent", history=tuple(Entry(ids[name], ord(name)) for name in text[2:])
+        )
         for number, text in enumerate(directors)
     }
     if revision is None:
@@ -90,12 +92,12 @@ def test_where_a_rollback_goes(directors, revision):
 def test_a_refusal_names_a_revision_with_two_ids_once():
     name = stretch_id("b")
     with pytest.raises(RefusalError, match=rf"\(d1 has {name}\)"):
-        choose_rollback({"d1": Standing(name, "keepalived", history=(Entry(name), Entry("b")))})
+        choose_rollback({"d1": DirectorStanding(name, "keepalived", history=(Entry(name), Entry("b")))})
 
 
 def test_the_previous_revision_of_one_director_is_not_the_present_one_under_its_old_id(store, monkeypatch):
     history_io.write_history((replace(make("b"), id=stretch_id("b")), make("b"), make("a")))
-    monkeypatch.setattr(present_io, "read_standing", lambda _director, _path: Standing(stretch_id("b")))
+    monkeypatch.setattr(present_io, "read_standing", lambda _director, _path: DirectorStanding(stretch_id("b")))
     assert request_io.find_previous({"path": PATH, "change": {}}, None).id == "a"
     assert request_io.find_previous({"path": PATH, "change": {"revision": "b"}}, None).id == "b"
 
@@ -104,8 +106,8 @@ def test_the_previous_revision_of_one_director_is_not_the_present_one_under_its_
 def test_a_stopped_engine_makes_a_rollback_go_no_less_far_unless_its_file_was_edited(stopped, revision):
     history = (Entry("bad", 2.0, True, (), None), Entry("good", 1.0, True, (), None))
     standings = {
-        "d1": Standing("bad", "agent", history=history),
-        "d2": Standing("none", history=history, stopped=stopped),
+        "d1": DirectorStanding("bad", "agent", history=history),
+        "d2": DirectorStanding("none", history=history, stopped=stopped),
     }
     assert choose_rollback(standings) == revision
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import stages
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Director, Kind, Stage
 
@@ -30,7 +30,7 @@ LEFT_OUT = {"is_selected": False, "inspected": None, "wants_agent": False}
     ids=["same", "first play", "missed", "reinstalled", "with --limit", "running with --limit", "keepalived", "dead"],
 )
 def test_a_director_gets_the_drains_that_it_may_have_missed(d1, d2, asked):
-    director = Director(inspected=Standing("new", "agent"), revision="new", wants_agent=True)
+    director = Director(inspected=DirectorStanding("new", "agent"), revision="new", wants_agent=True)
     cluster = Cluster({"d1": replace(director, **d1), "d2": replace(director, **d2)})
     (row,) = (row for row in stages.PLAYS[stages.Play.PREPARE] if row.stage is Stage.SHARE)
     requests = row.plan(Change(Kind.SITE, {"default": cluster}))

@@ -227,7 +227,7 @@ def test_a_list_of_ports_is_compared_port_by_port(ports, lost):
     listed["TCP_CHECK"] = {"connect_port": 80}
     change = plan(describe({**listed, "ports": [80, 443]}), describe({**listed, "ports": ports}))
     change.run()
-    assert [loss.offer.ports for loss in losses.list_losses(change.read_cluster("default"))] == lost
+    assert [loss.frontend.ports for loss in losses.list_losses(change.read_cluster("default"))] == lost
 
 
 @pytest.mark.parametrize("typo", [{"port": 8088}, {"port": 8080, "lvs_method": "NAT"}])

@@ -12,7 +12,12 @@ from dataclasses import replace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.adverts import list_routers
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Hold, Standing, digest_routers
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import (
+    DirectorStanding,
+    Entry,
+    Hold,
+    digest_routers,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, report, running, stages
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
@@ -42,10 +47,10 @@ HISTORY = (
     Entry("new", 2.0, True, ROUTERS, {"r1": [TUN], "r2": [TUN]}),
     Entry("old", 1.0, True, ROUTERS, {"r1": [DR], "r2": [], "gone": [DR]}),
 )
-OLD = Standing("old", "agent", (), ROUTERS, history=HISTORY[1:])
-NEW = Standing("new", "agent", (), ROUTERS, history=HISTORY)
+OLD = DirectorStanding("old", "agent", (), ROUTERS, history=HISTORY[1:])
+NEW = DirectorStanding("new", "agent", (), ROUTERS, history=HISTORY)
 ADOPTED = replace(OLD, history=(Entry("old", routers=ROUTERS),))
-BARE = Standing("none")
+BARE = DirectorStanding("none")
 
 
 class Play:

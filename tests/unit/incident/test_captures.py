@@ -60,7 +60,7 @@ def read(*frames):
 
 
 @pytest.mark.parametrize(
-    ("frame", "version", "priority", "interval", "guard"),
+    ("frame", "version", "priority", "interval", "authentication"),
     [
         (KEEPALIVED["advert vrid 51 version 2 priority 101"], 2, 101, 1, ""),
         (KEEPALIVED["advert vrid 52 version 2 priority 101"], 2, 101, 1, "password"),
@@ -68,9 +68,14 @@ def read(*frames):
         (KEEPALIVED["advert vrid 54 version 3 priority 200"], 3, 200, 0.5, ""),
     ],
 )
-def test_adverts_of_keepalived(frame, version, priority, interval, guard):
+def test_adverts_of_keepalived(frame, version, priority, interval, authentication):
     (one,) = read((0, frame))
-    assert (one.version, one.priority, one.interval, one.guard) == (version, priority, interval, guard)
+    assert (one.version, one.priority, one.interval, one.authentication) == (
+        version,
+        priority,
+        interval,
+        authentication,
+    )
     assert one.source == "192.168.140.7"
 
 

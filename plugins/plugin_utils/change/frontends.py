@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a configuration offers to clients: its VIPs, and the ports of its services; pure."""
+"""The frontends of a configuration: its VIPs, and the ports of its services; pure."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 _ALL_PORTS = (1, 65535)
 
 
-class Offer(NamedTuple):
+class Frontend(NamedTuple):
     """A VIP, or a range of a service's ports.
 
     name: the VIP, or the service's name in the kernel's table. lvs_accept_regressions takes it.
@@ -56,14 +56,18 @@ class Offer(NamedTuple):
             return self.name
         return f"{self.name} ({self.protocol} {self.address} ports {format_ports([self.ports])})"
 
-    def is_among(self, offers: Collection[Offer]) -> bool:
-        """Return whether these offers take all of its clients, under whatever name."""
-        if self in offers:
+    def is_among(self, frontends: Collection[Frontend]) -> bool:
+        """Return whether these frontends take all of its clients, under whatever name."""
+        if self in frontends:
             return True
         if not self.protocol:
-            return any(offer.name == self.name for offer in offers)
+            return any(frontend.name == self.name for frontend in frontends)
         missing = self.ports[0]
-        ranges = [offer.ports for offer in offers if (offer.address, offer.protocol) == (self.address, self.protocol)]
+        ranges = [
+            frontend.ports
+            for frontend in frontends
+            if (frontend.address, frontend.protocol) == (self.address, self.protocol)
+        ]
         for first, last in sorted(ranges):
             # A service for all ports is what a lost `port` gives, and no request can show that it works.
             if first <= missing <= last and (first, last) != _ALL_PORTS:
@@ -71,26 +75,28 @@ class Offer(NamedTuple):
         return missing > self.ports[1]
 
 
-def list_offers(expected: Requirements) -> frozenset[Offer]:
-    """Return the offers of one director's file. A service without a real server offers nothing."""
-    offers = {Offer(item["address"], item["address"]) for router in expected["routers"] for item in router["addresses"]}
-    offers.update(Offer(address, address) for address in expected["static_addresses"])
+def list_frontends(expected: Requirements) -> frozenset[Frontend]:
+    """Return the frontends of one director's file. A service without a real server offers nothing."""
+    frontends = {
+        Frontend(item["address"], item["address"]) for router in expected["routers"] for item in router["addresses"]
+    }
+    frontends.update(Frontend(address, address) for address in expected["static_addresses"])
     for service in expected["services"]:
         if "dns_pool" not in service and all(server["sorry"] for server in service["servers"]):
             continue
         ranges = [(service["port"], service["port"])] if service["port"] else service["ports"]
         for first, last in ranges or [_ALL_PORTS]:
-            offers.add(Offer(service["name"], service["address"], service["protocol"], (first, last)))
+            frontends.add(Frontend(service["name"], service["address"], service["protocol"], (first, last)))
     for protocol, address, port in expected["ranges"]:
         name = name_service(ServiceKey.for_endpoint(protocol, address, port))
-        offers.add(Offer(name, address, protocol, (port, port) if port else _ALL_PORTS))
-    return frozenset(offers)
+        frontends.add(Frontend(name, address, protocol, (port, port) if port else _ALL_PORTS))
+    return frozenset(frontends)
 
 
 def select_working(
     running: Requirements, report: DirectorReport, measurements: Collection[Measurement]
-) -> Mapping[Offer, int]:
-    """Return the offers of a director that can have clients, each with its open connections.
+) -> Mapping[Frontend, int]:
+    """Return the frontends of a director that can have clients, each with its open connections.
 
     A request that times out does not show that a service is dead, because a firewall may admit only the clients.
     """
@@ -99,26 +105,26 @@ def select_working(
     refusing = {(one["service"], one["port"]) for one in measurements if one["result"] == REFUSED}
     refusing -= {(one["service"], one["port"]) for one in measurements if one["served"]}
     working = {}
-    for offer in sorted(list_offers(running)):
-        connections = report["connections"].get(offer.name, 0)
-        has_server = any(report["table"].get(offer.name, {}).values())
-        if offer.is_vip or connections or (has_server and (offer.name, offer.ports[0]) not in refusing):
-            working[offer] = connections
+    for frontend in sorted(list_frontends(running)):
+        connections = report["connections"].get(frontend.name, 0)
+        has_server = any(report["table"].get(frontend.name, {}).values())
+        if frontend.is_vip or connections or (has_server and (frontend.name, frontend.ports[0]) not in refusing):
+            working[frontend] = connections
     return working
 
 
 def list_retired_vips(
-    running: Collection[Offer], working: Collection[Offer], remaining: Collection[Offer]
-) -> set[Offer]:
+    running: Collection[Frontend], working: Collection[Frontend], remaining: Collection[Frontend]
+) -> set[Frontend]:
     """Return the VIPs that may go, because none of their services works and none remains.
 
     A VIP that has no services at all is a floating IP or a gateway, and is not among them.
     """
-    with_services = {offer.address for offer in running if not offer.is_vip}
-    in_use = {offer.address for offer in (*working, *remaining) if not offer.is_vip}
+    with_services = {frontend.address for frontend in running if not frontend.is_vip}
+    in_use = {frontend.address for frontend in (*working, *remaining) if not frontend.is_vip}
     if "" in in_use:  # the operator's own rules may send any address to this firewall mark
         return set()
-    return {Offer(address, address) for address in with_services - in_use}
+    return {Frontend(address, address) for address in with_services - in_use}
 
 
 def find_untested(
