@@ -69,7 +69,7 @@ OWNER_START = "if owner and not settings.sync and not event.delay:"
 OWNER_WAIT = "    if owner:\n        wait = 0.0"
 SUMMED = "return None if _has_valid_checksum(datagram, expect) else Discard.CHECKSUM"
 OWN_MAC = _one(DEVICES, "return bytes((0, 0, 0x5E, 0,", "return bytes((2, 0, 0x5E, 0,")
-ACCEPTED = _one("link/guard.py", 'verdict = "counter drop" if self.counters else "drop"', 'verdict = "accept"')
+ACCEPTED = _one("link/no_accept.py", 'verdict = "counter drop" if self.counters else "drop"', 'verdict = "accept"')
 FOLLOWING = "following = router.deadline + settings.advert_int"
 FAREWELL = '"shutdown"), (SendAdvert(0), *_left(router, Notice.STOP))'
 BETTER = "if sender_rank > own_rank:"

@@ -7,7 +7,7 @@ import signal
 
 import pytest
 
-from lvs_agent.peers import partition_guard, takeover
+from lvs_agent.peers import partition_filter, takeover
 
 from . import linked_site
 from .directors import files
@@ -107,12 +107,12 @@ def test_after_a_crash_only_the_youngest_are_reset_and_in_time():
     with start(0.2) as (site, clients):
         crashed_at = site.now
         site.directors[0].cut_power()
-        site.run(partition_guard.DELAY + 1)
+        site.run(partition_filter.DELAY + 1)
         assert clients.list_stalled() == []
         assert min(opened_at for opened_at, _reset_at in clients.resets) >= crashed_at - SYNC_DELAY
 
 
-@pytest.mark.parametrize(("interval", "delay"), [(1, 0), (0.2, partition_guard.BRIEF_DELAY)])
+@pytest.mark.parametrize(("interval", "delay"), [(1, 0), (0.2, partition_filter.BRIEF_DELAY)])
 def test_an_undisputed_master_soon_resets_what_it_does_not_know(interval, delay):
     with start(interval) as (site, _clients):
         kernel = site.directors[0].kernel

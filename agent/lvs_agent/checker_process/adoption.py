@@ -29,6 +29,7 @@ from .records import digest_check, list_checks
 if TYPE_CHECKING:
     from ..ipvs.table import Table
     from ..plan.checkers import CheckKey
+    from ..pool.drain import DrainState
     from .records import PoolRecord, ServerRecord
 
 Beginning = tuple[pool_state.State, tuple[Effect, ...]]
@@ -95,10 +96,10 @@ class Adoption:
         return state, (*downs, *effects)
 
     def adopt_table(
-        self, service: plan_checks.Service, table: Table, is_expired: Callable[[str, int], bool | None]
+        self, service: plan_checks.Service, table: Table, find_drain: Callable[[str, int], DrainState]
     ) -> Beginning:
-        """Begin a pool with the servers that the kernel's table shows as up. is_expired: as Drains.is_expired."""
-        is_up = plan_checks.known_up(service, table, is_expired)
+        """Begin a pool with the servers that the kernel's table shows as up."""
+        is_up = plan_checks.known_up(service, table, find_drain)
         if is_up is None:
             return self.begin_pool(service)
         for server in service.pool.servers:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Callable
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..dns_pool import absences
-from ..dns_pool.members import JOIN_WAIT, Members, Observation, Standing, add_held, follow_selection
+from ..dns_pool.members import JOIN_WAIT, Members, MemberState, Observation, add_held, follow_selection
 from ..ipvs.table import Destination, Entry, Forward
 from ..plan import dns_pools as plan_pools
 from ..plan.checks import server_name
@@ -92,19 +92,19 @@ class FollowedPool:
                 room -= 1
             else:
                 missing[identity] = server
-        standings = observe().standings if missing or self._draining else {}
-        failed = {key for key, one in missing.items() if standings[one].has_result and not standings[one].up}
+        member_states = observe().member_states if missing or self._draining else {}
+        failed = {key for key, one in missing.items() if member_states[one].has_result and not member_states[one].up}
         self.absences = absences.record_response(source, self.absences, present, missing, self.responded_at)
         held = absences.select_held(source, self.absences, missing, failed, 0 if self.is_renamed else room)
         self.absences = absences.forget_servers(self.absences, failed - held)
         self.is_renamed = False
-        self.lingering = frozenset(one for one in missing.values() if standings[one].in_table)
-        serving = {server for server, standing in standings.items() if standing.serves}
+        self.lingering = frozenset(one for one in missing.values() if member_states[one].in_table)
+        serving = {server for server, state in member_states.items() if state.serves}
         return follow_selection(source, self.members, add_held(source, self.members, selection, held), now, serving)
 
     def release_dead(self, seen: Observation) -> bool:
         """End the lingering of dead servers, because the next response may never come. Return whether there was one."""
-        dead = {server for server in self.lingering if not seen.standings[server].in_table}
+        dead = {server for server in self.lingering if not seen.member_states[server].in_table}
         self.lingering -= dead
         return bool(dead)
 
@@ -148,19 +148,19 @@ class FollowedPool:
         """Describe the members by the state of their pool. drained: the servers that an operator has drained."""
         weights = {entry.server: entry.weight for entry in table_entries(service.pool, state) if not entry.sorry}
         serving = {name for name, weight in weights.items() if weight and name not in drained}
-        standings = {}
+        member_states = {}
         for listing, name in self._names.items():
             server = service.pool.by_key.get(name)
             checked = server or service.leaving.get(name)
             is_dead = checked is not None and any(_shows_death(service, tasks[key]) for key in checked.checks)
             if server is None:
-                standings[listing] = Standing(connections=self.connections.get(listing), is_dead=is_dead)
+                member_states[listing] = MemberState(connections=self.connections.get(listing), is_dead=is_dead)
             elif name in self._static:
-                standings[listing] = Standing(up=state.server_states[name].up, has_result=True, connections=0)
+                member_states[listing] = MemberState(up=state.server_states[name].up, has_result=True, connections=0)
             else:
                 server_state = state.server_states[name]
                 counts = (server_state.up or name in state.held) and not server.backup
-                standings[listing] = Standing(
+                member_states[listing] = MemberState(
                     up=server_state.up,
                     has_result=all(map(has_result, list_checks(server))),
                     in_table=name in weights or (listing in self.lingering and not is_dead),
@@ -172,7 +172,7 @@ class FollowedPool:
         static_serve = any(state.server_states[name].up for name in serving & self._static)
         has_quorum = state.quorum_up and not state.backup_in
         spare = state.sum - max(1, service.pool.quorum - service.pool.hysteresis) if has_quorum else None
-        return Observation(standings, static_serve, spare)
+        return Observation(member_states, static_serve, spare)
 
     def describe_changes(self, before: Members) -> Iterator[tuple[str, str]]:
         """List each server whose phase differs from that in `before`, and the new phase in words."""

@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DR
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.table import F_SCHED1
 from ..plan.checks import destination_in
+from ..pool.drain import DrainState
 from . import maintenance_io
 
 if TYPE_CHECKING:
@@ -142,10 +143,10 @@ class Drains:
         """
         service, destinations = entry.service, []
         for destination in entry.destinations:
-            drained = {self.is_expired(destination.address, destination.port or port) for port in ports}
-            if drained == {None}:
+            states = {self.find_state(destination.address, destination.port or port) for port in ports}
+            if states == {DrainState.NONE}:
                 destinations.append(destination)
-            elif True not in drained:
+            elif DrainState.CUT_OFF not in states:
                 destinations.append(replace(destination, weight=0))
                 if service.scheduler in FALLBACK_SCHEDULERS:
                     service = replace(service, flags=service.flags | F_SCHED1)
@@ -153,15 +154,16 @@ class Drains:
 
     def is_drained(self, address: str, port: int) -> bool:
         """Return whether a drain or a file keeps new connections from this server."""
-        return self.is_expired(address, port) is not None
+        return self.find_state(address, port) is not DrainState.NONE
 
-    def is_expired(self, address: str, port: int) -> bool | None:
-        """Return whether a drained server is past its deadline; None if it is not drained."""
+    def find_state(self, address: str, port: int) -> DrainState:
+        """Return whether a server is drained, and whether its deadline has passed."""
         if self.drains:
             key = Key(DRAIN, address, port)
             if is_covered(key, self.drains) and not is_covered(key, self.spared):
-                return min(self._cuts.get(key, math.inf), self._cuts.get(key.whole, math.inf)) <= self.loop.now()
-        return False if self.is_in_maintenance(address, port) else None
+                deadline = min(self._cuts.get(key, math.inf), self._cuts.get(key.whole, math.inf))
+                return DrainState.CUT_OFF if deadline <= self.loop.now() else DrainState.DRAINING
+        return DrainState.DRAINING if self.is_in_maintenance(address, port) else DrainState.NONE
 
     def find_drained(self, service: Service) -> dict[str, bool]:
         """Return the servers that are drained on every port of a virtual server, and whether each is cut off."""
@@ -169,9 +171,9 @@ class Drains:
             return {}
         drained = {}
         for name in service.real_servers:
-            states = {self.is_expired(*destination_in(service, key, name).key) for key in service.keys}
-            if states and None not in states:
-                drained[name] = all(states)
+            states = {self.find_state(*destination_in(service, key, name).key) for key in service.keys}
+            if states and DrainState.NONE not in states:
+                drained[name] = states == {DrainState.CUT_OFF}
         return drained
 
     def status(

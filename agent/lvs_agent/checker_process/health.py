@@ -69,12 +69,23 @@ def assess(pool: Pool, state: State, read: Callable[[Server], Sign], is_drained:
     undrained = [(server, sign) for server, sign in signs if _weigh(pool, state, server, is_drained)]
     if not working and _could_serve(pool, (server for server, _sign in undrained)):
         signs = undrained  # that drained servers pass their checks does nothing for the clients
-    if not _could_serve(pool, (server for server, sign in signs if sign > Sign.DOWN)):
-        is_blocked = not _could_serve(pool, (server for server, sign in signs if sign is not Sign.BLOCKED))
-        return Health.BLOCKED if is_blocked and any(sign is Sign.BLOCKED for _server, sign in signs) else Health.DOWN
-    if _could_serve(pool, (server for server, sign in signs if sign >= Sign.UP)):
+    return _classify_shortage(pool, signs)
+
+
+def _classify_shortage(pool: Pool, signs: list[tuple[Server, Sign]]) -> Health:
+    """Return the health of a service that has too few working servers."""
+
+    def has_enough(lowest: Sign) -> bool:
+        return _could_serve(pool, (server for server, sign in signs if sign >= lowest))
+
+    worst = min((sign for _server, sign in signs), default=Sign.UNKNOWN)
+    if has_enough(Sign.UP):
         return Health.DRAINED
-    return Health.CHANGING if any(sign <= Sign.CHANGING for _server, sign in signs) else Health.UNKNOWN
+    if has_enough(Sign.CHANGING):
+        return Health.CHANGING if worst <= Sign.CHANGING else Health.UNKNOWN
+    if worst is Sign.BLOCKED and not has_enough(Sign.DOWN):
+        return Health.BLOCKED
+    return Health.DOWN
 
 
 def mark_flapping(health: Health, recoveries: Recoveries, now: float) -> tuple[Health, Recoveries]:

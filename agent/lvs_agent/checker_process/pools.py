@@ -78,7 +78,7 @@ class Pools:
                 self.states[name], effects[name] = adoption.begin_pool(service)
                 self.loads.restore(service, self.states[name], now)
             else:
-                state, effects[name] = adoption.adopt_table(service, table, drains.is_expired)
+                state, effects[name] = adoption.adopt_table(service, table, drains.find_state)
                 self.states[name] = self.loads.resume(service, state, plan_checks.known_shares(service, table), now)
         write_table()
         for name, service in self.plan.services.items():  # after the table is set: logging may take long

@@ -35,16 +35,18 @@ def list_missing_rules(document: model.Document) -> list[Finding]:
 
 def _examine(document: model.Document) -> Iterator[Finding]:
     marked = [server for server in document.virtual_servers if server.ports]
-    for server in marked if marked and lacks_rules(_INET, "lvs_ports", 1) else ():
-        name, ports = service_name(server), f"the {server.ports_protocol} ports of {server.ports_address}"
-        yield make_finding("mark-not-set", name, f"{name}: no rule sets the mark for {ports}; {_REMEDY}")
+    if marked and lacks_rules(_INET, "lvs_ports", 1):
+        for server in marked:
+            name, ports = service_name(server), f"the {server.ports_protocol} ports of {server.ports_address}"
+            yield make_finding("mark-not-set", name, f"{name}: no rule sets the mark for {ports}; {_REMEDY}")
     translated = [server for server in document.virtual_servers if server.snat]
     if not translated:
         return
     cause = "nftables has no rule in lvs_snat" if lacks_rules(_INET, "lvs_snat", 1) else _check_tracking()
-    for server in translated if cause else ():
-        name, source = service_name(server), server.snat_address or "this director's address"
-        yield make_finding("snat-missing", name, f"{name}: snat to {source} does not work: {cause}; {_REMEDY}")
+    if cause:
+        for server in translated:
+            name, source = service_name(server), server.snat_address or "this director's address"
+            yield make_finding("snat-missing", name, f"{name}: snat to {source} does not work: {cause}; {_REMEDY}")
 
 
 def _check_tracking() -> str:

@@ -242,9 +242,10 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
     if sorry is not None:
         word = ("serves", "bad") if sorry["in"] else ("waits", "quiet")
         rows.append(["", sorry["name"], word, "", "", "sorry server"])
-    for server in service["dns_pool"]["draining"] if "dns_pool" in service else ():
-        count = "" if server["connections"] is None else f"; {server['connections']} connections left"
-        rows.append(["", server["name"], ("draining", "quiet"), "", "weight 0", f"no longer in DNS{count}"])
+    if "dns_pool" in service:
+        for server in service["dns_pool"]["draining"]:
+            count = "" if server["connections"] is None else f"; {server['connections']} connections left"
+            rows.append(["", server["name"], ("draining", "quiet"), "", "weight 0", f"no longer in DNS{count}"])
     used = [any(column) for column in zip(*rows)]  # names are optional, and an earlier agent has no history
     yield from screen.table([list(itertools.compress(row, used)) for row in rows])
     if "dns_pool" in service:

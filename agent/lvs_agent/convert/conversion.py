@@ -194,7 +194,8 @@ def _first_file(description: Mapping[str, Value], sources: list[Source], node: s
     """The first director's file. Raises RefusedError, with a finding, for what keepalived.conf cannot express."""
     text, findings = _write_conf(_select_node(description, node))
     reading = None if text is None else read(text, "converted")
-    for finding in findings if reading is None else strictly(reading.findings):
+    reported = findings if reading is None else strictly(reading.findings)
+    for finding in reported:
         if finding.level != ERROR:
             continue
         quoted = re.search(r"'([^']+)'|(\S+) is no", finding.message)

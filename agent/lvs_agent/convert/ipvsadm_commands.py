@@ -98,7 +98,7 @@ def _report_remarks(source: Source, commands: list[Command], remarks: list[Remar
     first_added = next((at for at in changes if re.match(r"-[AaR]|--add|--restore", calls[at][0])), len(commands))
     skipped: set[int] = set()
     for line, position, kind, subject in remarks:
-        if kind in ("guard", "end"):
+        if kind in ("abort", "end"):
             if changes and position <= changes[-1]:
                 report = source.warn if kind == "end" and position > first_added else source.note
                 report(OPEN, line, f"only a run can tell whether {subject} is taken: it is assumed not to be")

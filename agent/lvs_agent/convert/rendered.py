@@ -65,8 +65,10 @@ def convert_files(sources: list[Source], opener_of: OpenerOf | None, node: str) 
 
 def _report_cluster_findings(cluster: list[Director], findings: list[Finding]) -> None:
     """Report what `check --cluster` finds between the directors. The description keeps these differences."""
+    if len(cluster) <= 1:
+        return
     named_directors = [one for one in cluster if one.name != directors.OTHERS]  # there may be no others
-    for one in check_cluster(named_directors if len(named_directors) > 1 else cluster) if len(cluster) > 1 else ():
+    for one in check_cluster(named_directors if len(named_directors) > 1 else cluster):
         if one.level == ERROR:
             message = f"the roles will refuse this ({one.code}): {one.message}"
             findings.append(replace(one, level=WARNING, code=OPEN, message=message))

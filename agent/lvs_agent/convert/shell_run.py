@@ -44,7 +44,7 @@ class Remark(NamedTuple):
     """A place where a run may differ from the list of commands. position: the number of commands before it.
 
     kind: `command` for the command at this position and `code` for other code that is not followed; `end` for an end
-    that is assumed not to be taken, or `guard` if it is a failure or skips no change. subject: its name in a message.
+    that is assumed not to be taken, or `abort` if it is a failure or skips no change. subject: its name in a message.
     """
 
     line: int
@@ -110,9 +110,10 @@ class _Run:
     def skip_substitutions(self, node: Node) -> None:
         for word in (*node.words, *node.targets, node.stdin.text if node.stdin else ""):
             if re.search(r"\$\{\w+:?\?", word):
-                self.remark(node.line, "guard", "this exit")
-            for code in list_substitutions(word) if "$(" in word or "`" in word else ():
-                self.skip(node.line, code, "what is inside a command substitution")
+                self.remark(node.line, "abort", "this exit")
+            if "$(" in word or "`" in word:
+                for code in list_substitutions(word):
+                    self.skip(node.line, code, "what is inside a command substitution")
 
     def follow(self, node: Node, condition: int) -> bool | None:
         """Follow one command. Returns whether it succeeds, None if only a run can tell."""
@@ -294,7 +295,7 @@ class _Run:
         elif words[0] in ("exit", "return", "break", "continue"):
             self.jump = words[0]
             fails = re.fullmatch(r"[1-9][0-9]*", "".join(words[1:]))
-            self.end = Remark(node.line, 0, "guard" if fails else "end", f"this {words[0]}")
+            self.end = Remark(node.line, 0, "abort" if fails else "end", f"this {words[0]}")
             self.levels = min(self.loops, int(words[1]) if re.fullmatch(r"[1-9]", "".join(words[1:])) else 1)
         elif name in self.functions:
             self.call(self.functions[name], {**values, **positional(words[1:])}, condition)
@@ -311,11 +312,11 @@ class _Run:
         if effect:
             self.remark(line, "command", effect)
         if words[0] == "set" and re.match(r"-[a-z]*[eu]|-o (?:errexit|nounset)", " ".join(words[1:])):
-            self.remark(line, "guard", f"an exit by {' '.join(words)}")
+            self.remark(line, "abort", f"an exit by {' '.join(words)}")
         if words[0] == "kill" and unknown("$$") in words:
-            self.remark(line, "guard", "this exit")
+            self.remark(line, "abort", "this exit")
         if words[0] == "exec" and words[1:]:
-            self.jump, self.end = "exit", Remark(line, 0, "guard", "this exec")
+            self.jump, self.end = "exit", Remark(line, 0, "abort", "this exec")
         self.commands.append(command)
 
     def assign(self, match: re.Match[str], variables: Variables) -> Variables:
@@ -357,7 +358,7 @@ class _Run:
         harmless = returns and not self.reach.changes_table(text_of(body), self.variables)
         for at in returns:
             if harmless or self.remarks[at].position == len(self.commands):
-                self.remarks[at] = self.remarks[at]._replace(kind="guard")
+                self.remarks[at] = self.remarks[at]._replace(kind="abort")
 
     def subshell(self, node: Node, condition: int) -> bool | None:
         """Follow a command whose variables, functions and exit do not reach the script."""

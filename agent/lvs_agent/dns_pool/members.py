@@ -49,7 +49,7 @@ Members = tuple[Member, ...]
 """In the order of their addresses and ports."""
 
 
-class Standing(NamedTuple):
+class MemberState(NamedTuple):
     """What the checker knows of one member.
 
     up: its checks pass. has_result: they have run. in_table: its pool wants it in the kernel's table. serves: it gets
@@ -73,7 +73,7 @@ class Observation(NamedTuple):
     spare_weight: what the pool can lose without losing its quorum; None if it has none to lose.
     """
 
-    standings: Mapping[Listing, Standing]
+    member_states: Mapping[Listing, MemberState]
     static_serve: bool = False
     spare_weight: int | None = None
 
@@ -135,52 +135,50 @@ def advance(source: Source, members: Members, seen: Observation, now: float) -> 
     needed = _list_needed(members, seen, now)
     result = []
     for member in members:
-        standing = seen.standings[member.server]
+        state = seen.member_states[member.server]
         if member.removed is None:
-            result.append(_advance_listed(source, member, standing, now))
+            result.append(_advance_listed(source, member, state, now))
         elif member.draining is not None:
-            if not standing.is_dead and not _has_drained(source, member.draining, standing, now):
+            if not state.is_dead and not _has_drained(source, member.draining, state, now):
                 result.append(member)
         elif member in needed:
             result.append(member)
-        elif standing.in_table:
+        elif state.in_table:
             result.append(member._replace(draining=now))
     return _limit_removed(source, result)
 
 
-def _advance_listed(source: Source, member: Member, standing: Standing, now: float) -> Member:
+def _advance_listed(source: Source, member: Member, state: MemberState, now: float) -> Member:
     draining = member.draining
     if draining is not None:
-        if standing.serves:
+        if state.serves:
             is_over = not member.server.backup  # a backup server may have to give way at any time
         else:
-            is_over = (
-                standing.is_dead or (member.proven and not standing.up) or _has_drained(source, draining, standing, now)
-            )
+            is_over = state.is_dead or (member.proven and not state.up) or _has_drained(source, draining, state, now)
         if is_over:
             draining = None
-    return member._replace(proven=member.proven or standing.up, draining=draining)
+    return member._replace(proven=member.proven or state.up, draining=draining)
 
 
-def _has_drained(source: Source, since: float, standing: Standing, now: float) -> bool:
-    return standing.connections == 0 or abs(now - since) >= source.drain_timeout  # the clock can be set back
+def _has_drained(source: Source, since: float, state: MemberState, now: float) -> bool:
+    return state.connections == 0 or abs(now - since) >= source.drain_timeout  # the clock can be set back
 
 
 def _list_needed(members: Members, seen: Observation, now: float) -> set[Member]:
     """Return the removed servers that have to go on serving, because the others cannot do without them yet."""
-    standings = [seen.standings[member.server] for member in members if member.proven and member.is_in_pool]
-    if any(not standing.up and not standing.has_result for standing in standings):
+    member_states = [seen.member_states[member.server] for member in members if member.proven and member.is_in_pool]
+    if any(not state.up and not state.has_result for state in member_states):
         return set(members)  # after a start with alpha it is not known yet who can serve
     removed = set()
     others_serve, is_awaited = seen.static_serve, False
     for member in members:
-        standing = seen.standings[member.server]
+        state = seen.member_states[member.server]
         if member.removed is None:
-            others_serve |= standing.serves and standing.up
-            is_awaited |= not member.proven and not standing.has_result
-        elif member.draining is None and standing.serves:
+            others_serve |= state.serves and state.up
+            is_awaited |= not member.proven and not state.has_result
+        elif member.draining is None and state.serves:
             removed.add(member)
-    lost_weight = sum(seen.standings[member.server].share for member in removed)
+    lost_weight = sum(seen.member_states[member.server].share for member in removed)
     if not others_serve or (seen.spare_weight is not None and lost_weight > seen.spare_weight):
         return removed
     return {member for member in removed if is_awaited and abs(now - (member.removed or 0.0)) < JOIN_WAIT}

@@ -48,7 +48,8 @@ class Ipvs(IpvsSocket):
     def dump(self, keys: Iterable[ServiceKey] | None = None) -> Table:
         """The whole table, or only these services if they exist; destinations are in the order of their creation."""
         table: dict[ServiceKey, Entry] = {}
-        for service in self._services() if keys is None else self._get_services(keys):
+        services = self._services() if keys is None else self._get_services(keys)
+        for service in services:
             family = service.key.family
             # The kernel lists the newest first.
             destinations = [decode.destination(body, family) for body in self._destinations(service.key)]

@@ -199,13 +199,14 @@ def _service(key: ServiceKey, options: dict[str, str]) -> Service:
     scheduler = _name(options, "-s", DEFAULT_SCHEDULER)
     flags = F_ONEPACKET if "-o" in options else 0
     flag_names = SCHEDULER_FLAGS.get(scheduler, OTHER_FLAGS)
-    for name in options.get("-b", "").split(",") if options.get("-b") else []:
-        if name in flag_names:
-            flags |= FLAG_BITS[flag_names.index(name)]
-        elif name in OTHER_FLAGS:
-            flags |= FLAG_BITS[OTHER_FLAGS.index(name)]
-        else:
-            raise _OptionError("-b", f"-b {name}: scheduler {scheduler} has {', '.join(flag_names)}")
+    if options.get("-b"):
+        for name in options["-b"].split(","):
+            if name in flag_names:
+                flags |= FLAG_BITS[flag_names.index(name)]
+            elif name in OTHER_FLAGS:
+                flags |= FLAG_BITS[OTHER_FLAGS.index(name)]
+            else:
+                raise _OptionError("-b", f"-b {name}: scheduler {scheduler} has {', '.join(flag_names)}")
     timeout = (
         (_number(options, "-p", 0, 86400 * 31) if options["-p"] else DEFAULT_PERSISTENCE) if "-p" in options else 0
     )

@@ -89,7 +89,7 @@ def encode_tickle(connection: Connection) -> bytes:
 
 
 def encode_reset(received: Segment) -> bytes:
-    """Return the reset that the sender of an ACK accepts. Its own ACK flag lets it pass peers/partition_guard.py."""
+    """Return the reset that the sender of an ACK accepts. Its own ACK flag lets it pass peers/partition_filter.py."""
     return _encode_segment(received.connection, RST | ACK, received.acknowledged, received.sequence)
 
 

@@ -113,7 +113,9 @@ class Prober:
             if facts.clients is not Clients.UNKNOWN or facts.has_connected or facts.is_partial:
                 continue
             own = clients.select_clients(new.get(name, ()), probe.target["address"], probe.target["port"])
-            for server in pools[name].servers if probe.target["protocol"] == "TCP" else ():
+            if probe.target["protocol"] != "TCP":
+                continue
+            for server in pools[name].servers:
                 path = make_path(probe, server)
                 if clients.judge_server(own, server) is Clients.SERVED and servers_io.may_ask(path, links):
                     paths[name] = path

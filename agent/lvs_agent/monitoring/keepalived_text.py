@@ -37,7 +37,8 @@ def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) ->
     """The advertised or the excluded addresses of a virtual router."""
     base = block.interface or block.vrf or ""
     lines = []
-    for line in block.virtual_ipaddress_excluded if excluded else block.virtual_ipaddress:
+    declared = block.virtual_ipaddress_excluded if excluded else block.virtual_ipaddress
+    for line in declared:
         planned = devices.place_address(own, line, base)
         lines.append(AddressEntry(line, planned, line.dev or base))
     return lines

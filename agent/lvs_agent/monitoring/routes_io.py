@@ -71,16 +71,16 @@ class _Query:
         read = cache(self._read_text)
 
         def answer(request: Request) -> Response:
-            return read(text)(request)  # reading is guarded too
+            return read(text)(request)  # a bug in reading is caught too
 
         for request, reply in waiting:
-            reply(_guard(answer, request))
+            reply(_answer_safely(answer, request))
 
     def _read_text(self, text: str) -> Answers:
         return self._read(json.loads(text))
 
 
-def _guard(answers: Answers, request: Request) -> Response:
+def _answer_safely(answers: Answers, request: Request) -> Response:
     """An exception would pause the parent, and any client could repeat it."""
     try:
         return answers(request)
@@ -132,7 +132,7 @@ class Routes:
         elif request.path not in ("/", "/status.json"):
             reply(make_text_response(404, "there are /, /status.json, /metrics and /master/NAME"))
         elif self._cached_answers is not None:
-            reply(_guard(self._cached_answers, request))
+            reply(_answer_safely(self._cached_answers, request))
         else:
             self._page.add(request, reply)
 

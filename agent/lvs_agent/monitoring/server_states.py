@@ -53,8 +53,10 @@ def find_impairment(service: Service, server: Server, drains: Collection[str]) -
         return Impairment("server-drained", "drained")
     if server.get("standby"):
         return None
+    if service.get("suspended"):
+        return None
     impairment = None
-    for check in () if service.get("suspended") else server["checks"]:
+    for check in server["checks"]:
         if check.get("ok") is False:
             return Impairment("server-failing", "failing")
         if "ok" not in check and not check["has_run"]:

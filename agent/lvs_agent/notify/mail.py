@@ -83,8 +83,10 @@ def message(mail: Mail, date: str) -> bytes:
 
 def fold_line(line: str, width: int) -> str:
     """Fold a header line at blanks into lines of at most `width` characters, if possible (RFC 5322, 2.2.3)."""
+    if len(line) <= width:
+        return line
     lines: list[str] = []
-    for word in line.split(" ") if len(line) > width else [line]:
+    for word in line.split(" "):
         if lines and len(lines[-1]) + 1 + len(word) <= width:
             lines[-1] += f" {word}"
         else:
@@ -183,11 +185,12 @@ def _send_mail(client: smtplib.SMTP, mail: Mail, written_at: float) -> str:
     code, answer = client.mail(mail.sender)
     accepted = 0
     refusal = "" if code == 250 else f"sender {mail.sender}: {_text(code, answer)}"
-    for recipient in mail.recipients if code == 250 else ():
-        code, answer = client.rcpt(recipient)
-        accepted += code in (250, 251)
-        if code not in (250, 251):
-            refusal = f"recipient {recipient}: {_text(code, answer)}"
+    if code == 250:
+        for recipient in mail.recipients:
+            code, answer = client.rcpt(recipient)
+            accepted += code in (250, 251)
+            if code not in (250, 251):
+                refusal = f"recipient {recipient}: {_text(code, answer)}"
     if accepted:
         code, answer = client.data(message(mail, date_of(written_at)))
         return refusal if code == 250 else _text(code, answer)

@@ -86,7 +86,9 @@ class Notifier:
     def forget(self, subject: str, keywords: Iterable[str] | None = None) -> None:
         """Forget the results of a subject's scripts, by default of all, because its state has changed."""
         numbers = self._latest.get(subject, {})
-        for keyword in list(numbers) if keywords is None else keywords:
+        if keywords is None:
+            keywords = list(numbers)
+        for keyword in keywords:
             if keyword in numbers:
                 del self._runs[numbers.pop(keyword)]
         if not numbers:

@@ -168,8 +168,10 @@ class Pipe:
 
 def _read_versions(settings: PipeSettings) -> list[tuple[int, int]]:
     """Return inode and modification time of the reader's program and first argument, which may be its script."""
+    if not settings.reader:
+        return []
     versions = []
-    for word in settings.reader.argv[:2] if settings.reader else ():
+    for word in settings.reader.argv[:2]:
         if word != settings.path:
             with contextlib.suppress(OSError, ValueError):
                 status = os.stat(word)

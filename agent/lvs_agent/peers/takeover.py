@@ -3,7 +3,8 @@
 """Which packet filters (takeover_filter.py) protect connections that this director does not know yet. Pure.
 
 A switch is planned, so its filter is set just before it. A failover and the end of a partition are not: the clients
-arrive before nft could set anything. So the guard is set as soon as another master is possible, and on every backup.
+arrive before nft could set anything. So the partition filter is set as soon as another master is possible, and on
+every backup.
 """
 
 from __future__ import annotations
@@ -30,11 +31,11 @@ MAX_HANDOVER_DURATION = STOP_TIMEOUT + 2 * STOP_FETCH_TIMEOUT
 class State(enum.Enum):
     """The filters that are set."""
 
-    UNKNOWN = "an earlier process may have left the guard"
-    OPEN = "none, or the guard with its brief delay"
-    GUARDING = "the guard"
+    UNKNOWN = "an earlier process may have left the partition filter"
+    OPEN = "none, or the partition filter with its brief delay"
+    ISOLATED = "the partition filter"
     SWITCHING = "the switch's"
-    BOTH = "the guard until the switch has settled, and maybe the switch's too"
+    BOTH = "the partition filter until the switch has settled, and maybe the switch's too"
 
 
 class Event(enum.Enum):
@@ -52,34 +53,34 @@ class Effect(enum.Enum):
 
     SET_FILTER = "set the switch's filter, or renew it"
     REMOVE_FILTER = "remove it"
-    SET_GUARD = "set the guard"
-    REMOVE_GUARD = "remove the guard, or leave it with its brief delay"
+    SET_PARTITION_FILTER = "set the partition filter"
+    REMOVE_PARTITION_FILTER = "remove the partition filter, or leave it with its brief delay"
 
 
 TABLE: Mapping[tuple[State, Event], tuple[State, Effect | None]] = {
     (State.UNKNOWN, Event.SWITCH): (State.BOTH, Effect.SET_FILTER),
     (State.UNKNOWN, Event.HEALED): (State.BOTH, Effect.SET_FILTER),
     (State.UNKNOWN, Event.SETTLED): (State.UNKNOWN, None),
-    (State.UNKNOWN, Event.ISOLATED): (State.GUARDING, Effect.SET_GUARD),
-    (State.UNKNOWN, Event.LINKED): (State.OPEN, Effect.REMOVE_GUARD),
+    (State.UNKNOWN, Event.ISOLATED): (State.ISOLATED, Effect.SET_PARTITION_FILTER),
+    (State.UNKNOWN, Event.LINKED): (State.OPEN, Effect.REMOVE_PARTITION_FILTER),
     (State.OPEN, Event.SWITCH): (State.SWITCHING, Effect.SET_FILTER),
     (State.OPEN, Event.HEALED): (State.SWITCHING, Effect.SET_FILTER),
     (State.OPEN, Event.SETTLED): (State.OPEN, None),
-    (State.OPEN, Event.ISOLATED): (State.GUARDING, Effect.SET_GUARD),
+    (State.OPEN, Event.ISOLATED): (State.ISOLATED, Effect.SET_PARTITION_FILTER),
     (State.OPEN, Event.LINKED): (State.OPEN, None),
-    (State.GUARDING, Event.SWITCH): (State.BOTH, Effect.SET_FILTER),
-    (State.GUARDING, Event.HEALED): (State.BOTH, None),
-    (State.GUARDING, Event.SETTLED): (State.GUARDING, None),
-    (State.GUARDING, Event.ISOLATED): (State.GUARDING, None),
-    (State.GUARDING, Event.LINKED): (State.OPEN, Effect.REMOVE_GUARD),
+    (State.ISOLATED, Event.SWITCH): (State.BOTH, Effect.SET_FILTER),
+    (State.ISOLATED, Event.HEALED): (State.BOTH, None),
+    (State.ISOLATED, Event.SETTLED): (State.ISOLATED, None),
+    (State.ISOLATED, Event.ISOLATED): (State.ISOLATED, None),
+    (State.ISOLATED, Event.LINKED): (State.OPEN, Effect.REMOVE_PARTITION_FILTER),
     (State.SWITCHING, Event.SWITCH): (State.SWITCHING, Effect.SET_FILTER),
     (State.SWITCHING, Event.HEALED): (State.SWITCHING, None),
     (State.SWITCHING, Event.SETTLED): (State.OPEN, Effect.REMOVE_FILTER),
-    (State.SWITCHING, Event.ISOLATED): (State.BOTH, Effect.SET_GUARD),
+    (State.SWITCHING, Event.ISOLATED): (State.BOTH, Effect.SET_PARTITION_FILTER),
     (State.SWITCHING, Event.LINKED): (State.SWITCHING, None),
     (State.BOTH, Event.SWITCH): (State.BOTH, Effect.SET_FILTER),
     (State.BOTH, Event.HEALED): (State.BOTH, None),
-    (State.BOTH, Event.SETTLED): (State.GUARDING, Effect.REMOVE_FILTER),
+    (State.BOTH, Event.SETTLED): (State.ISOLATED, Effect.REMOVE_FILTER),
     (State.BOTH, Event.ISOLATED): (State.BOTH, None),
     (State.BOTH, Event.LINKED): (State.BOTH, None),
 }

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sets and removes the rules of takeover_filter.py or partition_guard.py: by nft, else by iptables."""
+"""Sets and removes the rules of takeover_filter.py or partition_filter.py: by nft, else by iptables."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from ..programs_io import TIMED_OUT, run_program
 
 if TYPE_CHECKING:
-    from .partition_guard import PartitionGuard
+    from .partition_filter import PartitionFilter
     from .takeover_filter import TakeoverFilter
 
 log = logging.getLogger("peers")
@@ -27,14 +27,14 @@ class Rules:
     """The rules on this host."""
 
     def __init__(self) -> None:
-        self._wanted: TakeoverFilter | PartitionGuard | None = None
+        self._wanted: TakeoverFilter | PartitionFilter | None = None
         self._by: tuple[str, ...] = ()
         """The programs that may have set rules."""
         self._failing: set[str] = set()
         """The programs that refused the rules while another one worked."""
         self._is_set = self._warned = False
 
-    def set(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
+    def set(self, wanted: TakeoverFilter | PartitionFilter) -> bool:
         """Set the rules, and return whether that worked. If not, log once that young connections may break."""
         is_empty = not wanted.addresses and not wanted.servers
         # a renewal leaves no moment without rules: nft replaces them in one transaction, and iptables' do not expire
@@ -56,7 +56,7 @@ class Rules:
         """Return whether nft has set the present rules."""
         return self._by == ("nft",)
 
-    def _replace_by_iptables(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
+    def _replace_by_iptables(self, wanted: TakeoverFilter | PartitionFilter) -> bool:
         """Replace the rules of each family in one transaction, if the same families have rules afterwards."""
         texts = {wide: wanted.iptables(wide=wide) for wide in (False, True)}
         programs = {program.startswith("ip6"): program for program in self._by if program != "nft"}
@@ -68,7 +68,7 @@ class Rules:
                 return False
         return True
 
-    def _set_by_iptables(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
+    def _set_by_iptables(self, wanted: TakeoverFilter | PartitionFilter) -> bool:
         texts = [wanted.iptables(wide=wide) for wide in (False, True)]
         return any(
             all(not text or self._set((program, "--noflush"), text) for program, text in zip(programs, texts))
@@ -90,7 +90,7 @@ class Rules:
             self._by = tuple(program for program in self._by if _remove(program, self._wanted) is None)
         return not self._by
 
-    def remove_leftovers(self, *kinds: TakeoverFilter | PartitionGuard) -> None:
+    def remove_leftovers(self, *kinds: TakeoverFilter | PartitionFilter) -> None:
         """Remove rules of these kinds that a killed process may have left."""
         if not _run(("nft", "; ".join(kind.nft_removal() for kind in kinds))):
             self._failing.add("nft")
@@ -99,16 +99,18 @@ class Rules:
                     _remove(program, kind)
 
 
-def lacks_iptables_rules(guard: PartitionGuard) -> bool:
+def lacks_iptables_rules(wanted: PartitionFilter) -> bool:
     """Return whether the rules of a family are known to be gone. It runs no program."""
     try:
         lists = os.listdir("/proc/net/xt_recent")
     except OSError:
         return False
-    return any(guard.iptables(wide=wide) and guard.name_list("young", wide=wide) not in lists for wide in (False, True))
+    return any(
+        wanted.iptables(wide=wide) and wanted.name_list("young", wide=wide) not in lists for wide in (False, True)
+    )
 
 
-def _remove(program: str, kind: TakeoverFilter | PartitionGuard) -> bool | None:
+def _remove(program: str, kind: TakeoverFilter | PartitionFilter) -> bool | None:
     if program == "nft":
         return _run(("nft", kind.nft_removal()))
     return _run((program, "--noflush"), kind.iptables_removal())

@@ -7,7 +7,7 @@ from __future__ import annotations
 import functools
 from typing import TYPE_CHECKING, Callable
 
-from ..peers.partition_guard import TABLE, PartitionGuard
+from ..peers.partition_filter import TABLE, PartitionFilter
 from ..peers.takeover_filter_io import lacks_iptables_rules
 from ..shares.lease_io import lacks_rules
 
@@ -27,13 +27,13 @@ class BackgroundFilter:
 
     def __init__(self, loop: Loop, worker: Worker, rules: Rules) -> None:
         self._loop, self._worker, self._rules = loop, worker, rules
-        self._wanted: TakeoverFilter | PartitionGuard | None = None
+        self._wanted: TakeoverFilter | PartitionFilter | None = None
         self._is_busy = self._is_outdated = False
         self._waiting: list[Callable[[], None]] = []
         self.has_failed = False
         """Whether the last change did."""
 
-    def set(self, wanted: TakeoverFilter | PartitionGuard | None) -> None:
+    def set(self, wanted: TakeoverFilter | PartitionFilter | None) -> None:
         """Set these rules, or renew them. None removes them."""
         self._wanted, self._is_outdated = wanted, True
         if not self._is_busy:
@@ -48,18 +48,18 @@ class BackgroundFilter:
             self.set(self._wanted)
 
     def restore(self) -> None:
-        """Set a guard again if it is gone, as it is after a reload of a firewall."""
-        guard = self._wanted
-        if not isinstance(guard, PartitionGuard) or self._is_busy or self.has_failed:
+        """Set a partition filter again if it is gone, as it is after a reload of a firewall."""
+        wanted = self._wanted
+        if not isinstance(wanted, PartitionFilter) or self._is_busy or self.has_failed:
             return
         if self._rules.uses_nft():
             if lacks_rules(_INET, TABLE, 1):
-                self.set(guard)
-        elif lacks_iptables_rules(guard):
+                self.set(wanted)
+        elif lacks_iptables_rules(wanted):
             self.set(None)  # the other family may still have its rules
-            self.set(guard)
+            self.set(wanted)
 
-    def remove_leftovers(self, *kinds: TakeoverFilter | PartitionGuard) -> None:
+    def remove_leftovers(self, *kinds: TakeoverFilter | PartitionFilter) -> None:
         """Remove rules of these kinds that a killed process may have left, before any later change."""
         self._worker.run(lambda: self._rules.remove_leftovers(*kinds), lambda _result: None)
 

@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
 from ..ipvs.sysctls_io import schedules_any_segment
-from ..peers import gate, partition_guard, returning, takeover
-from ..peers.partition_guard import PartitionGuard
+from ..peers import gate, partition_filter, returning, takeover
+from ..peers.partition_filter import PartitionFilter
 from ..peers.returning import Peer, PeerState
 from ..peers.takeover_filter import TakeoverFilter
 from .exchange import TransferProgress
@@ -34,7 +34,7 @@ log = logging.getLogger("peers")
 MAX_RETURN_DURATION = 3600.0
 """Seconds after which progress does not extend a return any more."""
 AUDIT_INTERVAL = 5.0
-"""Seconds between two checks that the guard is still set."""
+"""Seconds between two checks that the partition filter is still set."""
 
 
 @dataclass
@@ -75,13 +75,13 @@ class Handover:
         self.waits: tuple[str, ...] = ()
         self.outdated: set[str] = set()
         """The directors that may have connections which the sync daemon could not bring here."""
-        self._filter, self._guard = make_filter(), make_filter()
+        self._filter, self._partition_filter = make_filter(), make_filter()
         self._is_permitting = False
         """Whether the permission to take over waits for the filter."""
         self._takeover = takeover.State.UNKNOWN
-        self._guarded: PartitionGuard | None = None
+        self._partition_rules: PartitionFilter | None = None
         self._is_sloppy = False
-        self._keeps_brief_guard = False
+        self._keeps_brief_filter = False
         """Whether clients can come here before the link shows that another director has had them."""
         self._switched_at = self._renewed_at = self._extended_at = self._audited_at = -math.inf
         self._settles_at = math.inf
@@ -94,7 +94,7 @@ class Handover:
     def close(self) -> None:
         """Remove the packet filters."""
         self._filter.close()
-        self._guard.close()
+        self._partition_filter.close()
 
     def find_daemon(self) -> None:
         """Update the state of this host's sync daemon."""
@@ -304,21 +304,21 @@ class Handover:
         if now >= self._audited_at + AUDIT_INTERVAL:
             self._audited_at = now
             self._is_sloppy = cluster.plan.syncs and schedules_any_segment(cluster.plan.namespace)
-            self._guard.restore()
+            self._partition_filter.restore()
         can_fetch = cluster.plan.syncs and not all(peer.state.stopped for peer in cluster.peers.values())
         is_exposed = (isolated or bool(self.outdated)) if cluster.here.master else has_backups
-        guards = can_fetch and is_exposed
-        self._keeps_brief_guard = can_fetch and (has_backups or cluster.plan.has_short_timers)
+        is_isolated = can_fetch and is_exposed
+        self._keeps_brief_filter = can_fetch and (has_backups or cluster.plan.has_short_timers)
         if cluster.plan.syncs or self._takeover is not takeover.State.UNKNOWN:
-            self._step_takeover(takeover.Event.ISOLATED if guards else takeover.Event.LINKED)
-        if guards or self._takeover is takeover.State.OPEN:  # follows a reload
-            self._update_guard()
+            self._step_takeover(takeover.Event.ISOLATED if is_isolated else takeover.Event.LINKED)
+        if is_isolated or self._takeover is takeover.State.OPEN:  # follows a reload
+            self._update_partition_filter()
 
-    def lacks_guard(self) -> bool:
-        """Return whether the guard is wanted and cannot be set."""
-        return self._guarded is not None and self._guard.has_failed
+    def lacks_partition_filter(self) -> bool:
+        """Return whether the partition filter is wanted and cannot be set."""
+        return self._partition_rules is not None and self._partition_filter.has_failed
 
-    def _plan_guard(self) -> PartitionGuard | None:
+    def _plan_partition_filter(self) -> PartitionFilter | None:
         plan = self._cluster.plan
         addresses = tuple(address for address in plan.quiet.addresses if address not in plan.floating)
         if self._is_sloppy:  # IPVS forwards what it does not know, so this host sends no reset
@@ -326,29 +326,29 @@ class Handover:
         if not addresses and not plan.quiet.servers:
             return None
         if self._takeover is not takeover.State.OPEN:
-            return PartitionGuard(addresses, plan.quiet.servers)
-        if self._keeps_brief_guard:
-            return PartitionGuard(addresses, plan.quiet.servers, partition_guard.BRIEF_DELAY)
+            return PartitionFilter(addresses, plan.quiet.servers)
+        if self._keeps_brief_filter:
+            return PartitionFilter(addresses, plan.quiet.servers, partition_filter.BRIEF_DELAY)
         return None
 
-    def _update_guard(self) -> None:
-        wanted = self._plan_guard()
-        if wanted != self._guarded:
-            self._guarded = wanted
-            self._guard.set(wanted)
+    def _update_partition_filter(self) -> None:
+        wanted = self._plan_partition_filter()
+        if wanted != self._partition_rules:
+            self._partition_rules = wanted
+            self._partition_filter.set(wanted)
 
     def _step_takeover(self, event: takeover.Event) -> None:
         inherited = self._takeover is takeover.State.UNKNOWN
         self._takeover, effect = takeover.TABLE[self._takeover, event]
         if inherited and effect is not None:
-            self._guard.remove_leftovers(PartitionGuard(), TakeoverFilter())
+            self._partition_filter.remove_leftovers(PartitionFilter(), TakeoverFilter())
         if effect is takeover.Effect.SET_FILTER:
             self._renewed_at = self._loop.now()
             self._filter.set(self._cluster.plan.quiet)
         elif effect is takeover.Effect.REMOVE_FILTER:
             self._filter.set(None)
-        elif effect in (takeover.Effect.SET_GUARD, takeover.Effect.REMOVE_GUARD):
-            self._update_guard()
+        elif effect in (takeover.Effect.SET_PARTITION_FILTER, takeover.Effect.REMOVE_PARTITION_FILTER):
+            self._update_partition_filter()
 
     # requests
 

@@ -125,16 +125,18 @@ class Sharing:
         before = self._others.get(peer)
         if peer not in self._other_vrids or self._other_vrids[peer][0] != vrids:
             self._other_vrids[peer] = (vrids, self._loop.now())
-            for key in () if vrids is None else self.addresses.keys() - vrids.keys():
-                self.addresses[key].forget_claim(name)
+            if vrids is not None:
+                for key in self.addresses.keys() - vrids.keys():
+                    self.addresses[key].forget_claim(name)
         for key, report in reports.items():
             if key in self.addresses:
                 self.addresses[key].on_report(name, report)
         if before == (name, reports):
             return
-        for key, report in before[1].items() if before else ():
-            if report.master and key in self.addresses:  # a master that withdraws has led until now
-                self.addresses[key].leader_at = self._loop.now()
+        if before:
+            for key, report in before[1].items():
+                if report.master and key in self.addresses:  # a master that withdraws has led until now
+                    self.addresses[key].leader_at = self._loop.now()
         self._others[peer] = (name, reports)
         self.request_update()
 
@@ -213,7 +215,9 @@ class Sharing:
     def _explain_trouble(self, key: str) -> str:
         """With different VRIDs the beacons go to different MAC addresses, which looks like a fault of the switch."""
         one = self.addresses[key]
-        for peer in () if one.error else self._link.answering():
+        if one.error:
+            return one.explain_trouble()
+        for peer in self._link.answering():
             vrid = (self._other_vrids.get(peer, (None, 0.0))[0] or {}).get(key, self.vrids[key])
             if vrid != self.vrids[key]:
                 return f"the director {peer} has it with virtual_router_id {vrid}, this one with {self.vrids[key]}"

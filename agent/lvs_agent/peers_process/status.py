@@ -46,7 +46,7 @@ def list_problems(directors: Directors) -> Iterator[Finding]:
             " them here; let its multicast (by default UDP port 8848) through between the directors"
         )
         yield make_finding("connections-missing", "", text)
-    if directors.cluster.plan.has_short_timers and directors.handover.lacks_guard():
+    if directors.cluster.plan.has_short_timers and directors.handover.lacks_partition_filter():
         text = (
             "neither nft nor iptables works here, so a short pause of the master resets connections; install nftables"
         )

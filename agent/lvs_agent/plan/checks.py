@@ -26,6 +26,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..ipvs import table as ipvs
 from ..pool import state as pool_state
 from ..pool import weights
+from ..pool.drain import DrainState
 from ..pool.fail_open import Failure
 from ..service_key import ServerKey
 from . import services as plan_paths
@@ -199,15 +200,17 @@ def starting_states(planned: Plan) -> dict[str, pool_state.State]:
 
 
 def known_up(
-    service: Service, current: ipvs.Table, out: Callable[[str, int], bool | None] = lambda _address, _port: None
+    service: Service,
+    current: ipvs.Table,
+    find_drain: Callable[[str, int], DrainState] = lambda _address, _port: DrainState.NONE,
 ) -> dict[str, bool] | None:
     """By server, whether it was up according to the kernel's table, to adopt that state. None if the table does not
     have the virtual server, or only servers that the file does not name: then it starts as a new one, so that it is not
     empty until checks succeed.
 
     A server in the table that gets connections counts as up, a missing or inhibited one as down. For a drained one
-    (out: as Drains.is_expired) the table does not show this, because it has weight 0 or, after its deadline, is
-    missing. It counts as up, as it did for the quorum.
+    the table does not show this, because it has weight 0 or, after its deadline, is missing. It counts as up, as
+    it did for the quorum.
     """
     places = [place for place in service.services if place.key in current]
     if not places:
@@ -219,10 +222,13 @@ def known_up(
     for server in service.pool.servers:
         expected = destination_in(service, key, str(server.key))
         weight = weights_in_table.get(expected.key)
-        drained = out(expected.address, expected.port)
-        serves = weight is not None and (weight > 0 or drained is False or not server.inhibit or not expected.weight)
-        is_up[str(server.key)] = serves or bool(drained)
-        has_configured_server = has_configured_server or weight is not None
+        drain = find_drain(expected.address, expected.port)
+        if weight is None:
+            is_up[str(server.key)] = drain is DrainState.CUT_OFF
+            continue
+        has_configured_server = True
+        is_inhibited = weight == 0 and server.inhibit and expected.weight != 0
+        is_up[str(server.key)] = drain is not DrainState.NONE or not is_inhibited
     if not has_configured_server and weights_in_table and not is_sorry_active(service, current):
         return None
     return is_up if service.pool.failover_threshold is None else _with_idle_backups(service, is_up, current)

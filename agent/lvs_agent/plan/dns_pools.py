@@ -160,7 +160,9 @@ def adopt_members(
         taken.add(server_name(block, block.sorry_server.address, effective.sorry_server_port(block)))
     members = []
     for service in kernel_services(document, block):
-        for destination in table[service.key].destinations if service.key in table else ():
+        if service.key not in table:
+            continue
+        for destination in table[service.key].destinations:
             weight = min(destination.weight, MAX_WEIGHT) if pool.record_type == "SRV" and destination.weight else None
             server = Listing(destination.address, destination.port if source.is_nat else source.port, weight)
             name = name_server(block, make_server(pool, server))

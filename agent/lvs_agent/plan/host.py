@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..link.debounce import Delay
-from ..link.guard import Guard
+from ..link.no_accept import NoAcceptFilter
 from ..link.state import Address
 from ..vrrp.pacing import Pace
 from . import address as plan_address
@@ -99,10 +99,10 @@ def size_receive_buffer(document: model.Document, block: model.VrrpInstance) -> 
     return 0
 
 
-def guard(document: model.Document, unaccepted: Iterable[Address]) -> Guard:
+def plan_no_accept(document: model.Document, unaccepted: Iterable[Address]) -> NoAcceptFilter:
     """The addresses whose packets are dropped, and the nftables settings."""
     glob = effective.global_defs(document)
-    return Guard(
+    return NoAcceptFilter(
         addresses=frozenset(each.address for each in unaccepted),
         table=glob.nftables or "lvs_agent",
         priority=-1 if glob.nftables_priority is None else glob.nftables_priority,

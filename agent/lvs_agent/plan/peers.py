@@ -59,7 +59,7 @@ class Plan:
     """The services that are compared with those of the others."""
     has_short_timers: bool = False
     floating: frozenset[str] = frozenset()
-    """The VIPs without a virtual service. No link brings their connections, so the guard lets their resets pass."""
+    """The VIPs without a virtual service. No link brings their connections, so their resets are not delayed."""
 
 
 def is_configured(document: model.Document) -> bool:

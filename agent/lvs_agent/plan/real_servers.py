@@ -60,7 +60,8 @@ def with_shared(
     """The real servers of all blocks for one service, then their backup servers, each with its block."""
     for backup, block in itertools.product((False, True), blocks):
         previous = None
-        for server in block.backup_real_servers if backup else block.real_servers:
+        servers = block.backup_real_servers if backup else block.real_servers
+        for server in servers:
             settings = server.settings()
             if settings != previous:
                 previous, shared = settings, SharedSettings(blocks[0], block, server, backup=backup)

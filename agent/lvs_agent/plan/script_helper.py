@@ -25,7 +25,7 @@ def is_needed_by_vrrp(plan: Plan) -> bool:
         return True
     if process.mailing is not None and process.mailing.settings is not None:
         return True
-    if plan.tracking.scripts or plan.guard.addresses:
+    if plan.tracking.scripts or plan.no_accept.addresses:
         return True
     if any(instance.commands is not None or instance.resets_connections for instance in plan.instances.values()):
         return True

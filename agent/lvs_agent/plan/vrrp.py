@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..link.guard import Guard
+from ..link.no_accept import NoAcceptFilter
 from ..link.state import Address, Device, KernelObject, Raised, Route, Rule
 from ..vrrp import ah, packet, trailer
 from ..vrrp.router import OWNER, Settings
@@ -155,7 +155,7 @@ class Plan:
     restored_addresses: frozenset[Address] = frozenset()
     restored_routes: tuple[KernelObject, ...] = ()
     settings: Mapping[str, int] = field(default_factory=dict)
-    guard: Guard = field(default_factory=Guard)
+    no_accept: NoAcceptFilter = field(default_factory=NoAcceptFilter)
     delays: Mapping[str, Delay] = field(default_factory=dict)
     paces: Mapping[str, Pace] = field(default_factory=dict)
 
@@ -210,7 +210,9 @@ def plan(document: model.Document) -> Plan:
         restored_addresses=plan_host.restored_addresses(document),
         restored_routes=plan_host.restored_routes(document),
         settings=plan_host.settings(document, owns),
-        guard=plan_host.guard(document, (a for one in instances.values() if not one.accepts for a in one.addresses)),
+        no_accept=plan_host.plan_no_accept(
+            document, (a for one in instances.values() if not one.accepts for a in one.addresses)
+        ),
         delays=plan_host.delays(document),
         paces=plan_host.paces(document, interfaces | {instance.interface for instance in instances.values()}),
     )

@@ -13,14 +13,16 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 
-class Standing(NamedTuple):
+class Readiness(NamedTuple):
     """One server. up: by its checks; one that the floor holds is not. available: not drained, and not of weight 0."""
 
     up: bool
     available: bool
 
 
-def takes_over(primaries: Sequence[Standing], backups: Sequence[Standing], threshold: int, *, quorum_up: bool) -> bool:
+def takes_over(
+    primaries: Sequence[Readiness], backups: Sequence[Readiness], threshold: int, *, quorum_up: bool
+) -> bool:
     """Whether the backup servers serve. threshold: in percent."""
     if not _can_serve(backups):
         return False
@@ -28,5 +30,5 @@ def takes_over(primaries: Sequence[Standing], backups: Sequence[Standing], thres
     return 100 * failed >= threshold * len(primaries) or not quorum_up or not _can_serve(primaries)
 
 
-def _can_serve(servers: Sequence[Standing]) -> bool:
+def _can_serve(servers: Sequence[Readiness]) -> bool:
     return any(server.up and server.available for server in servers)

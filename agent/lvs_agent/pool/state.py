@@ -518,14 +518,14 @@ def _choose_servers(
     pool: Pool, before: State, state: State, effects: Iterable[Effect]
 ) -> tuple[State, tuple[Effect, ...]]:
     """Let the backup servers take over or give way. state, effects: as they would be without backup servers."""
-    standings: dict[bool, list[backup.Standing]] = {False: [], True: []}
+    readiness: dict[bool, list[backup.Readiness]] = {False: [], True: []}
     for server in pool.servers:
         server_state, load = state.server_states[server.key], state.loads.get(server.key)
         if server.joining and not server_state.up:
             continue
-        standings[server.backup].append(backup.Standing(server_state.up, _is_available(server, server_state, load)))
+        readiness[server.backup].append(backup.Readiness(server_state.up, _is_available(server, server_state, load)))
     threshold = pool.failover_threshold or 100
-    backup_in = backup.takes_over(standings[False], standings[True], threshold, quorum_up=state.quorum_up)
+    backup_in = backup.takes_over(readiness[False], readiness[True], threshold, quorum_up=state.quorum_up)
     after = replace(state, backup_in=backup_in, sorry_in=state.sorry_in and not backup_in)
     changes: list[Effect] = [effect for effect in effects if not isinstance(effect, (SorryIn, SorryOut))]
     if after.backup_in is not before.backup_in:

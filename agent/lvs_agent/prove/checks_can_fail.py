@@ -114,7 +114,9 @@ def prove(document: model.Document) -> list[Proof]:
     checks = {}
     for number, proof in enumerate(proofs):
         proof.skip_reason = _untestable_reason(proof.check, secure)
-        for fault in () if proof.skip_reason else faults(proof.check):
+        if proof.skip_reason:
+            continue
+        for fault in faults(proof.check):
             checks[number, fault] = (_ONCE, _directed_to(proof.check, fault, stubs))
     waiting = len(checks)
     if checks:

@@ -151,7 +151,7 @@ class Acquisitions:
             if record.fingerprint != subject.fingerprint:
                 subject.acquisition = replace(record.acquisition, is_verified=False)
             subject.has_succeeded = subject.acquisition.is_verified
-        if router.router.state is State.MASTER:
+        if router.machine.state is State.MASTER:
             self._step(subject, Event.BECAME_MASTER)
 
     def _update(self, subject: _Subject, name: str, commands: Commands) -> None:
@@ -160,7 +160,7 @@ class Acquisitions:
         if fingerprint != subject.fingerprint:
             subject.is_changed = True
             self._step(subject, Event.CHANGED)
-        elif old != commands and subject.router.router.state is State.MASTER:
+        elif old != commands and subject.router.machine.state is State.MASTER:
             self._step(subject, Event.RESUMED)
 
     # events
@@ -170,7 +170,7 @@ class Acquisitions:
         subject = self._subjects.get(router)
         if subject is None:
             return
-        if router.router.state is State.MASTER:
+        if router.machine.state is State.MASTER:
             if not (resumed or subject.acquisition.is_demoted):
                 subject.errors.clear()  # of an earlier term
             event = Event.TOOK_BACK if before.master_priority == STANDBY else Event.BECAME_MASTER
@@ -180,7 +180,7 @@ class Acquisitions:
 
     def on_rival(self, name: str) -> None:
         """A master has heard another one. The other members of its sync group had a rival too."""
-        router = self._ports.routers[name].router
+        router = self._ports.routers[name].machine
         is_farewell = self._loop.now() < router.since + FAREWELL_TIME
         if not self._subjects or router.farewells is not None or is_farewell:
             return
@@ -315,7 +315,7 @@ class Acquisitions:
         for subject in self._subjects.values():
             name, acquisition, errors = subject.name, subject.acquisition, _join_errors(subject)
             is_demoted = self._is_demoted(subject)
-            if subject.router.router.state is not State.MASTER:
+            if subject.router.machine.state is not State.MASTER:
                 if is_demoted:
                     left = max(0.0, acquisition.demoted_until - self._loop.now())
                     text = f"({name}) failed to acquire its VIPs as master ({errors}): demoted for {left:.0f} s more"
@@ -326,7 +326,7 @@ class Acquisitions:
             elif acquisition.failures or is_demoted or _has_failed_command(subject):
                 text = f"({name}) is MASTER and has not acquired its VIPs ({errors}); it tries again"
                 yield make_finding("acquire-failed", name, text + (", and yields to any other" if is_demoted else ""))
-            elif _is_attempting(subject) and self._loop.now() - subject.router.router.since > USUAL_TIME:
+            elif _is_attempting(subject) and self._loop.now() - subject.router.machine.since > USUAL_TIME:
                 text = (
                     f"({name}) is MASTER, and clients may not reach its VIPs before its acquire command has succeeded"
                 )

@@ -94,7 +94,7 @@ class Arbiter:
             return
         failback = RULES[reason].failback
         is_last = all(RULES[other].failback is Failback.NONE for other in texts)
-        is_backup = self._ports.routers[name].router.state is State.BACKUP
+        is_backup = self._ports.routers[name].machine.state is State.BACKUP
         with self.gather():
             if fails_back and failback is not Failback.NONE and is_last and is_backup:
                 self._ports.begin_failback(name, failback)
@@ -196,7 +196,7 @@ class Arbiter:
 
     def interpret_resignation(self, name: str) -> int:
         """Return the priority that an advert with priority 0 counts for. A declined offer is a sign of life."""
-        router = self._ports.routers[name].router
+        router = self._ports.routers[name].machine
         is_from_last_resort = router.state is State.BACKUP and router.master_priority == STANDBY
         entry = self._find_entry(name)
         entry.has_declined = is_from_last_resort and self.decide(name).declines
@@ -210,22 +210,22 @@ class Arbiter:
         return self._entries[name]
 
     def _find_interval(self, members: tuple[str, ...]) -> float:
-        return max(self._ports.routers[member].router.settings.advert_int for member in members)
+        return max(self._ports.routers[member].machine.settings.advert_int for member in members)
 
     def _step(self, name: str, at_once: str) -> None:
         members, routers, texts = self._ports.members(name), self._ports.routers, self.list_reasons(name)
         entries = [self._find_entry(member) for member in members]
         for member, entry in zip(members, entries):
             own = _decide(entry, texts).own
-            if own != routers[member].router.own:
-                log.info(events.VRRP_PRIORITY, member, routers[member].router.own, own)
+            if own != routers[member].machine.own:
+                log.info(events.VRRP_PRIORITY, member, routers[member].machine.own, own)
                 self._ports.deliver(member, PriorityChanged(own))
         view = arbiter.View(
-            [routers[member].router for member in members],
+            [routers[member].machine for member in members],
             _decide(entries[0], texts),
             min(self._find_interval(members), *(entry.heard_interval for entry in entries)),
             claims=any(entry.lease is not None and entry.lease.claims for entry in entries),
-            has_declined=entries[0].has_declined and routers[name].router.master_priority == STANDBY,
+            has_declined=entries[0].has_declined and routers[name].machine.master_priority == STANDBY,
             at_once=at_once,
         )
         timers, planned = arbiter.step(entries[0].timers, view, self._loop.now())

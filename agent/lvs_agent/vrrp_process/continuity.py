@@ -84,7 +84,7 @@ def list_replacements(
         removed = [line for line in _list_examined(router.plan) if (line.kind, line.name) not in keys]
         was_failing = any(track.is_failing(line, verdicts.get((line.kind, line.name))) for line in removed)
         for line in _list_examined(instances[name]):
-            if was_failing and router.router.state is not State.MASTER and not line.reverse:
+            if was_failing and router.machine.state is not State.MASTER and not line.reverse:
                 replacements.add((line.kind, line.name))
             else:
                 others.add((line.kind, line.name))
@@ -141,8 +141,8 @@ class Continuity:
         """Continue the failbacks after the routers have started. The previous process saves nothing from now on."""
         for name, moment in self._failbacks.items():
             router = self._routers.get(name)
-            if router is not None and router.router.state is State.BACKUP:
-                router.router = replace(router.router, preempt_at=moment)
+            if router is not None and router.machine.state is State.BACKUP:
+                router.machine = replace(router.machine, preempt_at=moment)
                 self._returning.resume_delay(name, moment)
         self._last_states = {}
         self._has_begun = True
@@ -181,8 +181,8 @@ class Continuity:
         scores = {name: (score.rise, score.fall, score.score) for name, score in self._tracking.scores.items()}
         failbacks = self._returning.list_delays()
         for name, router in self._routers.items():
-            if router.router.state is State.BACKUP and router.router.preempt_at is not None:
-                failbacks[name] = router.router.preempt_at
+            if router.machine.state is State.BACKUP and router.machine.preempt_at is not None:
+                failbacks[name] = router.machine.preempt_at
         self._memory.keep(_SUBJECT, Record(verdicts, scores, self._notified, failbacks))
         self._before_save()
         self._memory.save()

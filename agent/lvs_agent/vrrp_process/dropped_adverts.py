@@ -55,7 +55,7 @@ class DroppedAdverts:
     def _sample(self, now: float) -> None:
         self._loop.wake(self, self._loop.next_round(SAMPLE_INTERVAL), self._sample)
         self._losses = {router: loss for router, loss in self._losses.items() if _goes_on(router, loss, now)}
-        masters = [router for router in self._routers.values() if router.router.state is State.MASTER]
+        masters = [router for router in self._routers.values() if router.machine.state is State.MASTER]
         arrivals: dict[tuple[int, int | None], list[Arrival]] = {}
         families = {master.plan.family for master in masters}
         self.sample = {family: list(self._read_arrivals(family)) for family in families}
@@ -112,7 +112,7 @@ class DroppedAdverts:
 
 
 def _goes_on(router: VirtualRouter, loss: _Loss, now: float) -> bool:
-    return router.router.state is State.MASTER and router.peer_adverts == loss.heard and now < loss.ends_at
+    return router.machine.state is State.MASTER and router.peer_adverts == loss.heard and now < loss.ends_at
 
 
 def _is_meant_for(router: VirtualRouter, arrival: Arrival) -> bool:

@@ -55,7 +55,7 @@ class VirtualRouter:
     ) -> None:
         self.plan, self.clock = plan, clock
         self.place, self.interfaces = Place(), interfaces_of(plan)
-        self.router = create(plan.settings)
+        self.machine = create(plan.settings)
         self.causes: tuple[Cause, ...] = ()  # of FAULT, as reported to the state machine
         self.socket: AdvertSocket | None = None
         self.receives_on = plan.own.advert_interfaces[0]
@@ -170,7 +170,7 @@ class VirtualRouter:
         if not self.place.source:
             return
         for destination in self._destinations:
-            for priority in (self.router.priority, 0):
+            for priority in (self.machine.priority, 0):
                 self._advert(priority, destination)
         # hashing hundreds of addresses at a takeover would take longer than sending them
         self._all = {remove: self._batch(self.plan.settings.addresses, remove=remove) for remove in (False, True)}
@@ -375,20 +375,20 @@ class VirtualRouter:
 
     def late(self, now: float) -> None:
         """Count and log an own timer that ran late: the host is busy, or the process has no real-time priority."""
-        when = wake_at(self.router)
+        when = wake_at(self.machine)
         if when is not None and now - when > self.plan.settings.advert_int / 2:
             self.counters["late_timer"] += 1
             self._log_limited("late_timer", f"its own timer was served {now - when:.3f} s late", now)
 
     def moved(self, before: State) -> None:
         """Count and log a change of state."""
-        after, self.since = self.router.state, self.clock()
+        after, self.since = self.machine.state, self.clock()
         self.counters["transitions"] += 1
         self.counters["became_master"] += after is State.MASTER
         self.counters["released_master"] += before is State.MASTER
         if after is not State.MASTER:
             self.sending.reset()
-        log.info(events.VRRP_STATE, self.plan.name, before.value, after.value, self.router.reason)
+        log.info(events.VRRP_STATE, self.plan.name, before.value, after.value, self.machine.reason)
 
     def _log_limited(self, cause: str, text: str, now: float) -> None:
         last, suppressed = self.complaints.get(cause, (-LOG_PERIOD, 0))

@@ -124,7 +124,7 @@ class Mastership:
             chosen = [name for name in chosen if name in self.mastership_requests]
         blocked: set[str] = set()
         for name in chosen:
-            why = planned.refusal(routers[name].router, kind) or self._refuse_standby(kind, name)
+            why = planned.refusal(routers[name].machine, kind) or self._refuse_standby(kind, name)
             if why:
                 refused.append(f"{name}: {why}")
                 blocked.update(self.ports.members(name))
@@ -138,8 +138,8 @@ class Mastership:
         self._offered_back.difference_update(chosen)
         for name in chosen:
             self._leaving.pop(name, None)
-            if kind == "standby" and routers[name].router.state is State.MASTER:
-                self._leaving[name] = routers[name].router.since
+            if kind == "standby" and routers[name].machine.state is State.MASTER:
+                self._leaving[name] = routers[name].machine.since
         for name in self._one_of_each_group(chosen):
             if kind == "end":
                 log.info(events.REQUEST_ENDED, name)
@@ -152,7 +152,7 @@ class Mastership:
         else:
             self._begin_request(chosen, _REASONS[kind])
             self._request(chosen, kind, now + seconds)
-        longest = max((planned.longest_standby(routers[name].router) for name in chosen), default=0.0)
+        longest = max((planned.longest_standby(routers[name].machine) for name in chosen), default=0.0)
         self._await_switch(number, kind, chosen, now + longest + 1.0, now)
 
     def end_takeover(self, name: str) -> None:
@@ -167,7 +167,7 @@ class Mastership:
         Priority 1 may also be a director's configured one. So one that takes over as the last resort offers the VIPs
         back after FIRST_OFFER intervals, and the other's standby fails only then.
         """
-        if self.ports.routers[name].router.state is State.BACKUP:
+        if self.ports.routers[name].machine.state is State.BACKUP:
             self._offered_back.add(name)
 
     def status(self) -> dict[str, Request]:
@@ -179,7 +179,7 @@ class Mastership:
         }
 
     def _refuse_standby(self, kind: str, name: str) -> str:
-        if kind != "standby" or self.ports.routers[name].router.state is not State.MASTER:
+        if kind != "standby" or self.ports.routers[name].machine.state is not State.MASTER:
             return ""
         reason = self.ports.explain_unfit(name)
         return reason and f"it stays MASTER here, because {reason}; {_FORCING}"
@@ -263,7 +263,7 @@ class Mastership:
     # result
 
     def _await_switch(self, number: int, kind: str, names: list[str], patience: float, now: float) -> None:
-        routers = {name: self.ports.routers[name].router for name in names if name in self.ports.routers}
+        routers = {name: self.ports.routers[name].machine for name in names if name in self.ports.routers}
         if now < patience and any(self._is_switching(kind, name, router) for name, router in routers.items()):
             again = functools.partial(self._await_switch, number, kind, names, patience)
             self.loop.wake(("asked", number), now + POLL_INTERVAL, again)
@@ -277,7 +277,7 @@ class Mastership:
             if failure != _REPLACED:
                 self._standby_until = -math.inf
                 self._end(self._select(failed)[0], fails_back=False)
-        states = {name: self.ports.routers[name].router.state.value for name in routers}
+        states = {name: self.ports.routers[name].machine.state.value for name in routers}
         if failures:
             error = "; ".join(f"{', '.join(failed)}: {failure}" for failure, failed in failures.items())
             self._answer(number, {"ok": False, "error": error, "instances": states})

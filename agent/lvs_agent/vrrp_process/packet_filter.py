@@ -12,7 +12,7 @@ import logging
 import shutil
 from typing import TYPE_CHECKING, Callable
 
-from ..link.guard import Guard
+from ..link.no_accept import NoAcceptFilter
 from ..notify.scripts import NOT_STARTED, Job
 from ..system import nftables_io
 
@@ -37,42 +37,42 @@ class Filter:
     def __init__(self, start: Callable[[Job], None], on_verdict: OnVerdict, later: Later) -> None:
         self._start, self._on_verdict, self._later = start, on_verdict, later
         self._wait, self._logged = _FIRST, ""
-        self._guard = Guard()
+        self._wanted = NoAcceptFilter()
         self._number = 0
         self._up: int | None = None
 
-    def configure(self, guard: Guard, *, presumed: bool) -> None:
+    def configure(self, wanted: NoAcceptFilter, *, presumed: bool) -> None:
         """Set these rules, and retry refused ones. presumed: assume they are in place until nft answers, because
         virtual routers already run.
         """
-        if guard == self._guard and (self._number or not guard.addresses) and self._up != 0:
+        if wanted == self._wanted and (self._number or not wanted.addresses) and self._up != 0:
             return
         self._wait = _FIRST
-        if guard == self._guard:
+        if wanted == self._wanted:
             self.revived()
             return
-        before, self._guard = self._guard, guard
-        if guard.addresses:
+        before, self._wanted = self._wanted, wanted
+        if wanted.addresses:
             self._publish(1 if presumed else self._up)
-        if guard.addresses or before.addresses:
-            stale = f"{before.removal()}; " if before.table != guard.table else ""
-            self._run(stale + guard.commands())
+        if wanted.addresses or before.addresses:
+            stale = f"{before.removal()}; " if before.table != wanted.table else ""
+            self._run(stale + wanted.commands())
 
     def revived(self) -> None:
         """Set the rules again, because the helper process that ran nft was replaced."""
-        if self._guard.addresses:
-            self._run(self._guard.commands())
+        if self._wanted.addresses:
+            self._run(self._wanted.commands())
 
     def audit(self) -> None:
         """Set the rules again if their table is gone, as after `nft flush ruleset` of a firewall's reload."""
-        if self._guard.addresses and self._up and nftables_io.is_table_gone(self._guard.table):
-            log.warning("no_accept: the table inet %s is missing; it is set again", self._guard.table)
+        if self._wanted.addresses and self._up and nftables_io.is_table_gone(self._wanted.table):
+            log.warning("no_accept: the table inet %s is missing; it is set again", self._wanted.table)
             self.revived()
 
     def ended(self, results: list[tuple[str, int]]) -> list[tuple[str, int]]:
         """Handle the results of our own jobs and return the others."""
         for ident, status in results:
-            if ident == f"{_MARK}{self._number}" and self._guard.addresses:
+            if ident == f"{_MARK}{self._number}" and self._wanted.addresses:
                 self._judge(status)
         return [each for each in results if not each[0].startswith(_MARK)]
 
@@ -92,8 +92,8 @@ class Filter:
 
     def close(self) -> None:
         """Remove the rules."""
-        if self._guard.addresses:
-            nftables_io.run_at_exit(self._guard.removal())
+        if self._wanted.addresses:
+            nftables_io.run_at_exit(self._wanted.removal())
 
     def _run(self, commands: str) -> None:
         self._number += 1

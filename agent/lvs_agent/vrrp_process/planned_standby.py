@@ -40,7 +40,7 @@ class PlannedStandby:
         ports.send(question)
 
     def _choose_question(self, number: int, kind: str) -> messages.Message | None:
-        routers = [instance.router for instance in self._mastership.ports.routers.values()]
+        routers = [instance.machine for instance in self._mastership.ports.routers.values()]
         if kind == "takeover" and any(router.state is State.BACKUP for router in routers):
             return messages.PrepareTakeover(number)
         if kind == "standby" and any(router.state is State.MASTER for router in routers):

@@ -51,7 +51,7 @@ class PlannedStop:
             self._yield_masters()
         elif self._shared.is_configured:
             for name, instance in self._routers.routers.items():
-                if instance.router.state is State.BACKUP:  # it must not preempt meanwhile
+                if instance.machine.state is State.BACKUP:  # it must not preempt meanwhile
                     self._routers.arbiter.add(name, Reason.STOPPING)
         if self._shared.is_configured:
             self._wait(lambda: messages.HandedOver() in self._progress, deadline - self._routers.loop.now())
@@ -62,7 +62,7 @@ class PlannedStop:
             return
         masters = self._find_masters()
         for name, instance in self._routers.routers.items():
-            if name in masters or instance.router.state is State.BACKUP:  # a backup must not preempt meanwhile
+            if name in masters or instance.machine.state is State.BACKUP:  # a backup must not preempt meanwhile
                 self._routers.arbiter.add(name, Reason.STOPPING)
                 self._routers.arbiter.offer(name)
         timeout = min(GRACE_INTERVALS * max(masters.values(), default=0.0), STOP_TIMEOUT)
@@ -78,6 +78,6 @@ class PlannedStop:
         in_fallback, masters = self._shared.status(), {}
         for name, one in self._routers.routers.items():
             has_addresses = bool(one.plan.addresses) or name in in_fallback
-            if has_addresses and one.router.state is State.MASTER and self._routers.arbiter.can_move(name):
-                masters[name] = one.router.settings.advert_int
+            if has_addresses and one.machine.state is State.MASTER and self._routers.arbiter.can_move(name):
+                masters[name] = one.machine.settings.advert_int
         return masters

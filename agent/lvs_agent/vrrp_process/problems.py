@@ -33,7 +33,7 @@ def find(routers: Routers) -> list[Finding]:
         problems.append(lower_to_warning(make_finding("vrrp-kernel-differs", "", text)))
     for name, one in routers.routers.items():
         problems += [make_finding("vrrp-kernel-differs", name, text) for text in one.kernel.problems()]
-        if one.router.state is State.MASTER:
+        if one.machine.state is State.MASTER:
             unsent = (*one.sending.problems(), *one.announcements.problems())
             problems += [make_finding("vrrp-cannot-send", name, f"({name}) {text}") for text in unsent]
     return [*problems, *_stray_addresses(routers), *_differing_addresses(routers), *_discarded_adverts(routers)]
@@ -50,7 +50,7 @@ def _discarded_adverts(routers: Routers) -> Iterator[Finding]:
     for name, one in routers.routers.items():
         series = one.discarded
         if series is not None and series.is_problem(routers.loop.now()):
-            is_split = series.rival and one.router.state is State.MASTER
+            is_split = series.rival and one.machine.state is State.MASTER
             text = (
                 f"({name}) discards the adverts of {interface.text(series.source)} ({series.cause.value})"
                 f"{', so both are MASTER' if is_split else ''};"
@@ -64,7 +64,7 @@ def _differing_addresses(routers: Routers) -> Iterator[Finding]:
     """Compare the VIPs of each backup with those that its master advertises."""
     for name, backup in routers.routers.items():
         heard = backup.last_advert
-        if backup.router.state is not State.BACKUP or heard is None:
+        if backup.machine.state is not State.BACKUP or heard is None:
             continue
         ours, theirs = set(backup.plan.advertised), heard.advert.addresses
         master = f"the master {interface.text(backup.reasons.heard_from)}"
@@ -88,7 +88,7 @@ def _stray_addresses(routers: Routers) -> Iterator[Finding]:
     idle = {
         name: one
         for name, one in routers.routers.items()
-        if one.router.state in (State.BACKUP, State.FAULT) and one.router.since < settled
+        if one.machine.state in (State.BACKUP, State.FAULT) and one.machine.since < settled
     }
     busy = (one for name, one in routers.routers.items() if name not in idle)
     wanted = {*routers.plan.static_objects, *(each for one in busy for each in one.plan.addresses)}

@@ -82,8 +82,8 @@ class Refresh:
             if master in self._contested:
                 master.announcements.probe(self._contested[master])
             if now >= due - MAX_LATENESS:
-                advert_at, _ahead = next_wake(master.router, now, len(self._routers))
-                delay = ((advert_at or now) - LEAD - REPLY_TIMEOUT - now) % master.router.settings.advert_int
+                advert_at, _ahead = next_wake(master.machine, now, len(self._routers))
+                delay = ((advert_at or now) - LEAD - REPLY_TIMEOUT - now) % master.machine.settings.advert_int
                 attempt = _Attempt(master, due, checked_at=now, send_at=now + delay + REPLY_TIMEOUT)
                 self._loop.wake(("probe", master), now + delay, functools.partial(self._probe, attempt))
 
@@ -108,12 +108,12 @@ class Refresh:
                 self._contested[master] = address
 
     def _find_interval(self, master: VirtualRouter) -> float:
-        return max(self._interval, MIN_ADVERTS * master.router.settings.advert_int)
+        return max(self._interval, MIN_ADVERTS * master.machine.settings.advert_int)
 
     def _find_quiet_time(self, master: VirtualRouter) -> float:
         return QUIET_INTERVALS * self._find_interval(master)
 
 
 def _refreshes(router: VirtualRouter) -> bool:
-    is_master = router.router.state is State.MASTER and router.router.farewells is None
+    is_master = router.machine.state is State.MASTER and router.machine.farewells is None
     return is_master and router.plan.refreshes and bool(router.announcements.macs)

@@ -70,7 +70,7 @@ class Returning:
         """
         if not self.wait:
             return
-        router = self._routers[name].router
+        router = self._routers[name].machine
         if router.state is not State.MASTER or router.deadline is None:
             return
         settings = router.settings
@@ -97,7 +97,7 @@ class Returning:
 
     def moved(self, before: Mapping[str, State]) -> None:
         """After changes of state, end the delay of routers that became MASTER and delay those that left FAULT."""
-        states = {name: self._routers[name].router.state for name in before if name in self._routers}
+        states = {name: self._routers[name].machine.state for name in before if name in self._routers}
         masters = [name for name, state in states.items() if state is State.MASTER and name in self._holds]
         back = [name for name, state in states.items() if state is State.BACKUP and before[name] is State.FAULT]
         for name, state in states.items():
@@ -109,7 +109,7 @@ class Returning:
     def _follow(self, masters: Iterable[str], back: Iterable[str]) -> None:
         self.release(masters)
         for name in back:
-            if name in self._routers and self._routers[name].router.state is State.BACKUP:
+            if name in self._routers and self._routers[name].machine.state is State.BACKUP:
                 self.hold(name)
 
     # the master
@@ -118,7 +118,7 @@ class Returning:
         """Take the priority of an advert that a router has handled."""
         if not self.wait:
             return
-        if priority < self._routers[name].router.priority:
+        if priority < self._routers[name].machine.priority:
             self._announce_preemption(name)
         if not priority:
             return
@@ -159,12 +159,12 @@ class Returning:
 
     def _announce_preemption(self, name: str) -> None:
         """Tell the peers process shortly before the router preempts."""
-        router = self._routers[name].router
+        router = self._routers[name].machine
         if router.state is not State.BACKUP or router.deadline is None:
             return
 
         def send_notice(_now: float) -> None:
-            if name in self._routers and self._routers[name].router.deadline == router.deadline:
+            if name in self._routers and self._routers[name].machine.deadline == router.deadline:
                 self._send(messages.TakingOver())
 
         notice = min(PREEMPTION_NOTICE, 2 * router.active_adver_interval)
@@ -203,7 +203,7 @@ class Returning:
     def _step(self, name: str, event: machine.Event, failback: Failback = Failback.DELAYED) -> None:
         if name not in self._routers:
             return
-        router = self._routers[name].router
+        router = self._routers[name].machine
         view = machine.View(
             unheard=router.state is State.BACKUP and router.master is None,
             preempt_delay=router.settings.preempt_delay if failback is Failback.DELAYED else 0.0,

@@ -183,7 +183,7 @@ class Routers:
         it left show which routers are MASTER; its last report may be out of date.
         """
         self._on_link_messages()
-        new = tuple(name for name, each in self.routers.items() if each.router.state is State.INIT)
+        new = tuple(name for name, each in self.routers.items() if each.machine.state is State.INIT)
         resumed, self._resumed = self._resumed, {}
         self._start(new, carry_over.resumed_masters(self.routers, resumed, self.links) if handed else resumed)
         self.continuity.begin()
@@ -193,7 +193,7 @@ class Routers:
         """Stop gracefully: masters send priority 0 and remove their addresses. keep: only notify of the stop."""
         for name, router in self.routers.items():
             if keep:
-                self._notify(name, Notify(Notice.STOP, router.router.priority))
+                self._notify(name, Notify(Notice.STOP, router.machine.priority))
             else:
                 self._deliver(name, Shutdown())
         if not keep:
@@ -212,7 +212,7 @@ class Routers:
         """Apply a new plan: changed instances get a ConfigChanged, removed ones stop, new ones start."""
         self.reloads += 1
         names = carry_over.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
-        self._removed = {name: router.router.state for name, router in self.routers.items() if name not in names}
+        self._removed = {name: router.machine.state for name, router in self.routers.items() if name not in names}
         for name in self._removed:
             self._deliver(name, Shutdown())
             del self.routers[name]
@@ -237,7 +237,7 @@ class Routers:
             self.sockets.arrange(self.routers.values(), self.links)
         for name in changed:
             router = self.routers[name]
-            if router.settings() != router.router.settings:
+            if router.settings() != router.machine.settings:
                 self.arbiter.set_tracked(name, self._effective(router)[0])
                 self._deliver(name, ConfigChanged(router.settings(), self.arbiter.decide(name).own))
             self._settle(router)
@@ -250,7 +250,7 @@ class Routers:
         self.repairs.repair_all()
         if plan.process.notify_states_on_reload:
             for router in self.routers.values():  # to the pipes only
-                self.notices.state(router.plan.name, router.router.state.value, router.router.priority)
+                self.notices.state(router.plan.name, router.machine.state.value, router.machine.priority)
 
     def _rename(self, names: Mapping[str, str]) -> None:
         """Rename the routers that continue. `names`: new name by old name."""
@@ -274,7 +274,7 @@ class Routers:
         for each in self.plan.groups:
             members = [name for name in each.members if name in self.plan.instances]
             if all(name in self.routers for name in members):
-                states[each.name] = group.state({name: self.routers[name].router for name in members})
+                states[each.name] = group.state({name: self.routers[name].machine for name in members})
         return states
 
     def _regroup(self) -> None:
@@ -335,7 +335,9 @@ class Routers:
         """
         self._gathering = True
         self.tracking.configure(self.plan.tracking, presumed=presumed)
-        self.filter.configure(self.plan.guard, presumed=presumed and bool(self.tracking.verdicts.get(TRACKED_AS, 1)))
+        self.filter.configure(
+            self.plan.no_accept, presumed=presumed and bool(self.tracking.verdicts.get(TRACKED_AS, 1))
+        )
         self._track_interfaces()
         self._gathering = False
 
@@ -382,7 +384,7 @@ class Routers:
                 router.retry_removal()
             if router.causes or router.own_faults:
                 self._apply_tracking(router)
-            if router.announcements.error is not None and router.router.state is State.MASTER:
+            if router.announcements.error is not None and router.machine.state is State.MASTER:
                 router.announce()
         refused = {name for name, router in self.routers.items() if router.kernel.refused}
         if refused != self._refused:
@@ -402,16 +404,16 @@ class Routers:
         renamed.
         """
         place = router.read_place(self.links, self.plan.vips)
-        if router.router.state is State.MASTER:
+        if router.machine.state is State.MASTER:
             self._raise_faults(router, (*place.faults, *self._effective(router)[1]))
         before, router.place = router.place, place
         router.listen(self.links)
-        if router.router.settings.source != router.place.source and router.place.source:
-            self._deliver(router.plan.name, ConfigChanged(router.settings(), router.router.own))
+        if router.machine.settings.source != router.place.source and router.place.source:
+            self._deliver(router.plan.name, ConfigChanged(router.settings(), router.machine.own))
         self._prepare(router)
-        was_master = router.router.state is State.MASTER
+        was_master = router.machine.state is State.MASTER
         self._apply_tracking(router)
-        if was_master and router.router.state is State.MASTER and place.needs_announcing(before):
+        if was_master and router.machine.state is State.MASTER and place.needs_announcing(before):
             settings = router.plan.settings
             router.execute(Announce(settings.addresses, settings.garp_master_repeat), lambda _notify: None)
 
@@ -436,7 +438,7 @@ class Routers:
         for cause in before:
             if cause not in left:
                 self._deliver(name, FaultCleared(cause))
-        if last is not None and last.is_resignation and router.router.state is State.BACKUP:
+        if last is not None and last.is_resignation and router.machine.state is State.BACKUP:
             self._deliver(name, last.advert)  # as if it came now: a promoted standby waits only for Skew_Time
 
     def _raise_faults(self, router: VirtualRouter, causes: tuple[Cause, ...]) -> None:
@@ -480,15 +482,19 @@ class Routers:
     def announce(self, name: str) -> None:
         """Send gratuitous ARPs on request, if the router is MASTER."""
         router = self.routers.get(name)
-        if router is not None and router.router.state is State.MASTER:
+        if router is not None and router.machine.state is State.MASTER:
             log.info("(%s) announces its addresses again", name)
             router.announce()
 
     def advertise(self, name: str) -> None:
         """Send an advert at once, if the router is MASTER and no planned switch is under way."""
         one = self.routers.get(name)
-        if one is not None and one.router.state is State.MASTER and not (one.router.farewells or one.router.settle_at):
-            one.advertise(one.router.priority)
+        if (
+            one is not None
+            and one.machine.state is State.MASTER
+            and not (one.machine.farewells or one.machine.settle_at)
+        ):
+            one.advertise(one.machine.priority)
 
     # events
 
@@ -502,18 +508,18 @@ class Routers:
         if advert.priority and (router.sending.is_blocked or router.sending.faults):
             self._check_sending(router, heard)
         self.returning.check_pause(name, now)
-        if router.router.state is State.FAULT:
+        if router.machine.state is State.FAULT:
             self.overheard[name] = overheard.Overheard(event, now)
         if not advert.priority:
             self.mastership.on_resignation(name)
-        state, preempt_at = router.router.state, router.router.preempt_at
+        state, preempt_at = router.machine.state, router.machine.preempt_at
         self._deliver(name, event, now)
-        if router.router.preempt_at != preempt_at:
+        if router.machine.preempt_at != preempt_at:
             self.continuity.save_soon()
         self.returning.on_advert(name, advert.priority)
-        if router.router.state is State.MASTER:
+        if router.machine.state is State.MASTER:
             self.acquisitions.on_rival(name)
-        if router.router.state is not state:
+        if router.machine.state is not state:
             self._serve_masters()
 
     def _check_sending(self, router: VirtualRouter, heard: packet.ValidAdvert) -> None:
@@ -521,8 +527,8 @@ class Routers:
         if router.sending.faults:
             if heard.advert.priority > STANDBY:  # an advert at which that master does not yield
                 router.advertise(STANDBY)
-        elif router.router.state is State.MASTER and heard.advert.priority <= router.router.priority:
-            router.advertise(router.router.priority)
+        elif router.machine.state is State.MASTER and heard.advert.priority <= router.machine.priority:
+            router.advertise(router.machine.priority)
             router.sending.give_up()
         self._apply_tracking(router)
 
@@ -531,7 +537,7 @@ class Routers:
         once a second, and its adverts would not arrive in time.
         """
         router = self.routers.get(name)
-        if rounds and router is not None and router.plan.peers and router.router.state is State.BACKUP:
+        if rounds and router is not None and router.plan.peers and router.machine.state is State.BACKUP:
             router.announcements.send((router.place.source,), 1)
             again = functools.partial(self._announce_source, name, rounds - 1)
             self.loop.wake(("source", name), now + router.plan.settings.advert_int, again)
@@ -545,11 +551,11 @@ class Routers:
             return
         router.late(now)
         self.returning.check_pause(name, now)
-        if router.router.state is State.BACKUP:
+        if router.machine.state is State.BACKUP:
             # after a stall the master's adverts wait in the socket: read them before treating it as gone
             self.sockets.read(router)
-            group.rehearse({each: self.routers[each].router for each in self.members[name]}, name, self.loop.now())
-        was_backup = router.router.state is State.BACKUP
+            group.rehearse({each: self.routers[each].machine for each in self.members[name]}, name, self.loop.now())
+        was_backup = router.machine.state is State.BACKUP
         self._deliver(name, _EXPIRED)
         if was_backup:
             self._serve_masters()
@@ -565,8 +571,8 @@ class Routers:
             return
         self._masters_due_at = math.inf
         for name, router in self.routers.items():
-            if router.router.state is State.MASTER:
-                when, ahead = next_wake(router.router, now, len(self.routers))
+            if router.machine.state is State.MASTER:
+                when, ahead = next_wake(router.machine, now, len(self.routers))
                 if when is not None and when <= now:
                     self._due(name, ahead, self.loop.now())
                 elif when is not None:
@@ -580,10 +586,10 @@ class Routers:
         if self._deliver_quietly(name, event, now):
             return
         names = self._list_members(name)
-        before = {each: self.routers[each].router for each in names}
+        before = {each: self.routers[each].machine for each in names}
         after, done = group.step(before, name, event, self.loop.now() if now is None else now)
         for each in names:
-            self.routers[each].router = after[each]
+            self.routers[each].machine = after[each]
         for each, effect in done:
             self.routers[each].execute(effect, functools.partial(self._notify, each))
         moved = [each for each in names if before[each].state is not after[each].state]
@@ -612,10 +618,10 @@ class Routers:
         if event.__class__ not in _FREQUENT or len(self.members.get(name, ())) > 1:
             return False
         router = self.routers[name]
-        after, effects = group.alone(router.router, event, self.loop.now() if now is None else now)
-        if after.state is not router.router.state:
+        after, effects = group.alone(router.machine, event, self.loop.now() if now is None else now)
+        if after.state is not router.machine.state:
             return False  # nothing was done yet
-        router.router = after
+        router.machine = after
         for effect in effects:
             if effect.__class__ is SendAdvert:
                 router.advertise(effect.priority)
@@ -642,7 +648,7 @@ class Routers:
         return {each.name: each.members for each in self.plan.groups}
 
     def _wake(self, name: str) -> None:
-        router = self.routers[name].router
+        router = self.routers[name].machine
         when, ahead = next_wake(router, self.loop.now(), len(self.routers))
         if when is not None and when < self._masters_due_at and router.state is State.MASTER:
             self._masters_due_at = when
@@ -658,7 +664,7 @@ class Routers:
 
     def _report(self) -> None:
         self._is_report_due = False
-        states = {name: router.router.state.value for name, router in self.routers.items()}
+        states = {name: router.machine.state.value for name, router in self.routers.items()}
         self.send_to_parent(messages.States({**states, **self.sysctls.report}))
 
     def _report_standings_soon(self) -> None:
@@ -693,8 +699,8 @@ class Routers:
                 return
         if not self.continuity.record_notice(f"instance {name}", name, notice):
             return
-        reason = router.reasons.became_master(router.router.own) if notice is Notice.MASTER else ""
-        state, source = router.router.state.value, router.place.source
+        reason = router.reasons.became_master(router.machine.own) if notice is Notice.MASTER else ""
+        state, source = router.machine.state.value, router.place.source
         self.notices.instance(router.plan, notice, state, notify.priority, source, reason)
 
     def _run(self, job: Job) -> None:

@@ -102,7 +102,7 @@ class SharedAddresses:
             if one.instance in self._routers
         }
         kept = {address for entry in self._entries.values() for address in entry.shared.addresses}
-        masters = (router for router in self._routers.values() if router.router.state is State.MASTER)
+        masters = (router for router in self._routers.values() if router.machine.state is State.MASTER)
         kept.update(address for router in masters for address in router.plan.addresses)
         for entry in before.values():
             gone = [address for address in entry.shared.addresses if address not in kept]
@@ -133,7 +133,7 @@ class SharedAddresses:
         self._loop.wake(self, now + UPDATE_INTERVAL, self.update)
 
     def _update_entry(self, entry: _Entry, router: VirtualRouter, now: float) -> Election:
-        shared, state, before = entry.shared, router.router.state, entry.fallback
+        shared, state, before = entry.shared, router.machine.state, entry.fallback
         entry.index = router.place.index
         if state is State.INIT:  # the previous VRRP process may still be serving
             return Election(state.value)

@@ -141,13 +141,13 @@ class SplitBrain:
             vip = select_vip(plan)
             if vip is not None:
                 adverts = master.counters["advert_received"]
-                self._watches[master] = _Watch(master, vip, master.router.since, adverts, probed_at=now)
+                self._watches[master] = _Watch(master, vip, master.machine.since, adverts, probed_at=now)
         self._plans = plans
 
     def _is_current(self, watch: _Watch) -> bool:
         master = watch.master
         is_running = self._routers.get(master.plan.name) is master
-        return is_running and _is_master(master) and master.router.since == watch.since
+        return is_running and _is_master(master) and master.machine.since == watch.since
 
     def _examine_adverts(self, watch: _Watch, now: float) -> None:
         master = watch.master
@@ -191,7 +191,7 @@ class SplitBrain:
         if not watch.probe.virtual_mac:
             self._send_probe(watch)
             return
-        advert_at, _ahead = next_wake(master.router, now, len(self._routers))
+        advert_at, _ahead = next_wake(master.machine, now, len(self._routers))
         send_at = now + ((advert_at or now) - LEAD - now) % master.plan.settings.advert_int
         watch.probed_at = math.inf  # until the timer has run
         self._loop.wake((self, master), send_at, functools.partial(self._probe_before_advert, watch, now, send_at))
@@ -229,7 +229,7 @@ class SplitBrain:
 
 
 def _is_master(router: VirtualRouter) -> bool:
-    return router.router.state is State.MASTER and router.router.farewells is None
+    return router.machine.state is State.MASTER and router.machine.farewells is None
 
 
 def _add_proxy(watch: _Watch, mac: bytes) -> None:

@@ -39,7 +39,7 @@ def list_standings(routers: Mapping[str, VirtualRouter], arbiter: Arbiter, track
 
 def explain_state(instance: VirtualRouter, arbiter: Arbiter, verdicts: track.Verdicts) -> str:
     """Return in one line why an instance is or is not master."""
-    router, name = instance.router, instance.plan.name
+    router, name = instance.machine, instance.plan.name
     if router.state is State.INIT:
         return "it has not started yet"
     if router.state is State.FAULT:
@@ -54,7 +54,7 @@ def explain_state(instance: VirtualRouter, arbiter: Arbiter, verdicts: track.Ver
 
 
 def _describe_election(instance: VirtualRouter) -> str:
-    router, heard = instance.router, instance.last_advert
+    router, heard = instance.machine, instance.last_advert
     if router.state is State.MASTER:
         if router.farewells is not None:
             return "it serves until another director takes its offer"

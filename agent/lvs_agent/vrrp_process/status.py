@@ -37,7 +37,7 @@ def report(routers: Routers) -> VrrpRouters:
         },
         "groups": {
             each.name: {
-                "state": group.state({n: every[n].router for n in each.members}).value,
+                "state": group.state({n: every[n].machine for n in each.members}).value,
                 "members": list(each.members),
             }
             for each in routers.plan.groups
@@ -80,7 +80,7 @@ def instance(
     why: str = "",
 ) -> Instance:
     """JSON-able; `since` in seconds since the epoch, durations in seconds."""
-    router, settings = one.router, one.plan.settings
+    router, settings = one.machine, one.plan.settings
     return {
         "state": router.state.value,
         "wants_master": router.wants_master,

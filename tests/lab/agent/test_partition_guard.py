@@ -11,14 +11,14 @@ import time
 import pytest
 from netns import Host, bridge, plug
 
-from lvs_agent.peers import partition_guard
+from lvs_agent.peers import partition_filter
 from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers.takeover_filter_io import Rules
 from lvs_agent.shares.lease_io import lacks_rules
 
 pytestmark = pytest.mark.netns(limit=60)
 TCP_REPAIR, INET = 19, 1
-GUARD = partition_guard.PartitionGuard(("10.0.0.1", "fd00::1"), (("10.1.0.1", 80), ("fd01::1", 80)), delay=1)
+GUARD = partition_filter.PartitionFilter(("10.0.0.1", "fd00::1"), (("10.1.0.1", 80), ("fd01::1", 80)), delay=1)
 
 
 @pytest.mark.parametrize("prefix", ["10.0.0.", "fd00::"])
@@ -32,7 +32,7 @@ def test_the_reset_of_an_unknown_connection_comes_late(prefix):
         rules = Rules()
         rules.set(GUARD)
         assert rules.uses_nft()
-        assert not lacks_rules(INET, partition_guard.TABLE, 1)
+        assert not lacks_rules(INET, partition_filter.TABLE, 1)
         server = socket.create_server((f"{prefix}1", 80), family=family)
     with client, server, socket.create_connection((f"{prefix}1", 80), 20) as connection:
         with server.accept()[0] as accepted:
@@ -45,14 +45,14 @@ def test_the_reset_of_an_unknown_connection_comes_late(prefix):
             connection.recv(1)
         assert time.monotonic() - began >= 1
     with director:
-        Rules().remove_leftovers(partition_guard.PartitionGuard())
-        assert lacks_rules(INET, partition_guard.TABLE, 1)
+        Rules().remove_leftovers(partition_filter.PartitionFilter())
+        assert lacks_rules(INET, partition_filter.TABLE, 1)
     assert not director.run("nft", "list", "tables")
     director.close()
     client.close()
 
 
-@pytest.mark.parametrize("kind", [partition_guard.PartitionGuard, TakeoverFilter])
+@pytest.mark.parametrize("kind", [partition_filter.PartitionFilter, TakeoverFilter])
 def test_a_connection_that_is_only_routed_to_a_nat_server_loses_no_packet(kind):
     name = kind.__name__[0]
     with contextlib.ExitStack() as stack:

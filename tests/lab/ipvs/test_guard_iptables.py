@@ -11,14 +11,14 @@ import time
 import pytest
 from netns import Host, wait
 
-from lvs_agent.peers.partition_guard import PartitionGuard
+from lvs_agent.peers.partition_filter import PartitionFilter
 
 pytestmark = pytest.mark.uml(limit=180)
 ADDRESS, TCP_REPAIR = "127.0.0.80", 19
 
 
 def test_every_client_gets_its_reset():
-    rules = PartitionGuard((ADDRESS,), delay=1).iptables(wide=False)
+    rules = PartitionFilter((ADDRESS,), delay=1).iptables(wide=False)
     with contextlib.closing(Host("guarded")) as host, host, contextlib.ExitStack() as stack:
         subprocess.run(["iptables-legacy-restore", "--noflush"], input=rules, text=True, check=True)
         server = stack.enter_context(socket.create_server((ADDRESS, 80)))

@@ -12,13 +12,13 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.host import service_rules
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
 
-from lvs_agent.link.guard import Guard
+from lvs_agent.link.no_accept import NoAcceptFilter
 from lvs_agent.shares.rules import Rules
 
 pytestmark = pytest.mark.netns(limit=60)
 
 CACHE = Path(__file__).parents[3] / ".cache"
-GUARD = Guard(frozenset(ip_address(one).packed for one in ("10.0.0.100", "fd00::100")), counters=True)
+FILTER = NoAcceptFilter(frozenset(ip_address(one).packed for one in ("10.0.0.100", "fd00::100")), counters=True)
 SHARED = Rules(51, "lo", ("10.0.0.100",))
 ROUTERS = [{"address": "192.0.2.1", "as": 65000}, {"address": "2001:db8::1", "as": 65000, "bfd": True}]
 
@@ -39,7 +39,7 @@ def run_unpacked(folder, program, *arguments):
 
 @pytest.mark.parametrize(
     ("rules", "earlier"),
-    [(GUARD, [f"inet {GUARD.table} in"]), (SHARED, [f"netdev {SHARED.table} in", f"arp {SHARED.table} out"])],
+    [(FILTER, [f"inet {FILTER.table} in"]), (SHARED, [f"netdev {SHARED.table} in", f"arp {SHARED.table} out"])],
     ids=["no_accept", "active_active"],
 )
 def test_an_old_nft_sets_the_rules_and_removes_the_chains_of_earlier_versions(rules, earlier):

@@ -112,7 +112,7 @@ DEFECTS = {
     "no-fallback": lambda: mock.patch.object(fallback, "step", lambda before, *_rest, master: (before, ())),
     "no-fetch-after-partition": _fetch_nothing_after_partition,
     "no-fetch-from-backups": lambda: _skip(Directors, "_check_failed_masters"),
-    "no-partition-guard": lambda: _skip(Handover, "_update_guard"),
+    "no-partition-guard": lambda: _skip(Handover, "_update_partition_filter"),
     "unlinked-claims-are-ignored": lambda: _change_inputs(unlinked_claim=False),
     "backup-without-link-takes-all": lambda: mock.patch.dict(
         machine.TABLE, {(machine.Phase.HOLDING, machine.Situation.ELECTION): (machine.Phase.HOLDING, _take_all)}

@@ -9,7 +9,7 @@ import math
 from collections import Counter
 from dataclasses import dataclass, field
 
-from lvs_agent.peers.partition_guard import BRIEF_DELAY, DELAY
+from lvs_agent.peers.partition_filter import BRIEF_DELAY, DELAY
 from lvs_agent.peers.yielding import HOLD_DOWN
 from lvs_agent.vrrp.planned import STANDBY
 

@@ -14,8 +14,8 @@ from lvs_agent.ipvs.stats import STATE_BACKUP, Counters, DestinationStats, Servi
 from lvs_agent.ipvs.table import Entry
 from lvs_agent.link import state as link
 from lvs_agent.link.netlink_io import ALREADY_ABSENT, Failure
-from lvs_agent.peers import partition_guard, takeover_filter
-from lvs_agent.peers.partition_guard import PartitionGuard
+from lvs_agent.peers import partition_filter, takeover_filter
+from lvs_agent.peers.partition_filter import PartitionFilter
 from lvs_agent.peers_process import exchange, wire
 
 from .processes import Descriptor, running
@@ -59,7 +59,7 @@ class Kernel:
         """Take a packet of a connection, and return whether its client gets a reset."""
         if connection in self.connections:
             return False
-        now, (guard, since) = self.director.cluster.now, self.filters.get(PartitionGuard, (None, None))
+        now, (guard, since) = self.director.cluster.now, self.filters.get(PartitionFilter, (None, None))
         is_guarded = guard is not None and address in guard.addresses
         if is_guarded and now - self._delayed.setdefault((connection, since), now) <= guard.delay:
             return False
@@ -246,8 +246,8 @@ class Worker:
 
 
 def lacks_rules(_family, table, _count):
-    if table == partition_guard.TABLE:
-        return PartitionGuard not in running.process.kernel.filters
+    if table == partition_filter.TABLE:
+        return PartitionFilter not in running.process.kernel.filters
     return table in running.process.director.lost_tables
 
 

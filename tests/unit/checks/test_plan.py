@@ -17,6 +17,7 @@ from lvs_agent.ipvs import save
 from lvs_agent.ipvs.table import Destination, Entry, Forward, table
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.pool import state as pool_state
+from lvs_agent.pool.drain import DrainState
 
 NAT, DR, TUN = model.Forwarding("NAT"), model.Forwarding("DR"), model.Forwarding("TUN")
 
@@ -192,11 +193,11 @@ def test_words_that_are_not_done_are_errors():
     ]
 
 
-def configure(block: model.VirtualServer, *destinations: Destination, drained: dict[str, bool] | None = None):
+def configure(block: model.VirtualServer, *destinations: Destination, drained: dict[str, DrainState] | None = None):
     planned = plan_checks.plan(model.Document(virtual_servers=(block,)))
     (service,) = planned.services.values()
     have = table([(service.services[0], destinations)])
-    return plan_checks.known_up(service, have, lambda address, _port: (drained or {}).get(address))
+    return plan_checks.known_up(service, have, lambda address, _port: (drained or {}).get(address, DrainState.NONE))
 
 
 def there(address: str, weight: int) -> Destination:
@@ -233,19 +234,24 @@ def test_adoption_takes_the_kernels_word(words, kernel, expected):
 
 
 @pytest.mark.parametrize(
-    ("words", "kernel", "over", "expected"),
+    ("words", "kernel", "drain", "expected"),
     [
-        ({}, (there("10.0.0.1", 1),), True, [True, True]),
-        ({}, (there("10.0.0.1", 1),), False, [True, False]),
-        ({}, (there("10.0.0.1", 1), there("10.0.0.2", 0)), False, [True, True]),
-        ({"inhibit_on_failure": True}, (there("10.0.0.1", 0), there("10.0.0.2", 0)), False, [False, True]),
-        ({}, (), True, [False, True]),
-        ({}, (there("10.0.0.8", 1),), True, None),
+        ({}, (there("10.0.0.1", 1),), DrainState.CUT_OFF, [True, True]),
+        ({}, (there("10.0.0.1", 1),), DrainState.DRAINING, [True, False]),
+        ({}, (there("10.0.0.1", 1), there("10.0.0.2", 0)), DrainState.DRAINING, [True, True]),
+        (
+            {"inhibit_on_failure": True},
+            (there("10.0.0.1", 0), there("10.0.0.2", 0)),
+            DrainState.DRAINING,
+            [False, True],
+        ),
+        ({}, (), DrainState.CUT_OFF, [False, True]),
+        ({}, (there("10.0.0.8", 1),), DrainState.CUT_OFF, None),
     ],
 )
-def test_a_drained_server_counts_as_up_at_adoption(words, kernel, over, expected):
+def test_a_drained_server_counts_as_up_at_adoption(words, kernel, drain, expected):
     block = virtual(real_servers=(real(), real("10.0.0.2")), **words)
-    known = configure(block, *kernel, drained={"10.0.0.2": over})
+    known = configure(block, *kernel, drained={"10.0.0.2": drain})
     assert (known and list(known.values())) == expected
 
 

@@ -106,7 +106,7 @@ def test_the_default_wait_cuts_off_only_a_transfer_without_progress(pair, monkey
     begin = now = loop.now()
     loop.now = lambda: now
     router = replace(create(Settings("VI_1", 3, 51, 150, 1.0, bytes(4), ())), state=State.BACKUP)
-    routers = {"VI_1": SimpleNamespace(router=router, plan=router)}
+    routers = {"VI_1": SimpleNamespace(machine=router, plan=router)}
     arbiter = Arbiter(loop, Ports(routers, lambda name: (name,), lambda *_event: None, None, None, tuple))
     vrrp = Returning(loop, routers, arbiter, lambda _message: returns.on_returning(), tuple)
     vrrp.wait = PEER_WAIT

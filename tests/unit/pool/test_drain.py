@@ -23,6 +23,7 @@ from lvs_agent.checker_process.drains import Drains
 from lvs_agent.control import requests
 from lvs_agent.ipvs.table import F_SCHED1, Destination, Entry, Forward, Service, ServiceKey
 from lvs_agent.network import parse_server
+from lvs_agent.pool.drain import DrainState
 
 ONE, TWO, UNCUT = Key(DRAIN, "192.0.2.1", 80), Key(DRAIN, "192.0.2.2", 80), Period(0.0)
 
@@ -30,17 +31,17 @@ ONE, TWO, UNCUT = Key(DRAIN, "192.0.2.1", 80), Key(DRAIN, "192.0.2.2", 80), Peri
 @pytest.mark.parametrize(
     ("address", "port", "now", "out"),
     [
-        ("192.0.2.1", 80, 9.0, False),
-        ("192.0.2.1", 81, 9.0, None),
-        ("192.0.2.2", 80, 9.0, None),
-        ("2001:db8::1", 443, 49.9, False),
-        ("2001:db8::1", 443, 50.0, True),
+        ("192.0.2.1", 80, 9.0, DrainState.DRAINING),
+        ("192.0.2.1", 81, 9.0, DrainState.NONE),
+        ("192.0.2.2", 80, 9.0, DrainState.NONE),
+        ("2001:db8::1", 443, 49.9, DrainState.DRAINING),
+        ("2001:db8::1", 443, 50.0, DrainState.CUT_OFF),
     ],
 )
 def test_out(address, port, now, out) -> None:
     drains = Drains(LoneLoop(), lambda: now, None)
     drains.load({ONE: UNCUT, Key(DRAIN, "2001:db8::1"): Period(5.0, 50.0)})
-    assert drains.is_expired(address, port) is out
+    assert drains.find_state(address, port) is out
 
 
 POOLS = (Pool("VS", [Candidate(ONE), Candidate(TWO)]), Pool("W", [Candidate(ONE._replace(port=81))]))

@@ -34,7 +34,7 @@ def pack(addresses: str) -> tuple[bytes, ...]:
 )
 def test_a_master_with_none_of_our_vips_is_critical(ours: str, theirs: str, expected: dict[str, str]) -> None:
     backup = SimpleNamespace(
-        router=SimpleNamespace(state=State.BACKUP),
+        machine=SimpleNamespace(state=State.BACKUP),
         plan=SimpleNamespace(advertised=pack(ours)),
         last_advert=SimpleNamespace(advert=SimpleNamespace(addresses=pack(theirs))),
         reasons=SimpleNamespace(heard_from=bytes(4)),

@@ -52,9 +52,9 @@ class Host:
             "source": b"\xc0\x00\x02\x01",
         }
         self.at, self.outbox = 0.0, []
-        self.one = SimpleNamespace(router=create(Settings(**{**usual, "addresses": ("a",), **settings})))
+        self.one = SimpleNamespace(machine=create(Settings(**{**usual, "addresses": ("a",), **settings})))
         loop = self.loop = LoneLoop()
-        self.one.plan, self.routers = self.one.router, {"V": self.one}
+        self.one.plan, self.routers = self.one.machine, {"V": self.one}
         ports = Ports(self.routers, lambda name: (name,), self.give, self.fail_back, lambda _name: None, tuple)
         self.arbiter = Arbiter(loop, ports)
         self.returning = Returning(loop, self.routers, self.arbiter, self.outbox.append, tuple)
@@ -67,10 +67,10 @@ class Host:
         self.returning.hold(name, failback)
 
     def give(self, _name: str, event: Event) -> None:
-        (name,), before = self.routers, self.one.router
-        self.one.router, effects = machine.step(before, event, self.at)
+        (name,), before = self.routers, self.one.machine
+        self.one.machine, effects = machine.step(before, event, self.at)
         self.sent += [effect.priority for effect in effects if isinstance(effect, SendAdvert)]
-        if self.one.router.state is not before.state:
+        if self.one.machine.state is not before.state:
             self.arbiter.on_moved(name, before)
             self.returning.moved({name: before.state})
 
@@ -81,7 +81,7 @@ class Host:
             if self.serves and round(self.at * 100) % 100 == 0:
                 self.give("V", AdvertReceived(100, 1.0, OTHER))
             self.give("V", TimerExpired())
-        return self.one.router.state
+        return self.one.machine.state
 
     def start(self) -> Host:
         self.returning.hold("V")
@@ -94,8 +94,8 @@ def test_it_takes_over_when_all_is_here() -> None:
     assert host.run(10) is State.BACKUP
     assert host.outbox.count(messages.Returning()) >= 9  # to one that began meanwhile too
     host.returning.returned(switch=True)
-    assert host.one.router.state is State.MASTER
-    assert host.one.router.priority == 150
+    assert host.one.machine.state is State.MASTER
+    assert host.one.machine.priority == 150
     assert host.returning.status() == {}
 
 
@@ -128,7 +128,7 @@ def test_nobody_serves() -> None:
     host.start()
     assert host.run(3.9) is State.BACKUP
     assert host.run(4.1) is State.MASTER
-    assert host.one.router.priority == 150
+    assert host.one.machine.priority == 150
 
 
 @pytest.mark.parametrize("delay", [8.0, 90.0])
@@ -166,14 +166,14 @@ def test_what_the_operator_asks_for_counts() -> None:
     host.run(2.5)
     host.arbiter.add("V", Reason.TAKEOVER)
     host.returning.returned(switch=False)
-    assert host.one.router.priority == 254
+    assert host.one.machine.priority == 254
 
 
 def test_without_a_link_nothing_is_held() -> None:
     host = Host()
     host.returning.wait = 0.0
     host.start()
-    assert host.one.router.priority == 150
+    assert host.one.machine.priority == 150
     assert not host.outbox
 
 
@@ -188,7 +188,7 @@ def test_to_give_way_and_back() -> None:
     assert host.run(8) is State.BACKUP
     host.link.give_way(gives=False)
     host.returning.returned(switch=True)
-    assert host.one.router.state is State.MASTER
+    assert host.one.machine.state is State.MASTER
 
 
 def test_giving_way_ends_when_the_peers_process_is_gone() -> None:
@@ -231,7 +231,7 @@ def test_the_peers_process_hears_of_a_preemption_before_it(preempt: bool) -> Non
 )
 @pytest.mark.parametrize("sync", [False, True])
 def test_a_linked_director_preempts_make_before_break(linked, priorities, first, sync) -> None:
-    router, _effects = machine.step(Host(linked=linked, sync=sync).one.router, Startup(), 0)
+    router, _effects = machine.step(Host(linked=linked, sync=sync).one.machine, Startup(), 0)
     for now, priority in enumerate(priorities, 1):
         router, _effects = machine.step(router, AdvertReceived(priority, 1.0, OTHER), now)
     router, effects = group.alone(router, TimerExpired(), router.deadline)
@@ -277,10 +277,10 @@ def test_each_pair_of_reasons_in_each_order(first, is_alone) -> None:
         for reason in (first, second, *(first, second)[::order]):
             present ^= {reason}
             switch(host, reason, is_on=reason in present)
-            assert host.one.router.priority == expect_priority(present), present
+            assert host.one.machine.priority == expect_priority(present), present
             host.run(host.at + 7, 0.25)
-            assert host.one.router.priority == expect_priority(present), present
-            assert (host.one.router.state is State.MASTER) is (is_alone or expect_priority(present) > 100), present
+            assert host.one.machine.priority == expect_priority(present), present
+            assert (host.one.machine.state is State.MASTER) is (is_alone or expect_priority(present) > 100), present
         host.sent.clear()
         host.run(host.at + 16, 0.25)
         assert set(host.sent) == {150}, second

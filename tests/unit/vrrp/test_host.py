@@ -12,7 +12,7 @@ from scenarios.directors.processes import LoneLoop
 from lvs_agent.bfd.session import Config
 from lvs_agent.link import debounce
 from lvs_agent.link.debounce import DebouncedState, Delay
-from lvs_agent.link.guard import Guard
+from lvs_agent.link.no_accept import NoAcceptFilter
 from lvs_agent.link.state import Address, Hop, Interface, Route, Rule
 from lvs_agent.plan import process as plan_process
 from lvs_agent.plan.bfd import BfdPeer
@@ -170,13 +170,15 @@ def test_announcements_keep_their_pace_and_what_is_no_longer_true_is_not_sent() 
 def test_who_accepts(lines: str, accepts: bool) -> None:
     plan = planned(lines)
     assert plan.instances["VI_1"].accepts is accepts
-    assert plan.guard.addresses == (frozenset() if accepts else {ip("192.0.2.100")})
+    assert plan.no_accept.addresses == (frozenset() if accepts else {ip("192.0.2.100")})
     assert plan.instances["VI_1"].tracked == (() if accepts else (Tracked("packet filter", "no_accept", 0),))
 
 
 def test_the_rules_of_the_packet_filter() -> None:
-    assert Guard().commands() == "add table inet lvs_agent\ndelete table inet lvs_agent"
-    text = Guard(frozenset({ip("10.0.0.2"), ip("10.0.0.1"), ip("fe80::1")}), "mine", 5, counters=True).commands()
+    assert NoAcceptFilter().commands() == "add table inet lvs_agent\ndelete table inet lvs_agent"
+    text = NoAcceptFilter(
+        frozenset({ip("10.0.0.2"), ip("10.0.0.1"), ip("fe80::1")}), "mine", 5, counters=True
+    ).commands()
     assert "; ".join(text.splitlines()[2:]) == (
         "add table inet mine; "
         "add chain inet mine input { type filter hook input priority 5; policy accept; }; "

@@ -6,18 +6,18 @@ from __future__ import annotations
 
 import logging
 
-from lvs_agent.link.guard import Guard
+from lvs_agent.link.no_accept import NoAcceptFilter
 from lvs_agent.notify.scripts import NOT_STARTED
 from lvs_agent.vrrp_process.packet_filter import Filter
 
-GUARD = Guard(frozenset({object()}), "t", -1, False)
+FILTER = NoAcceptFilter(frozenset({object()}), "t", -1, False)
 
 
 def test_a_missing_nft_is_tried_again(monkeypatch, caplog):
-    monkeypatch.setattr(Guard, "commands", lambda _self: "rules")
+    monkeypatch.setattr(NoAcceptFilter, "commands", lambda _self: "rules")
     jobs, verdicts, waits = [], [], []
     packet_filter = Filter(jobs.append, lambda *words: verdicts.append(words[2]), lambda *words: waits.append(words))
-    packet_filter.configure(GUARD, presumed=False)
+    packet_filter.configure(FILTER, presumed=False)
     with caplog.at_level(logging.ERROR):
         for _time in range(3):
             assert packet_filter.ended([(jobs[-1].ident, NOT_STARTED), ("other", 0)]) == [("other", 0)]
@@ -25,10 +25,10 @@ def test_a_missing_nft_is_tried_again(monkeypatch, caplog):
     assert [seconds for seconds, _call in waits] == [1.0, 2.0, 4.0]
     assert (len(jobs), len(caplog.records), verdicts[-1]) == (4, 1, 0)
     packet_filter.ended([(jobs[-1].ident, NOT_STARTED)])
-    packet_filter.configure(GUARD, presumed=True)
+    packet_filter.configure(FILTER, presumed=True)
     assert len(jobs) == 5, "a reload tries at once"
     packet_filter.ended([(jobs[-1].ident, 0)])
     assert verdicts[-1] == 1
     waits[-1][1]()
-    packet_filter.configure(GUARD, presumed=True)
+    packet_filter.configure(FILTER, presumed=True)
     assert len(jobs) == 5, "the rules are there"

@@ -40,11 +40,12 @@ class DnsCheck:
 def encode_query(number: int, kind: str, name: str) -> bytes:
     """Encode the query. Raises ValueError for a label that is empty or longer than 63 bytes."""
     encoded = b""
-    for label in name.rstrip(".").split(".") if name.rstrip(".") else ():
-        raw = label.encode("idna") if not label.isascii() else label.encode()
-        if not 0 < len(raw) < 64:
-            raise ValueError(label)
-        encoded += bytes([len(raw)]) + raw
+    if name.rstrip("."):
+        for label in name.rstrip(".").split("."):
+            raw = label.encode("idna") if not label.isascii() else label.encode()
+            if not 0 < len(raw) < 64:
+                raise ValueError(label)
+            encoded += bytes([len(raw)]) + raw
     return (
         _HEADER.pack(number, _RECURSION_DESIRED, 1, 0, 0, 0)
         + encoded

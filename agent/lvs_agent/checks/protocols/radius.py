@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import hashlib
 import hmac
+import math
 import secrets
 import struct
 from dataclasses import dataclass
@@ -60,7 +61,7 @@ def request(check: RadiusCheck, number: int, authenticator: bytes) -> bytes:
 
 def encrypt_password(passwd: bytes, secret: bytes, authenticator: bytes) -> bytes:
     """Encrypt the password for User-Password (RFC 2865, 5.2)."""
-    passwd = passwd.ljust(max(16, -(-len(passwd) // 16) * 16), b"\0")
+    passwd = passwd.ljust(max(16, math.ceil(len(passwd) / 16) * 16), b"\0")
     ciphertext, before = b"", authenticator
     for start in range(0, len(passwd), 16):
         mask = hashlib.md5(secret + before, usedforsecurity=False).digest()

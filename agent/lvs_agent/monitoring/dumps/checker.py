@@ -94,11 +94,11 @@ def checkers(document: model.Document, status: Status, services: Mapping[str, Se
     running = read_services(status)
     if running:
         lines.append("------< LVS Topology >------")
-    for group in document.virtual_server_groups if running else ():
-        six = [":" in (member.address or "") or member.family == "inet6" for member in group.members]
-        have = f"IPv4 = {'no' if all(six) else 'yes'}, IPv6 = {'yes' if any(six) else 'no'}"
-        lines += [" ------< Virtual server group >------", f" Virtual Server Group = {group.name}, {have}"]
-        lines += [_member(member) for member in group.members]
+        for group in document.virtual_server_groups:
+            six = [":" in (member.address or "") or member.family == "inet6" for member in group.members]
+            have = f"IPv4 = {'no' if all(six) else 'yes'}, IPv6 = {'yes' if any(six) else 'no'}"
+            lines += [" ------< Virtual server group >------", f" Virtual Server Group = {group.name}, {have}"]
+            lines += [_member(member) for member in group.members]
     for now in running:
         if now["name"] in services:
             lines += _virtual(document, services[now["name"]], now)

@@ -29,7 +29,7 @@ _FAMILIES = (("ip", "ipv4_addr", False), ("ip6", "ipv6_addr", True))
 
 
 @dataclass(frozen=True)
-class PartitionGuard:
+class PartitionFilter:
     """The virtual addresses, and the (address, port) of their servers with NAT."""
 
     addresses: tuple[str, ...] = ()

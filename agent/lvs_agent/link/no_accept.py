@@ -15,7 +15,7 @@ from ..system import nftables
 
 
 @dataclass(frozen=True)
-class Guard:
+class NoAcceptFilter:
     """The packed addresses to protect, and the nft table, priority and counters to use."""
 
     addresses: frozenset[bytes] = frozenset()
