@@ -141,10 +141,16 @@ def test_doctor_notes_a_udp_server_that_never_replies(site):
     file = site.locate("d1", "udp.conf")
     file.write_text(f"virtual_server {NAT} 53 {{\nprotocol UDP\nlvs_method NAT\nreal_server 10.9.1.99 53 {{\n}}\n}}\n")
     add = f"ipvsadm -A -u {NAT}:53 -s rr; ipvsadm -a -u {NAT}:53 -r 10.9.1.99 -m"
-    with broken(site, Sabotage("d1", add, f"ipvsadm -D -u {NAT}:53")):
+
+    def query_and_run_doctor():
         with site.hosts[""], socket.socket(type=socket.SOCK_DGRAM) as client:
             client.sendto(b"query", (NAT, 53))
-        assert wait(lambda: "note[no-way-back]" in site.run("d1", "doctor", str(file)).stdout, 20, 2) is not None
+        output = site.run("d1", "doctor", str(file)).stdout
+        print(output)
+        return output
+
+    with broken(site, Sabotage("d1", add, f"ipvsadm -D -u {NAT}:53")):
+        assert wait(lambda: "note[no-way-back]" in query_and_run_doctor(), 20, 2) is not None, site.read_status("d1")
 
 
 def test_doctor_finds_a_nat_server_that_responds_past_the_director(site):
