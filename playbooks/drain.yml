@@ -22,7 +22,7 @@
       | default(drain_known.ansible_host) | default(drain_server) }}
     drain_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'drain_seen') | list }}"
   tasks:
-    - name: See who has it, and whether it may go
+    - name: Find the directors that use the server, and check that it may be drained
       lvs.cluster.real_server_state: &drain_asked
         server: "{{ [drain_addresses] | flatten }}"
         state: "{{ drain_state | default('drained') }}"

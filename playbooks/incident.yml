@@ -36,5 +36,5 @@
 
     - name: Show the summary
       ansible.builtin.debug:
-        msg: "{{ incident_told.summary + ['the whole of it: ' ~ incident_told.files[0]] }}"
+        msg: "{{ incident_told.summary + ['full report: ' ~ incident_told.files[0]] }}"
       run_once: true

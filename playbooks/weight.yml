@@ -28,7 +28,7 @@
         fail_msg: give -e weight_server=HOST, and either -e weight_value=N or -e weight_reset=true
         quiet: true
 
-    - name: See who has it, and whether its weight can be set
+    - name: Find the directors that use the server, and check that its weight can be set
       lvs.cluster.real_server_weight: &weight_asked
         server: "{{ [weight_addresses] | flatten }}"
         port: "{{ weight_port | default(omit) }}"

@@ -22,7 +22,7 @@
       ansible.builtin.include_tasks: ../tasks/stages/end_pending.yml
       when: change_stage == 'end_pending'
 
-    - name: End it on the held directors, which follow their master
+    - name: End the change on the held directors, which follow their master
       ansible.builtin.include_tasks: ../tasks/stages/end_pending.yml
       when: change_stage == 'end_pending'
 
@@ -211,7 +211,7 @@
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
       when: change_stage == 'settle_reverts'
 
-    - name: Finish it on the held directors
+    - name: Finish the change on the held directors
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
       when: change_stage == 'settle_reverts'
 
@@ -227,7 +227,7 @@
       ansible.builtin.include_tasks: ../tasks/stages/describe.yml
       when: change_stage == 'describe'
 
-    - name: Renew the reports that the change has outdated
+    - name: Refresh the reports of the hosts after the change
       ansible.builtin.include_tasks: ../tasks/examine.yml
       when: change_stage == 'examine'
 

@@ -9,7 +9,7 @@
   ansible.builtin.set_fact:
     ledger_cluster: "{{ lvs_cluster_name | default('default', true) }}"
 
-- name: Merge those of the cluster's other directors
+- name: Merge the drains and weights of the cluster's other directors
   lvs.cluster.director_ledger:
     others: "{{ ledger_others }}"
   when: ledger_seen.ledger is defined and ledger_others | length > 0

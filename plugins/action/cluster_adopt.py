@@ -37,7 +37,8 @@ class ActionModule(ActionBase):
             others = [path for path in changed if before[path] is not None]
             if others and not args["force"]:
                 raise ValueError(
-                    f"{folder} has another {', '.join(others)}: name another directory, or set force to replace them"
+                    f"{folder} already has a different {', '.join(others)}: name another directory,"
+                    " or set force to replace them"
                 )
             if not self._task.check_mode:
                 for path in changed:

@@ -275,7 +275,7 @@ class ActionModule(ScopedAction):
         not confirm.
         """
         if os.getppid() != self._play:
-            raise TurnError("the play is gone: nothing is confirmed, the director takes it back")
+            raise TurnError("the play was interrupted before it confirmed the change, so the director reverts it")
         output = ansible_private.run_command(self, state_io.format_confirmation(token), self._variables)
         return dict(check_confirmation(steps.find_objects(output.stdout), token, steps.quote_output(*output)))
 

@@ -52,7 +52,7 @@ class Connection(ConnectionBase):
             enter = ["nsenter", f"--target={pid}", "--mount", "--uts", "--ipc", "--net", "--pid"]
             words = [*enter, "/usr/bin/env", "-i", f"PATH={SEARCH_PATH}", "HOME=/root", "LANG=C.UTF-8", *words]
         elif address not in ("localhost", "127.0.0.1", "::1"):
-            raise AnsibleConnectionFailure(f"{address} is no host of the sandbox, which has no route out")
+            raise AnsibleConnectionFailure(f"{address} is not a host of the sandbox, which has no route out")
         done = subprocess.run(words, input=in_data or b"", capture_output=True, check=False)
         return done.returncode, done.stdout, done.stderr
 

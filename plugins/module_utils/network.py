@@ -60,7 +60,7 @@ def parse_server(text: str) -> tuple[str, int | None]:
     try:
         packed, number = ip_address(address), None if port is None else int(port)
     except ValueError:
-        raise ValueError(f"{text!r} is no server: ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT") from None
+        raise ValueError(f"{text!r} is not a valid server: write ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT") from None
     if number is not None and not 0 < number < 65536:
-        raise ValueError(f"{text!r}: a port is 1 to 65535")
+        raise ValueError(f"{text!r}: the port must be from 1 to 65535")
     return str(packed), number

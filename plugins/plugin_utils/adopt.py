@@ -111,7 +111,8 @@ def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any
     unknown = sorted(cluster.servers - {address for each in own.values() for address in each})
     if unknown:
         findings.append(
-            f"no host of the inventory has {', '.join(unknown)}: these real servers are served and not prepared"
+            f"no host of the inventory has {', '.join(unknown)}: these real servers get clients,"
+            " but no play prepares them"
         )
     used_addresses = cluster.servers | cluster.peers
     groups = {
@@ -185,11 +186,14 @@ def _from_keepalived(views: Mapping[str, View], directors: list[str], findings: 
         findings += director.findings
         if "ldirectord" in views[host]["running"]:
             findings.append(
-                f"{host}: ldirectord runs beside keepalived: lvs-agent convert has its services for the file"
+                f"{host}: ldirectord runs beside keepalived:"
+                " use lvs-agent convert to add its services to keepalived.conf"
             )
     left = [host for host in directors if host not in adopted]
     if left:
-        findings.append(f"{', '.join(left)}: no keepalived runs there, while it does on others: say what it is to run")
+        findings.append(
+            f"{', '.join(left)}: no keepalived runs there, while it does on others: write its configuration yourself"
+        )
     engine = "agent" if all("lvs-agent" in views[host]["running"] for host in adopted) else "keepalived"
     documents = {host: director.document for host, director in adopted.items()}
     own = {host: director.variables for host, director in adopted.items()}
@@ -250,7 +254,9 @@ def _from_other_tools(views: Mapping[str, View], directors: list[str], findings:
     servers = converted.description.get("virtual_servers", ())
     services = {one["address"] for one in servers if "address" in one}
     if services and not converted.description.get("vrrp_instances"):
-        findings.append(f"nothing moves {', '.join(sorted(services))} to another director: vrrp_instances would")
+        findings.append(
+            f"nothing moves {', '.join(sorted(services))} to another director: add vrrp_instances for failover"
+        )
     document = converted.file().document
     findings += _proof(converted.description, document, directors)
     text = converted.yaml()
@@ -303,7 +309,7 @@ def _real_server_findings(host: str, view: View, services: set[str]) -> Iterator
         )
     stale = [address for address in held if address not in services]
     if stale:
-        yield f"{host}: {', '.join(stale)} on {_link(view, stale[0])} is of no service: it is left alone"
+        yield f"{host}: {', '.join(stale)} on {_link(view, stale[0])} belongs to no service: it is left alone"
     ignores = [
         int(value) for name, value in view["sysctls"].items() if name.endswith(".arp_ignore") and value.isdigit()
     ]

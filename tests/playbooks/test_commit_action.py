@@ -122,7 +122,7 @@ def test_the_confirmation_survives_the_output_of_a_login(before, after):
 @pytest.mark.parametrize(
     ("output", "cause"),
     [
-        (SUDO + '{"state": "back", "reasons": ["two masters"]}\r\n', "itself: two masters"),
+        (SUDO + '{"state": "back", "reasons": ["two masters"]}\r\n', "automatically: two masters"),
         (SUDO + CONFIRMED.replace(TOKEN, "ffff"), "another play took over"),
         ("banner\r\n" * 2000 + "sh: no such file", "no such file"),
     ],

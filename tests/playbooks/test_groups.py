@@ -67,7 +67,7 @@ def test_other_playbooks_fail_without_directors(tmp_path):
     status, output = run(tmp_path, FOLDER / "drain.yml", "lbs", drain_server="r1")
     assert status != 0
     assert "no host in the group directors: put the directors into it" in output
-    assert "See who has it" not in output
+    assert "Find the directors that use the server" not in output
 
 
 def test_groups_with_names_of_their_own(tmp_path):

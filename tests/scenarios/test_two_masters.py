@@ -31,7 +31,7 @@ def test_both_masters_report_it_until_it_is_healed(world):
     split(world)
     for director in world.directors:
         (report,) = list_reports(director)
-        assert "no advert of it arrives" in report
+        assert "no advert arrives from it" in report
         assert ("is MASTER of" in report) == world.site.linked
     for director in world.directors:
         director.dropped.clear()

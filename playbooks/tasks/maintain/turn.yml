@@ -16,7 +16,7 @@
     fail_msg: "{{ inventory_hostname }} was left alone: {{ maintain_turn.refusal }}"
     quiet: true
 
-- name: Note the handicaps and faults that exist already
+- name: Record the faults that exist before the maintenance
   ansible.builtin.set_fact:
     maintain_known: "{{ maintain_turn.handicaps }}"
     maintain_known_faults: "{{ maintain_turn.faults }}"
@@ -36,7 +36,7 @@
       vars:
         maintain_waits: false
 
-    - name: Take the clients back if they fail
+    - name: Return the clients to this director if their requests fail
       ansible.builtin.include_tasks: "{{ maintain_steps_dir }}/hand_back.yml"
       when: maintain_new_faults | length > 0
 
@@ -50,7 +50,7 @@
       ansible.builtin.meta: flush_handlers
 
     # A director in standby serves again if the others have failed while the tasks ran.
-    - name: Check that it still has no clients
+    - name: Check that the director still has no clients
       lvs.cluster.director_standby:
         state: idle
         timeout: "{{ maintain_timeout | default(omit) }}"
@@ -70,7 +70,7 @@
         reboot_timeout: "{{ maintain_timeout | default(300) }}"
       when: maintain_reboot | default(false) | bool
 
-    - name: Wait until it has its checks and connections
+    - name: Wait until the director has run its checks and received the connections
       lvs.cluster.director_standby:
         state: ready
         linked: "{{ maintain_standby.linked }}"
@@ -79,7 +79,7 @@
     - name: Judge the cluster before the return
       ansible.builtin.import_tasks: judge.yml
 
-    - name: Check that it can serve as well as before
+    - name: Check that the director can serve as well as before
       ansible.builtin.assert:
         that: maintain_turn.handicaps | difference(maintain_known) | length == 0
         fail_msg: "it {{ maintain_turn.handicaps | difference(maintain_known) | join('; it ') }}"

@@ -3,7 +3,7 @@
 - name: Plan the next stage
   ansible.builtin.import_tasks: plan.yml
 
-- name: Find where the directors stand before the revert
+- name: Read the state of the directors before the revert
   lvs.cluster.director_commit:
     state: settled
     change: "{{ change_settle }}"

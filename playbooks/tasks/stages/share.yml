@@ -8,7 +8,7 @@
   no_log: true # one unreachable host would make Ansible print the results of all
   ignore_errors: true # a dead director stops no other
 
-- name: Merge them
+- name: Merge the drains and weights
   lvs.cluster.director_ledger:
     others: "{{ lvs_ledgers.results | selectattr('ledger', 'defined') | map(attribute='ledger') | list }}"
   register: lvs_result

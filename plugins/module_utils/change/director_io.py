@@ -304,7 +304,7 @@ class Director:
             undo.arm(lines, before.data, state_io.LOCK, others)
         except BaseException as error:
             undo.disarm()
-            raise ChangeError(f"nothing would take the change back after a power cut: {error}") from error
+            raise ChangeError(f"the change could not be reverted after a power cut: {error}") from error
         self._is_armed = True
 
     def _disarm(self) -> None:
@@ -326,7 +326,7 @@ def alarm(seconds: float) -> None:
     """Raise OverdueError after this many seconds. 0 cancels the alarm."""
 
     def overdue(_number: int, _frame: object) -> None:
-        raise OverdueError("it does not come to an end")
+        raise OverdueError("it exceeded its time limit")
 
     signal.signal(signal.SIGALRM, overdue)
     signal.setitimer(signal.ITIMER_REAL, seconds)
@@ -342,7 +342,7 @@ def begin(change: Change, expected: ExpectedState, interfaces: tuple[str, ...], 
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError as error:
             raise ChangeError(
-                "another play is changing this director. Wait until it has ended, and run one play again"
+                "another play is changing this director. Wait until it has ended, and then run the play again"
             ) from error
         signal.signal(signal.SIGHUP, signal.SIG_IGN)
         alarm(times.watch + times.confirm + 6 * expected.advert_int + HANG_TIMEOUT)

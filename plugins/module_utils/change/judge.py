@@ -29,7 +29,10 @@ RIVALS, ABANDONED = "two-masters", "no-holder"
 """The codes of the complaints about an address with two holders, and with none."""
 _OF_ROUTERS = ("vrrp-fault", "tracker-down", "acquire-failed", ABANDONED)
 """What a change cannot cause if it leaves the routers untouched. It can cause two masters, by a masked password."""
-RETRY = "correct the configuration; if the fault has another cause, run the play again: an earlier fault does not count"
+RETRY = (
+    "correct the configuration; if the fault has another cause, run the play again:"
+    " a fault that exists before a change does not revert it"
+)
 
 
 def complaints(before: View, started: View, after: View, expected: ExpectedState) -> tuple[Finding, ...]:
@@ -104,7 +107,7 @@ def describe_instance(view: View, name: str) -> str:
 
 def _engine(before: View, started: View, after: View, expected: ExpectedState) -> Iterator[Finding]:
     if after.engine != expected.engine:
-        yield make_finding("no-engine", "", f"the engine {expected.engine} does not run")
+        yield make_finding("no-engine", "", f"the engine {expected.engine} is not running")
     elif after.deaths > started.deaths:
         yield make_finding("process-died", "", f"the engine {expected.engine} died and was started again")
     yield from after.stuck
@@ -161,10 +164,12 @@ def _scripts(before: View, after: View) -> Iterator[Finding]:
     """A script or check with a weight causes no FAULT, so they are compared by themselves."""
     for name, succeeds in after.scripts.items():
         if not succeeds and before.scripts.get(name):
-            yield make_finding("tracker-down", f"script {name}", f"vrrp_script {name} fails, it succeeded before")
+            yield make_finding("tracker-down", f"script {name}", f"vrrp_script {name} fails, but it succeeded before")
     for name, succeeds in after.checks.items():
         if not succeeds and before.checks.get(name):
-            yield make_finding("tracker-down", f"check {name}", f"vrrp_track_check {name} fails, it succeeded before")
+            yield make_finding(
+                "tracker-down", f"check {name}", f"vrrp_track_check {name} fails, but it succeeded before"
+            )
 
 
 def _rivals(who: frozenset[str]) -> bool:
@@ -235,7 +240,7 @@ def _find_lost_servers(
     if failing and not have and not waiting:  # also if failing servers have replaced the working ones
         had |= before.up.get(service, NOBODY) & expected.removed.get(service, NOBODY)
     if had and not have and not (failing and waiting):
-        text = f"{service} has no server any more, it had {_format_servers(had)}"
+        text = f"{service} has no server any more; before the change it had {_format_servers(had)}"
         yield make_finding("no-server", str(service), text + _explain_loss(after, service, servers)), [str(service)]
         return
     lost = frozenset(

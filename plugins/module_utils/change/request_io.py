@@ -70,7 +70,10 @@ def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None
     except ValueError as error:
         raise ChangeError(str(error)) from error
     for interface in chosen.unknown:
-        warn(f"{interface}: no other director has a known address in reach, so nothing is limited there")
+        warn(
+            f"{interface}: no other director has a known address on this network,"
+            " so the firewall does not restrict the senders there"
+        )
     want = kernel.kernel(modules, keep_learned_routes(sysctls), table.bits)
     for warning in (*table.warnings, *chosen.warnings, *sysctl_order.warnings(want, linux_io.sysctl_files())):
         warn(warning)
@@ -90,7 +93,7 @@ def find_previous(options: Options, director: DirectorState) -> Revision:
     for revision in history:
         if revision.entry.runs and UNLOADED not in revision.id and not is_same_revision(revision.id, present):
             return revision
-    raise ChangeError("nothing else than the present configuration was ever confirmed on this director")
+    raise ChangeError("this director has no earlier confirmed configuration to return to")
 
 
 def make_change(options: Options, director: DirectorState, wanted: Revision) -> Change:

@@ -150,6 +150,6 @@ def settle(*, release: bool, wanted: str = "") -> str:
         time.sleep(0.1)
     if undo.is_armed():
         undo.take_back()
-        return "a change was there that nobody confirmed, its guard was gone: it was taken back first"
+        return "an earlier change was not confirmed, and the process that watched it had ended: it was reverted first"
     outcome = "finished" if read_state().get("state") == guard_states.CONFIRMED else "reverted"
     return f"an earlier change was not confirmed: it was {outcome} first" if was_ordered else ""

@@ -106,7 +106,7 @@ class Trial:
         failing = {ServiceKey.parse(name): servers for name, servers in result["failing"].items()}
         dead = {ServiceKey.parse(name): frozenset(servers) for name, servers in result.get("dead", {}).items()}
         if result["undecided"]:
-            reason = f"this director cannot make them, or they take over {ATTEMPT_TIMEOUT:g} s"
+            reason = f"this director cannot run them, or they take over {ATTEMPT_TIMEOUT:g} s"
             return TrialResult(failing, f"{result['undecided']} of the new checks were not judged: {reason}", dead)
         return TrialResult(failing, dead=dead)
 

@@ -179,7 +179,7 @@ def take_back() -> None:
     """Revert the change of a guard that is gone, and wait for the engine. Raises UndoError."""
     status, _out, error = run(["systemctl", "start", UNIT])
     if status or is_armed():
-        raise UndoError(f"{UNIT} did not take back the change that nobody confirmed: {error.strip()}")
+        raise UndoError(f"{UNIT} did not revert the unconfirmed change: {error.strip()}")
     ends = time.monotonic() + TIMEOUT
     while time.monotonic() < ends:
         jobs = run(["systemctl", "list-jobs"])[1]

@@ -141,7 +141,7 @@ def _try(world: World, before: View, expected: ExpectedState, times: Times) -> t
 
 
 def _revert(world: World, reasons: tuple[str, ...]) -> tuple[str, ...]:
-    return tuple(f"taking it back: {text}" for text in world.revert(reasons))
+    return tuple(f"while reverting: {text}" for text in world.revert(reasons))
 
 
 def _end(world: World, state: str, reasons: tuple[str, ...]) -> str:
@@ -196,7 +196,10 @@ def _watch(world: World, before: View, expected: ExpectedState, times: Times, *,
         if confirms and world.cancelled():
             raise Regression(CANCELLED, was_good=bool(good))
         if good and now >= good + times.confirm:
-            text = f"{UNCONFIRMED} {times.confirm:g} s after its watch: whoever made it is gone"
+            text = (
+                f"{UNCONFIRMED} {times.confirm:g} s after the director had tested it,"
+                " so the play was probably interrupted"
+            )
             raise Regression(f"{text}. If the play is only slow, raise director_confirm_within", was_good=True)
         after = world.observe(OBSERVATION_TIME)
 

@@ -116,7 +116,7 @@ class PageReader:
         while size := _parse_length((yield from self._read_line()).partition(b";")[0], 16):
             yield from self._read_content(size)
             if (yield from self._read_line()):
-                raise PageError("a chunk of the response is longer than it says")
+                raise PageError("a chunk of the response is longer than its declared size")
         self.is_complete = True
         yield from self._read_fields()  # the trailer
 

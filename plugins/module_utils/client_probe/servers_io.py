@@ -35,7 +35,7 @@ def find_obstacle(path: DataPath, links: dict[str, Link]) -> str:
     if path.address in list_addresses(links) or ipaddress.ip_address(path.address).is_loopback:
         return "this director is the server"
     if not path.is_ipip or (":" in path.address) != (":" in path.target["address"]):
-        return "only a check with data_path takes this kind of tunnel"
+        return "only a check with data_path can test this kind of tunnel"
     return ""
 
 

@@ -237,7 +237,7 @@ def _resolve(positions: Mapping[str, Position], timeout: float) -> dict[str, lis
                     contextlib.closing(socket_io.Segment(interface, overhears=False))
                 )
             except ValueError as error:
-                raise OSError(f"{interface} is no Ethernet interface") from error
+                raise OSError(f"{interface} is not an Ethernet interface") from error
         now = next_request = time.monotonic()
         deadline = now + timeout
         while segments and now < deadline:

@@ -91,7 +91,7 @@ def _keepalived(run: Run, staged: str, path: str, document: model.Document) -> t
         return [], [*warnings, f"{program} --config-test: {message}"]
     if status < 0 and not message:
         # keepalived 2.2.7 in Debian crashes here if a script runs as another user. 2.2.8 fixes that.
-        crash = f"{program} --config-test ended by signal {-status} without output; the file is taken untested"
+        crash = f"{program} --config-test ended by signal {-status} without output; the file is used without this test"
         return [], [*warnings, crash]
     message += f"\n  help: {_SECURE}" if meaning == INSECURE else ""
     return [f"{program} --config-test: exit {status}: {message}"], []

@@ -99,15 +99,15 @@ def list_warnings(
         name = f"{service or 'a group'} -> {destination}"
         if persistent:
             yield (
-                f"{name}: a restart of keepalived, or a check that fails and succeeds, brings it back; what "
-                "lasts is weight 0 in the file, or a FILE_CHECK with a file of its own"
+                f"{name}: a restart of keepalived, or a check that fails and recovers, returns it to service;"
+                " for a lasting drain, use weight 0 in the file, or a FILE_CHECK with a file of its own"
             )
         elif not any(service in (None, row.service) for row in rows):
             yield f"{name} is not in the table now; when its checks succeed keepalived gives it connections"
         else:
             yield (
-                f"{name}: a reboot, a restart of keepalived, or a check that fails and succeeds, ends this "
-                "drain; the state maintenance lasts if the server has a FILE_CHECK"
+                f"{name}: a reboot, a restart of keepalived, or a check that fails and recovers,"
+                " ends this drain; the state maintenance lasts if the server has a FILE_CHECK"
             )
 
 

@@ -56,7 +56,7 @@ def find_refusal(pools: Iterable[Pool], drained: Collection[Key], new: Key, floo
         if remaining == len(working):
             continue
         if pool.pins_clients and floor:
-            text = "the scheduler dh gives the clients of this server no other one: they would be refused"
+            text = "the scheduler dh does not send the clients of this server to another one: they would be refused"
             return f"{pool.name}: {text}; {advise_floor(0)}"
         if remaining < floor:
             lowest = min(lowest, remaining)
@@ -68,7 +68,7 @@ def find_refusal(pools: Iterable[Pool], drained: Collection[Key], new: Key, floo
 
 def advise_floor(floor: int) -> str:
     """Say how to drain a server although only `floor` others remain."""
-    return f"to drain it all the same, use --floor {floor}, or in the playbook -e drain_floor={floor}"
+    return f"to drain it anyway, use --floor {floor}, or in the playbook -e drain_floor={floor}"
 
 
 def leaves_none(pools: Iterable[Pool], drained: Collection[Key], new: Key) -> bool:

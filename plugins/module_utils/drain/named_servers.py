@@ -109,7 +109,7 @@ def _explain_unknown(text: str, servers: Sequence[NamedServer]) -> str:
         parse_server(text)
     except ValueError as error:
         return f"{error}, or one of the names {_join(names)}" if names else str(error)
-    return f"{text!r} is no name of a server"
+    return f"{text!r} is not the name of a server"
 
 
 def _join(words: Sequence[str]) -> str:

@@ -92,7 +92,7 @@ def drain(rows: list[Row], matching: list[Row], record: Record, floor: int) -> P
         left = [row for row in rows if row.service == service and row.weight and place(row) not in drained]
         if len(left) < floor:
             lowest = min(lowest, len(left))
-            refused.append(f"{service} would have {len(left)} servers left, the floor is {floor}")
+            refused.append(f"{service} would have {len(left)} of its servers left, but the floor is {floor}")
     if refused:
         return Plan(refused=(*refused, advise_floor(lowest)))
     saved: dict[str, int] = {**record, **{place(row): row.weight for row in matching if row.weight}}

@@ -30,7 +30,9 @@ def read_target(servers: Sequence[str], port: int | None) -> plan.Target:
             raise TargetError(str(error)) from None
         status: Mapping[str, Any] = (ask_agent("status") or {}).get("status") or {}
         if not status.get("checker") and "checker" in status.get("processes", ["checker"]):
-            raise TargetError(f"{error}, and no lvs-agent responds that could know it as a name") from None
+            raise TargetError(
+                f"{error}, and it cannot be looked up as a name because lvs-agent does not respond"
+            ) from None
     known = named_servers.list_servers((status.get("checker") or {}).get("services", ()))
     try:
         targets = named_servers.find_targets(servers[0] if port is None else f"{servers[0]}:{port}", known)
@@ -39,7 +41,9 @@ def read_target(servers: Sequence[str], port: int | None) -> plan.Target:
     except ValueError:
         places = list(dict.fromkeys(server for _service, server in plan.places_of_agent(status)))
         where = "here" if port is None else f"on port {port} here"
-        raise TargetError(f"{servers[0]!r} is no address, and no server's name {where}", real_servers=places) from None
+        raise TargetError(
+            f"{servers[0]!r} is neither an address nor the name of a server {where}", real_servers=places
+        ) from None
     ports = {number for _address, number in targets}
     if len(ports) > 1:
         names = ", ".join(map(named_servers.format_target, targets))

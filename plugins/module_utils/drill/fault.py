@@ -203,7 +203,7 @@ def restore(name: str, limit: float) -> State:
     until = time.monotonic() + limit
     while state(name)["armed"]:
         if time.monotonic() > until:
-            raise FaultError(f"{name}: the putting back (process {armed}) did not end within {limit:g} s")
+            raise FaultError(f"{name}: the repair (process {armed}) did not end within {limit:g} s")
         time.sleep(0.05)
     return state(name)
 
@@ -220,7 +220,7 @@ def lock(owner: str, seconds: float) -> bool:
         held = _read(LOCK) or {}
         left = float(held.get("until", 0.0)) - _uptime()
         if left > 0 and held.get("owner") != owner:
-            raise FaultError(f"{held.get('owner')} drills here, for {left:.0f} s more at most")
+            raise FaultError(f"{held.get('owner')} is running a drill on this host, for {left:.0f} s more at most")
         with os.fdopen(os.dup(fd), "r+", encoding="utf-8") as file:
             file.truncate(0)
             json.dump({"owner": owner, "until": _uptime() + seconds}, file)

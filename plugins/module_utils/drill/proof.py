@@ -54,7 +54,7 @@ def refusal(
     route: the route to it as {"via", "dev"}, empty if there is none. sightings: the sightings in this host's view.
     """
     if not route:
-        return f"this host has no way to {address}: probe from a client of the service"
+        return f"this host has no route to {address}: probe from a client of the service"
     if route["dev"] == "lo":
         return f"this host has {address} itself: probe from a client of the service"
     answer = sorted(
@@ -63,7 +63,10 @@ def refusal(
     strangers = [mac for mac in answer if mac not in {one.lower() for one in directors}]
     names = ", ".join(directors)
     if strangers:
-        return f"{', '.join(strangers)} answers for {address} on {route['dev']}, no director of this cluster ({names})"
+        return (
+            f"{', '.join(strangers)} answers for {address} on {route['dev']},"
+            f" but is not a director of this cluster ({names})"
+        )
     if not answer:
         return f"nobody answers for {address} on {route['dev']}: it is not the segment of this cluster's directors"
     return ""

@@ -85,7 +85,7 @@ def problems(settings: Settings) -> list[str]:
     for name, (low, high) in LIMITS.items():
         value = getattr(settings, name)
         if not low <= value <= high:
-            messages.append(f"{name}: {value} is not within {low:g} and {high:g}")
+            messages.append(f"{name}: {value} is not between {low:g} and {high:g}")
     if not messages and rate(settings) > MAX_RATE:
         messages.append(
             f"rate: {rate(settings):.0f} requests a second are more than {MAX_RATE}: make the intervals longer"
@@ -97,11 +97,14 @@ def problems(settings: Settings) -> list[str]:
         try:
             ipaddress.ip_address(text)
         except ValueError:
-            messages.append(f"{name}: {text!r} is no IP address")
+            messages.append(f"{name}: {text!r} is not a valid IP address")
     if settings.waits and not (settings.mark_port and settings.mark_token):
-        messages.append("mark_port, mark_token: a director behind a router proves there that it has the address")
+        messages.append(
+            "mark_port, mark_token: both are needed,"
+            " so that a director behind a router can prove that it has the address"
+        )
     if settings.protocol not in ("http", "tcp"):
         messages.append(f"protocol: {settings.protocol!r} is neither http nor tcp")
     if any(sign in settings.path + settings.virtualhost for sign in "\r\n "):
-        messages.append("path and virtualhost: no spaces and line ends")
+        messages.append("path and virtualhost: they must not contain spaces or line breaks")
     return messages

@@ -138,7 +138,7 @@ def _reload_agent(run: Run) -> None:
         _run_checked(run, ["systemctl", *_RELOAD_AGENT])
     elif not answer["ok"]:
         refused = "\n".join(answer.get("findings", ()) or [str(answer.get("error"))])
-        raise RefusedFileError(f"lvs-agent goes on with its old configuration, it refuses the new one:\n{refused}")
+        raise RefusedFileError(f"lvs-agent keeps its old configuration, because it refuses the new one:\n{refused}")
 
 
 def _restart_agent(run: Run) -> None:
@@ -157,7 +157,7 @@ def _restart_agent(run: Run) -> None:
         return
     if not answer["ok"]:
         refused = "\n".join(answer.get("findings", ()) or [str(answer.get("error"))])
-        raise ServiceError(f"lvs-agent goes on as it is, it refuses its configuration:\n{refused}")
+        raise ServiceError(f"lvs-agent was not restarted, because it refuses its configuration:\n{refused}")
     status = extract_status(before)
     _wait_for_restart(status.get("pid", 0) if status else 0)
 
@@ -184,7 +184,7 @@ def _wait_for_restart(parent: int) -> None:
         if now - progressed > RESTART_PATIENCE or now - began > RESTART_TIMEOUT:
             waiting = f"not ready: {', '.join(starting)}" if starting else "the old program still runs"
             raise ServiceError(
-                f"lvs-agent does not come back as the program on disk within {now - began:.0f} s ({waiting}):"
+                f"lvs-agent did not restart with the installed version within {now - began:.0f} s ({waiting}):"
                 " see `journalctl -u lvs-agent` and the load of this director"
             )
         time.sleep(0.1)

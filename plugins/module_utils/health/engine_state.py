@@ -55,7 +55,7 @@ def list_stuck_parts(status: Status | None) -> Iterator[Finding]:
             yield make_finding("engine-stuck", name, f"lvs-agent's {name} process is not ready")
     checker, peers = status.get("checker"), status.get("peers")
     if checker and checker.get("kernel", "ok") != "ok":
-        cause = f"lvs-agent cannot set the kernel's table: {checker['kernel']}"
+        cause = f"lvs-agent cannot update the kernel's IPVS table: {checker['kernel']}"
         yield make_finding("engine-stuck", "", cause, look_up("no-ipvs").remedy)
     if not peers:
         return

@@ -41,7 +41,8 @@ def _check_holders(document: model.Document) -> Iterator[Finding]:
     if not held:
         return
     cause = (
-        "a virtual_server has this address, and no vrrp_instance: nobody answers there, unless it is set up elsewhere"
+        "this address has a virtual_server but is in no vrrp_instance: no host answers for it,"
+        " unless it is set up elsewhere"
     )
     remedy = f"the instances have {', '.join(sorted(held))}"
     for address in _list_served(document):
@@ -97,16 +98,16 @@ def check_local_node(document: model.Document, methods: Collection[str], *, is_a
     daemon = effective.sync_daemon(document)
     is_shared = any(instance.active_active for instance in document.vrrp_instances)
     if "NAT" in methods:
-        cause = "a director cannot be a real server by NAT: as a backup it would answer past the master"
+        cause = "a director cannot be a real server by NAT: as a backup it would send responses that bypass the master"
         yield make_finding("local-node-nat", "", cause)
     elif is_automatic:
         if is_shared:
             cause = "with active_active, a director that is a real server schedules again what another has sent it"
-            yield make_finding("local-node-loop", "", cause, "do without active_active, or use other real servers")
+            yield make_finding("local-node-loop", "", cause, "remove active_active, or use other real servers")
     elif daemon is None:
         cause = (
-            "a director that is a real server needs lvs_sync_daemon: only then does the kernel keep a backup from"
-            " sending on what the master has sent it (net.ipv4.vs.backup_only)"
+            "a director that is a real server needs lvs_sync_daemon: only then does the kernel keep a backup"
+            " from forwarding what the master has sent it (net.ipv4.vs.backup_only)"
         )
         yield make_finding("local-node-loop", "", cause, "global_defs: {lvs_sync_daemon: INTERFACE INSTANCE}")
     elif daemon.instance is None or is_shared:

@@ -78,9 +78,9 @@ def list_waits(status: Status | None, linked: Collection[str] = ()) -> list[str]
     answering = list_answering(status)
     waits += [f"a response of {name} on the peer link" for name in linked if name not in answering]
     if vrrp["returning"]:
-        waits += (peers["waits_for"] if peers else []) or ["the end of its return"]
+        waits += (peers["waits_for"] if peers else []) or ["the end of its failback"]
     if peers:
         for address, share in peers["shares"].items():
             if not share["agreed"]:
-                waits.append(f"the agreement on the clients of {address}")
+                waits.append(f"the directors' agreement on how to share the clients of {address}")
     return waits

@@ -123,7 +123,7 @@ def check_port(host: Host, address: str, protocol: str, port: int, ingress: str)
     if not bound:
         yield Finding(ERROR, "no-listener", f"nothing listens on port {port}/{protocol}", "start the service")
     elif not {address, "::", "0.0.0.0" if packet.family == 4 else "::"} & set(bound):
-        cause = f"port {port}/{protocol} is bound to {', '.join(bound)} only, and clients come to {address}"
+        cause = f"port {port}/{protocol} is bound to {', '.join(bound)} only, but clients connect to {address}"
         yield Finding(ERROR, "bound-elsewhere", cause, f"let the service listen on {address} too, or on all addresses")
 
 

@@ -120,9 +120,9 @@ def _forwarding(
     table = forwarded.build_notrack_rules(direct, nat)
     if not firewall_host.can_load(run, table):
         lost = (
-            "ends of connections, and the responses of NAT"
+            "packets that close connections, and the responses of NAT"
             if nat and host.backend == "firewalld"
-            else "ends of connections"
+            else "packets that close connections"
         )
         return parts, [f"nft is missing or fails, so {host.backend} drops the {lost}: install the package nftables"]
     parts += [table, nft_rules.Rules(forwarded.keep_tracking_entries() if nat or checked else {})]

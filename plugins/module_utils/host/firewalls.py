@@ -186,5 +186,5 @@ def active(run: Run) -> str | None:
         raise ValueError("firewalld is started, but `firewall-cmd --state` fails: systemctl restart firewalld")
     status, out, _error = run(["ufw", "status"], None)
     if status == TIMED_OUT:
-        raise ValueError("`ufw status` does not end: look for another ufw or iptables process that is stuck")
+        raise ValueError("`ufw status` timed out: look for another ufw or iptables process that is stuck")
     return "ufw" if "Status: active" in out else None

@@ -186,7 +186,8 @@ def one_way(desired_sets: Iterable[Desired], route: str) -> None:
         if len(gateways) > 1:
             listing = " and by ".join(sorted(gateways))
             raise AddressError(
-                f"route: default leads all IPv{family} to one director, but the return path is by {listing}: use policy"
+                f"route: default sends all IPv{family} traffic to one gateway,"
+                f" but the services need a return path by {listing}: use policy"
             )
 
 
@@ -205,7 +206,8 @@ def _address(text: str) -> tuple[str, int]:
     address = interface.ip
     if interface.network.prefixlen != address.max_prefixlen:
         raise AddressError(
-            f"{text!r}: a VIP on a real server has /{address.max_prefixlen}, its network is the real server's own"
+            f"{text!r}: a VIP on a real server must have the prefix length /{address.max_prefixlen};"
+            " write that, or none"
         )
     if address.is_loopback or address.is_multicast or address.is_unspecified:
         raise AddressError(f"{text!r} cannot be a VIP")

@@ -40,8 +40,9 @@ def warnings(desired: Desired, files: Mapping[str, str]) -> list[str]:
     """
     needed = {setting.name: value for setting, value in desired.items() if setting.kind is Kind.SYSCTL}
     return [
-        f"{path} sets {name} = {value}, and this cluster needs {needed[name]}: take that line out. Whoever applies that"
-        " file again takes the host out of service" + (", and so does the next boot" if _later(path) else "")
+        f"{path} sets {name} = {value}, and this cluster needs {needed[name]}: remove that line."
+        " Applying that file again takes the host out of service"
+        + (", and so does the next boot" if _later(path) else "")
         for path, text in files.items()
         if not path.rpartition("/")[2].startswith(_OWN_PREFIX) and not path.startswith(_DISTRIBUTION)
         for name, value in lines(text).items()

@@ -83,10 +83,10 @@ def read(
 
 def _limit_reached(bounds: Bounds, one_more: bool, late: bool) -> str:
     if one_more and bounds.lines <= 0:
-        return "as there are more than are read"
+        return "because the limit on the number of lines was reached"
     if bounds.octets < 0:
-        return "as they are longer than what is read"
-    return f"as reading took more than {READ_TIMEOUT:g} s" if late else ""
+        return "because the size limit was reached"
+    return f"because reading took more than {READ_TIMEOUT:g} s" if late else ""
 
 
 def _clock(at: float) -> str:

@@ -125,7 +125,7 @@ def _describe_cluster(options: Options, rules: HostRules, cluster: dict[str, Any
     """The settings for the services of one cluster."""
     name, services, director = cluster["name"], cluster["services"], cluster.get("director")
     if not re.match(r"[A-Za-z0-9][A-Za-z0-9_-]*\Z", name):
-        raise ValueError(f"name: {name!r} has other signs than letters, digits, '-' and '_'")
+        raise ValueError(f"name: {name!r} may contain only letters, digits, '-' and '_'")
     try:
         desired = {**real_server.live(services, options["route"]), **(real_server.DIRECTOR if director else {})}
     except real_server.AddressError as error:
@@ -166,7 +166,7 @@ def _add_old(owner: str, old: Desired | None, desired: Desired | None) -> Desire
 
 def _describe_agent(options: Options, rules: HostRules, describe_load_agent: DescribeLoadAgent) -> Desired:
     if options["service_manager"] != "systemd":
-        raise ValueError("load_agent: it is a service of systemd: leave it out, or set service_manager: systemd")
+        raise ValueError("load_agent: it needs systemd: leave it out, or set service_manager: systemd")
     agent = options["load_agent"]
     try:
         return {**describe_load_agent(agent), **rules.of_load_agent(agent["port"], agent["allow"])}

@@ -79,7 +79,7 @@ def answers(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
         if not host and not rules.is_virtual(mac) and not is_allowed:
             origin = f"as seen from {in_words(observers)}"
             message = f"{mac} answers for {address}, {origin}, and no known host has that MAC address"
-            remedy = "find the port of that MAC address in the switch; name it in allowed when it may answer"
+            remedy = "find the port of that MAC address in the switch; if it is meant to answer, list it in `allowed`"
             findings.append(make_finding("unknown-holder", address, message, remedy))
     return findings
 
@@ -153,7 +153,11 @@ def _split(views: Mapping[str, View], address: str, holding: Sequence[str]) -> F
     if silent:
         message = f"{summary}, and none of them sends adverts"
         return make_finding(
-            "vip-left-behind", address, message, "keep it on one, take it off the others", host=silent[0]
+            "vip-left-behind",
+            address,
+            message,
+            "keep the address on one host, and remove it from the others",
+            host=silent[0],
         )
     if lost:
         ways = [f"{x} sent {sum(sends[x].values())} adverts and {y} heard none of them" for x, y in lost]
@@ -299,11 +303,10 @@ def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
         if way is None:  # the route was not checked
             continue
         if way.get("via", "") not in allowed:
-            gateway = (
-                f"through {way['via']}" if way.get("via") else "straight, through no gateway" if way else "nowhere"
-            )
+            gateway = f"through {way['via']}" if way.get("via") else "directly" if way else "nowhere"
             message = (
-                f"real server {host} sends its responses {gateway}, not through {in_words(allowed)}: NAT is not undone"
+                f"real server {host} sends its responses {gateway}, not through {in_words(allowed)}:"
+                " their source address is not translated back to the VIP"
             )
             findings.append(
                 make_finding("route-back", "", message, f"ip route replace default via {allowed[0]}", host=host)

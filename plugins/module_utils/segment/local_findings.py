@@ -129,7 +129,8 @@ def _report_holder(own: Own, view: View, router: Router, address: str, mac: str)
         cause, remedy = rules.explain_silent_rival(address, holder, is_unicast=router.is_unicast)
     else:
         cause = (
-            f"{holder} answers for {address}, and no advert of it arrives: a director that is cut off or whose engine"
+            f"{holder} answers for {address}, but no advert arrives from it:"
+            " it is a director that is cut off or whose engine"
             " is gone or frozen, or another host"
         )
         remedy = f"if that host is MASTER, let its adverts pass; otherwise run ip address del {address} there"
@@ -185,7 +186,7 @@ def _split(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list
         device = view["interface"]
         if not is_received:
             code = "split-brain" if holds and sent > 1 else "adverts-lost"
-            message = f"adverts of {peer['source']} reach {device} and do not come through to {own.name}"
+            message = f"adverts of {peer['source']} reach {device} but are not delivered to {own.name}"
             remedy = rules.advise_firewall(view, own.name, [peer["source"]])
             findings.append(make_finding(code, "", message, remedy, host=own.name))
             continue

@@ -77,7 +77,7 @@ def report_vip_as_sender(
     address: str, server: str, mac: str, observers: Iterable[str], view: View | None = None
 ) -> Finding:
     """Report a real server that sends ARP requests from a VIP. view: the server's own, if there is one."""
-    message = f"real server {server} ({mac}) uses {address} as sender of its questions"
+    message = f"real server {server} ({mac}) uses {address} as the sender address of its ARP requests"
     message += f", as seen from {in_words(observers)}"
     if view:
         message += f"; arp_announce is {view['sysctl'].get('arp_announce')}"
@@ -127,8 +127,8 @@ def explain_silent_rival(address: str, rival: str, *, is_unicast: bool) -> Expla
             "let IP protocol 112 and multicast pass between the directors (IGMP or MLD snooping), or use unicast_peer"
         )
     return Explanation(
-        f"{rival} answers for {address}, which this director has too, and no advert of it arrives: probably a split"
-        " brain; else a director whose engine is gone, a real server or another host",
+        f"{rival} answers for {address}, which this director has too, but no advert arrives from it: probably"
+        " a split brain; otherwise it is a director whose engine is gone, a real server or another host",
         f"if that host is MASTER too, {repair}; otherwise stop it from answering for the VIP",
     )
 

@@ -99,7 +99,7 @@ def end_pending(task: Task) -> list[str]:
     if not state_io.is_pending():
         return []
     if task.check_mode:
-        task.warn("a change is there that nobody confirmed: the next run finishes or reverts it first")
+        task.warn("an earlier change is still unconfirmed: the next run finishes or reverts it first")
         return []
     release = bool(task.options["change"].get("release"))
     message = state_io.settle(release=release, wanted=task.options["change"].get("wanted") or "")

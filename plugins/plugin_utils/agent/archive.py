@@ -142,7 +142,7 @@ def find_version() -> str:
 
 def _tree(folder: pathlib.Path, name: str) -> dict[str, bytes]:
     if not folder.is_dir():
-        raise ArchiveError(f"{folder} is missing: this installation of the collection lvs.cluster is not whole")
+        raise ArchiveError(f"{folder} is missing: this installation of the collection lvs.cluster is incomplete")
     files = {}
     for place, _folders, names in os.walk(folder):  # pathlib takes five times as long, in every play
         inside = name + place.removeprefix(str(folder))
@@ -156,7 +156,7 @@ def _tree(folder: pathlib.Path, name: str) -> dict[str, bytes]:
 def _library(wheel: pathlib.Path) -> dict[str, bytes]:
     """The files of one library with its licences, without the parts that the agent does not use."""
     if not wheel.is_file():
-        raise ArchiveError(f"{wheel} is missing: this installation of the collection lvs.cluster is not whole")
+        raise ArchiveError(f"{wheel} is missing: this installation of the collection lvs.cluster is incomplete")
     files: dict[str, bytes] = {}
     package = "dns" if wheel.name == DNSPYTHON else wheel.name.partition("-")[0]
     with zipfile.ZipFile(wheel) as opened:

@@ -50,5 +50,5 @@ def show_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_requ
     # Ansible's own callback prints `msg` twice, and quotes it so that a remedy cannot be pasted. Others feed programs.
     if config.get_config_value("DEFAULT_STDOUT_CALLBACK") in ("default", "ansible.builtin.default"):
         Display().display(text, color=config.get_config_value("COLOR_ERROR"))
-        text = f"{headline}; the reason stands above"
+        text = f"{headline}; the reason is shown above"
     return {"changed": False, "failed": True, "msg": text, "warnings": warnings}

@@ -125,7 +125,7 @@ def describe_unaccepted(losses: Sequence[Loss], accepted: Sequence[str], *, is_p
     unnamed = [loss for loss in losses if not acceptance.is_accepted(names[loss.frontend], accepted)]
     if not unnamed:
         return ""
-    lines = ["the change takes away what works now:", *(f"  {loss}" for loss in unnamed)]
+    lines = ["the change removes or replaces something that works now:", *(f"  {loss}" for loss in unnamed)]
     if not is_protected:
         return "\n".join([*lines, f"  help: `{PROTECT}: true` refuses such a change"])
     remedy = acceptance.format_remedy([loss.frontend.exact_name for loss in unnamed], accepted)

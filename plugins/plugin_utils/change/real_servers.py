@@ -149,7 +149,7 @@ def find_final(cluster: Cluster) -> Settings | Obstacle:
     if behind:
         return Obstacle(f"the play has not changed {', '.join(behind)}")
     if any(director.latest and director.latest.hold for director in cluster.directors.values()):
-        return Obstacle("a director is still held")
+        return Obstacle("a director is still held in FAULT for a joint change")
     return find_target(cluster) or {}
 
 

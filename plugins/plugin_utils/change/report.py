@@ -23,10 +23,10 @@ if TYPE_CHECKING:
 _FAILED_AT = {
     Stage.END_PENDING: "could not end the change of an earlier play",
     Stage.PREPARE: "could not be prepared",
-    Stage.SHARE: "could not take the drains and weights of its cluster",
-    Stage.SETTLE: "could not be settled",
+    Stage.SHARE: "could not apply the drains and weights of its cluster",
+    Stage.SETTLE: "could not finish or revert its pending change",
     Stage.REVERT: "could not be reverted",
-    Stage.SETTLE_REVERTS: "could not be settled",
+    Stage.SETTLE_REVERTS: "could not finish or revert its pending change",
     Stage.REMOVE: "could not remove its old settings",
 }
 
@@ -149,10 +149,8 @@ def _describe_rejection(cluster: Cluster) -> list[str]:
     lines = [f"{host} rejected the change: {reason}" for host, reason in cluster.list_rejections().items()]
     lines += [f"{host}: {_describe_director(director)}" for host, director in cluster.directors.items()]
     is_restored = not isinstance(real_servers.find_final(cluster), real_servers.Obstacle)
-    return [
-        *lines,
-        f"real servers: {'as these revisions need' if is_restored else 'have the old and the new settings'}",
-    ]
+    settings = "the settings that these revisions need" if is_restored else "the old and the new settings"
+    return [*lines, f"real servers: have {settings}"]
 
 
 def _describe_director(director: Director) -> str:
@@ -163,7 +161,7 @@ def _describe_director(director: Director) -> str:
     if not director.is_guarded and Stage.TURN in director.outcomes:
         return "keeps the files and settings that the play has written; without a service manager nothing reverts them"
     if now is None:
-        return "lost; it reverts an unconfirmed change by itself"
+        return "lost contact; it reverts an unconfirmed change by itself"
     if director.outcomes.get(Stage.REVERT, Outcome()).standing:
         since = "reverted"
     else:

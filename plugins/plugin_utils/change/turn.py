@@ -192,7 +192,7 @@ class Turn:
         edit = self.preview.hand_edit
         if edit is None:
             return ""
-        warning = f"{host}: this play replaces an edit by hand of {', '.join(edit.paths)}"
+        warning = f"{host}: this play replaces a manual edit of {', '.join(edit.paths)}"
         confirmed = guard.read_document(edit.confirmed, self.path, self.config_id)
         edited = guard.read_document(self.preview.before, self.path, self.config_id)
         values = diffs.list_edited_values(confirmed, edited) if confirmed and edited else []
@@ -215,7 +215,7 @@ def make_rejection(reasons: Sequence[str]) -> TurnError:
         omitted = f"and {len(shown) - MAX_REASONS} more: see `journalctl -t lvs-guard` on this director"
         shown = [*shown[: MAX_REASONS - _LAST_REASONS], omitted, *shown[-_LAST_REASONS:]]
     listed = "\n  - ".join(shown)
-    return TurnError(f"The change was taken back by the director itself: {listed}", reasons=shown)
+    return TurnError(f"The director reverted the change automatically: {listed}", reasons=shown)
 
 
 def explain_cancellation(reasons: Sequence[str], failures: Mapping[str, str], accepted: Sequence[str]) -> TurnError:
@@ -241,5 +241,5 @@ def check_confirmation(documents: Iterable[Mapping[str, Any]], token: str, quote
     if state["state"] == guard_states.BACK:
         raise make_rejection(state["reasons"])
     if (state["state"], state.get("token")) != (guard_states.CONFIRMED, token):
-        raise TurnError("the change was not confirmed: its guard hangs, or another play took over")
+        raise TurnError("the change was not confirmed: the process that watches it hangs, or another play took over")
     return state

@@ -43,7 +43,7 @@ def list_warnings(document: model.Document, file: str) -> list[str]:
     return [
         (
             f"{file}: warning[agent-only]: keepalived ignores rise, so a failed server returns as soon as it answers\n"
-            "  help: use director_engine: agent, or take rise away"
+            "  help: use director_engine: agent, or remove rise"
         )
     ]
 
@@ -60,4 +60,4 @@ def _faults(real: model.RealServer) -> Iterator[str]:
             words = [word for word in _CHECK_WORDS if getattr(check, word)]
             words += [word for word in _URL_WORDS if any(getattr(url, word) not in _PLAIN for url in check.urls)]
             if words:
-                yield f"would send {check.keyword} without {', '.join(words)}, and could take every server for dead"
+                yield f"would send {check.keyword} without {', '.join(words)}, and could mark every server as down"

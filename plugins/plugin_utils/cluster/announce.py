@@ -28,7 +28,7 @@ TABLE = 9651
 """The routing table for announcements, unless global_defs.announce_table names another."""
 HOLD_TIME = 3
 LARGEST_AS = 0xFFFFFFFF
-_AS_HELP = f"an AS number from 1 to {LARGEST_AS}, as 65010"
+_AS_HELP = f"an AS number from 1 to {LARGEST_AS}, such as 65010"
 _ADDRESS_HELP = "the address of the router on the directors' network"
 
 
@@ -100,7 +100,7 @@ def _explain_password(secret: object) -> InvalidValue:
 
 
 def _explain_routers(item: object) -> InvalidValue:
-    help_text = "a list with the address and AS number of each router, as - {address: 192.0.2.1, as: 65000}"
+    help_text = "a list with the address and AS number of each router, such as - {address: 192.0.2.1, as: 65000}"
     return schema.wrong_type(item, help_text) if item else InvalidValue("announce has no routers", help_text)
 
 
@@ -119,7 +119,7 @@ def _mapping(name: str, example: str, fields: Mapping[Any, object]) -> object:
 def _distinct(routers: list[dict[str, Any]]) -> list[dict[str, Any]]:
     addresses = [router["address"] for router in routers]
     repeats: list[vol.Invalid] = [
-        schema.Invalid(InvalidValue(f"the router {address} is there twice", "write it once"), index, "address")
+        schema.Invalid(InvalidValue(f"the router {address} is listed twice", "write it once"), index, "address")
         for index, address in enumerate(addresses)
         if address in addresses[:index]
     ]

@@ -65,8 +65,8 @@ def check(rendered: Mapping[str, render.Rendering], engines: Mapping[str, str]) 
             out.documents[host], out.texts[host] = checked.document, described.text
             if engines.get(host) == "keepalived" and effective.global_defs(checked.document).announce_table is not None:
                 out.errors.append(
-                    f"{host}: error[announced-engine]: keepalived does not say which addresses are to be announced to"
-                    " routers\n  help: director_engine: agent"
+                    f"{host}: error[announced-engine]: keepalived cannot announce addresses to routers\n"
+                    "  help: director_engine: agent"
                 )
     if out.documents and not out.errors:
         cluster_errors, cluster_warnings = render.between(rendered, out.documents)

@@ -221,7 +221,10 @@ class _Deriving:
         if "directors" in router and router["directors"] is None:
             self._report_empty(f"{path}.directors")
         elif router.get("directors") in ([], ()):
-            message, help_text = "no director runs this instance", "name its directors, or remove the key for all"
+            message, help_text = (
+                "no director runs this instance",
+                "name its directors, or remove the key to run it on all of them",
+            )
             self.findings.append(mapping.PathFinding(WARNING, "empty-value", message, help_text, f"{path}.directors"))
         order = self._order(router.pop("directors", None), f"{path}.directors")
         if self.host not in order:
@@ -259,7 +262,7 @@ class _Deriving:
             if name not in self.order:
                 director_list = ", ".join(self.order)
                 self._report_error(
-                    "unknown-director", f"{name} is no director of this cluster", f"one of {director_list}", path
+                    "unknown-director", f"{name} is not a director of this cluster", f"one of {director_list}", path
                 )
         return [name for name in names if name in self.order]
 
@@ -348,7 +351,7 @@ class _Deriving:
         own = plain(self.inventory.variables(host).get(OWN)) or {}
         if isinstance(own, dict):
             return dict(drop_empty_keys(own, model.RealServer, f"{host}: {OWN}", self.findings))
-        message, help_text = f"{shape_of(own)} does not belong here", "a mapping of keywords, as weight: 2"
+        message, help_text = f"{shape_of(own)} does not belong here", "a mapping of keywords, such as weight: 2"
         self.findings.append(mapping.PathFinding(ERROR, "bad-value", message, help_text, f"{host}: {OWN}"))
         return {}
 

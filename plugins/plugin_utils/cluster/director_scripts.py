@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 _OMITTED = "__omit_place_holder__"
 """How a value of `omit` begins in a host's variables, before ansible-core 2.19."""
-_MODE_HELP = 'octal digits in quotes, as "0755"'
+_MODE_HELP = 'octal digits in quotes, such as "0755"'
 _MODES_BY_DIGITS = (500, 510)
 """Inventories have these as modes. They are also 0764 and 0776, which then get fewer rights and never more."""
 
@@ -131,7 +131,7 @@ _FIELDS: Mapping[str, object] = {
         _text("the path on the director"),
         schema.expect(  # Ansible expands ~ and $ on the director
             vol.Match(r"[/~$]"),
-            lambda dest: InvalidValue(f"'{dest}' is no absolute path", "a path such as /etc/keepalived/check.sh"),
+            lambda dest: InvalidValue(f"'{dest}' is not an absolute path", "a path such as /etc/keepalived/check.sh"),
         ),
         _names_file,
     ),
@@ -140,16 +140,19 @@ _FIELDS: Mapping[str, object] = {
     "mode": vol.All(
         _unambiguous_mode,
         _text(_MODE_HELP),
-        schema.expect(vol.Match(r"(0o)?0*[0-7]{1,4}\Z"), lambda mode: InvalidValue(f"'{mode}' is no mode", _MODE_HELP)),
+        schema.expect(
+            vol.Match(r"(0o)?0*[0-7]{1,4}\Z"),
+            lambda mode: InvalidValue(f"'{mode}' is not a valid file mode", _MODE_HELP),
+        ),
     ),
 }
 KEYS = tuple(_FIELDS)
 _SCRIPT = vol.All(
-    schema.expect_type(dict, "a mapping, as src: check.sh"),
+    schema.expect_type(dict, "a mapping, such as src: check.sh"),
     _without_unset,
     schema.keys(_FIELDS, lambda key: unknown_key(key, _FIELDS)),
     _complete,
 )
 _SCRIPTS = vol.All(
-    schema.expect_type(list, "a list of scripts, as - src: check.sh"), schema.each(_SCRIPT), _one_for_each_file
+    schema.expect_type(list, "a list of scripts, such as - src: check.sh"), schema.each(_SCRIPT), _one_for_each_file
 )

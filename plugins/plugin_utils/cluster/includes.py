@@ -74,7 +74,7 @@ def join(description: Mapping[str, object], config_id: str | None) -> list[Line]
             raise ValueError(f"{finding.file}:{finding.line}: {finding.message}: add its text to `includes`")
     if conf.read(text_of(lines), MAIN, config_id=config_id).document != original.document:
         raise ValueError(
-            "one file cannot say the same as these includes, because a variable or a ~SEQ makes an include line or its"
+            "these includes cannot be merged into one file, because a variable or a ~SEQ makes an include line or its"
             " path: write the paths out"
         )
     return lines

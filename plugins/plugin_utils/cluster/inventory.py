@@ -46,8 +46,8 @@ class Inventory(NamedTuple):
         directors = self.every_director()
         if not directors:
             raise ValueError(
-                f"the inventory has no host in the group {self.directors_group}: nothing was changed, as nothing tells"
-                f" what is to be served. Put the directors into it, or name their group in {DIRECTORS_GROUP}"
+                f"the inventory has no host in the group {self.directors_group}: nothing was changed, because"
+                f" there is no director to set up. Put the directors into it, or name their group in {DIRECTORS_GROUP}"
             )
         return directors
 

@@ -34,7 +34,7 @@ def errors(directors: Sequence[str], document: model.Document, inventory: Invent
     if missing:
         yield (
             f"{', '.join(missing)}: error[unprepared-real-server]: a service sends to these hosts, and they are not"
-            f" in the group {group}: nobody prepares them for it\n"
+            f" in the group {group}: no play prepares them as real servers\n"
             f"  help: make their group a child of {group}, or name it in lvs_real_servers_group"
         )
 
@@ -57,7 +57,7 @@ def warn_of_stray_keys(host: str, name: str, description: object, inventory: Inv
         if key in inventory.variables(host) and not {key, key.removesuffix("s")} & set(description):
             yield (
                 f"{key}: warning[misplaced-keyword]: it is a variable of its own, and has no effect on the cluster\n"
-                f"  help: indent it, so that it stands in {name}"
+                f"  help: indent it, so that it is inside {name}"
             )
 
 
@@ -114,5 +114,5 @@ def _outside(document: model.Document, inventory: Inventory) -> Iterator[str]:
                 yield (
                     f"{host}: warning[other-network]: its address {text} (ansible_host) is in no network of the virtual"
                     f" addresses ({', '.join(map(str, near))}): DR does not reach it there\n"
-                    f"  help: where that is its management address, set lvs_address of {host}"
+                    f"  help: if that is its management address, set lvs_address of {host}"
                 )

@@ -105,7 +105,7 @@ class Resolver:
             if isinstance(item, str):
                 addresses[number] = item.replace(_AUTO_PREFIX, f"/{link.network.prefixlen}" if self._has_facts else "")
         if interface == AUTO and not self.findings:
-            self._refuse(f"{path}.interface", "no VIP tells the interface", "write `interface: NAME`")
+            self._refuse(f"{path}.interface", "the interface cannot be derived from any VIP", "write `interface: NAME`")
         resolved = {**instance, "virtual_ipaddress": addresses}
         return {**resolved, "interface": interface} if interface else resolved
 

@@ -32,7 +32,7 @@ def expand(config: Block, host: str, path: str) -> tuple[Block, list[PathFinding
     settings = config.get("global_defs", {})
     if isinstance(settings, dict) and WORD in settings:
         config["global_defs"] = {word: value for word, value in settings.items() if word != WORD}
-        message, help_text = f"{WORD} is no keyword of global_defs", "write it beside vrrp_instances"
+        message, help_text = f"{WORD} is not a keyword of global_defs", "write it beside vrrp_instances"
         return config, [PathFinding(ERROR, "unknown-keyword", message, help_text, f"{path}.global_defs.{WORD}")]
     if is_wanted is None:
         help_text = "write true; a key or peers of your own go into global_defs"

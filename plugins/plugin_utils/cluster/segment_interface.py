@@ -44,8 +44,8 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
     if near:
         return Place("", near)
     raise ValueError(
-        f"interface is not set, and no cluster configuration has {' and '.join(addresses)} on one interface: nothing"
-        " was asked"
+        f"interface is not set, and no cluster configuration has {' and '.join(addresses)} on one interface:"
+        " nothing was probed"
     )
 
 

@@ -25,7 +25,7 @@ def list_warnings(document: model.Document, file: str) -> list[str]:
     """A warning for each `reset_connections`."""
     return [
         f"{file}: warning[agent-only]: keepalived ignores reset_connections, so idle clients of {block.name} do not"
-        " notice a move\n  help: use director_engine: agent, or take reset_connections away"
+        " notice a move\n  help: use director_engine: agent, or remove reset_connections"
         for block in document.vrrp_instances
         if block.reset_connections
     ]

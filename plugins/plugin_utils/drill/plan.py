@@ -33,7 +33,7 @@ OWN: Mapping[str, Mapping[str, Any]] = {"pause": {"type": "float"}, "confirmed_b
 """What a drill of a plan has beside the role's options."""
 FORBIDDEN_OPTIONS = {
     "confirm": "a plan needs no confirmation by name; confirmed_by lists the people who have to confirm a drill",
-    "dest": "it holds for the whole plan: set drill_dest in the inventory or with -e",
+    "dest": "it applies to the whole plan: set drill_dest in the inventory or with -e",
     "extra_scenarios": "set drill_extra_scenarios in the inventory; the plan can name these scenarios",
     "previous": "the last report of this plan is found in drill_dest",
 }
@@ -46,9 +46,9 @@ _TOP = ("name", "drills")
 """The keys of a plan that are no options."""
 _WINDOW = re.compile(r"([01]\d|2[0-3]):[0-5]\d-([01]\d|2[0-4]):[0-5]\d\Z")
 _EXPECTED = {
-    "scenario": "the scenario, as kill",
-    "address": "one IP address without brackets, as 192.0.2.80 or 2001:db8::80",
-    "window": 'start and end in quotes, as "02:00-04:00"',
+    "scenario": "the scenario, such as kill",
+    "address": "one IP address without brackets, such as 192.0.2.80 or 2001:db8::80",
+    "window": 'start and end in quotes, such as "02:00-04:00"',
 }
 """The help for options whose type says too little."""
 
@@ -104,13 +104,13 @@ def read(content: object, catalogue: Catalogue, name: str) -> Plan:
 
 def _explain_drills(item: object) -> InvalidValue:
     message = f"{shape_of(item)} does not belong here" if item else "it is missing"
-    return InvalidValue(message, "a list of drills, as - scenario: kill", code="missing-keyword")
+    return InvalidValue(message, "a list of drills, such as - scenario: kill", code="missing-keyword")
 
 
-_PLAN_HELP = "a mapping with the key drills, as drills: [{scenario: kill}]"
+_PLAN_HELP = "a mapping with the key drills, such as drills: [{scenario: kill}]"
 _PLAN = schema.expect_type(dict, _PLAN_HELP)
 _DRILLS = schema.expect(vol.All(list, vol.Length(min=1)), _explain_drills)
-_DRILL = schema.expect_type(dict, "a mapping, as scenario: kill")
+_DRILL = schema.expect_type(dict, "a mapping, such as scenario: kill")
 
 
 class _Reader:
@@ -184,7 +184,7 @@ class _Reader:
     def _explain_unknown(self, name: str, other_keys: Sequence[str]) -> InvalidValue:
         short = name.removeprefix(PREFIX)
         if short in FORBIDDEN_OPTIONS:
-            return InvalidValue("it does not belong into a plan", FORBIDDEN_OPTIONS[short], code="misplaced-keyword")
+            return InvalidValue("it does not belong in a plan", FORBIDDEN_OPTIONS[short], code="misplaced-keyword")
         if short in self.fields:
             return InvalidValue(f"there is no '{name}' here", f"write {short}", code="unknown-option")
         return unknown_key(name, [*other_keys, *self.fields])
@@ -226,7 +226,7 @@ def _build_number_rule(is_integer: bool) -> object:
         if not isinstance(item, str):
             return schema.wrong_type(item, expected)
         help_text = instead_of_number(item, expected, 0 if is_integer else 1)
-        return InvalidValue(f"'{item}' is no number", help_text, code="not-a-number")
+        return InvalidValue(f"'{item}' is not a number", help_text, code="not-a-number")
 
     in_range = vol.All(vol.Coerce(float), vol.Range(0, sys.float_info.max), *([_to_integer] if is_integer else []))
     return vol.All(
@@ -239,7 +239,7 @@ def _build_number_rule(is_integer: bool) -> object:
 
 
 def _as_number_text(text: str) -> str:
-    """The text itself, for later messages. Raises ValueError if it is no number."""
+    """The text itself, for later messages. Raises ValueError if it is not a number."""
     float(text)
     return text
 
@@ -326,9 +326,9 @@ def _window(text: str) -> Mistakes:
         wrong = f"YAML reads {minutes // 60}:{minutes % 60:02} as the number {minutes}"
         yield "window", InvalidValue(wrong, f"write {_EXPECTED['window']}")
     elif not _WINDOW.match(text):
-        yield "window", InvalidValue(f"'{text}' is no time of day", f"write {_EXPECTED['window']}")
+        yield "window", InvalidValue(f"'{text}' is not a valid time window", f"write {_EXPECTED['window']}")
     elif start >= end:  # the role compares the time with both in the same way
-        help_text = f'an end after the start on the same day, as "{start}-24:00"'
+        help_text = f'an end after the start on the same day, such as "{start}-24:00"'
         yield "window", InvalidValue(f"the window {text} never opens", help_text, code="contradiction")
 
 
@@ -363,11 +363,11 @@ def _limit(drill: Mapping[str, Any]) -> Mistakes:
     if limit is None:
         return
     if limit <= interval:
-        wrong = f"no drill can keep this limit: two requests are {interval:g} seconds apart (interval)"
+        wrong = f"no drill can meet this limit: two requests are {interval:g} seconds apart (interval)"
         yield "max_blackout", InvalidValue(wrong, f"more than {interval:g}", code="contradiction")
     elif limit > drill["abort_after"]:
         wrong = f"the drill ends before that, after {drill['abort_after']:g} seconds without a response (abort_after)"
         yield "max_blackout", InvalidValue(wrong, "a lower limit, or a longer abort_after", code="contradiction")
     elif limit >= observed:
-        wrong = f"no drill can break this limit: it observes {observed:g} seconds from the failure on (hold and after)"
+        wrong = f"no drill can exceed this limit: it observes {observed:g} seconds from the failure on (hold and after)"
         yield "max_blackout", InvalidValue(wrong, f"less than {observed:g}, or a longer hold", code="contradiction")

@@ -25,15 +25,15 @@ FORMAT = "lvs.cluster drill report"
 VERSION = 1
 
 MEANINGS: Mapping[str, str] = {
-    "blackout": "longest time between two responses on new connections, from the fault until it was put back",
-    "return_blackout": "the same from the putting back until the end",
+    "blackout": "longest time between two responses on new connections, from the fault until it was repaired",
+    "return_blackout": "the same from the repair until the end",
     "detection": "from the fault until the first advert of another director",
     "vip_move": "from the fault until another MAC address answered for, or announced, the VIP",
     "first_answer": "from the fault until the first response after the blackout, when there was one",
     "requests": "new connections opened",
     "lost": "new connections without a good response in time",
     "held": "connections held open when the fault came",
-    "kept": "those of them that were answered again after the blackout, or closed in order",
+    "kept": "those of them that were answered again after the blackout, or closed normally",
     "broken": "those of them that were lost",
     "silent": "those of them that were still waiting for a response when the observation ended",
     "held_pause": "longest time without a response on a held connection that was kept",
@@ -240,21 +240,23 @@ def verdict(
     """`passed`, `failed` or `unmeasured`, with the reasons."""
     unsure = []
     if not has_fault:
-        unsure.append("no mark of the fault in the probe's log: the times are relative to the log's begin")
+        unsure.append("no mark of the fault in the probe's log: the times are relative to the start of the log")
     if not measured["requests"]:
         unsure.append("no new connections were observed")
     elif has_fault and not baseline[0]:
-        unsure.append("the probe had not been at work long enough before the fault")
+        unsure.append("the probe had not been running long enough before the fault")
     if baseline[1]:
-        unsure.append(f"{baseline[1]} of {baseline[0]} new connections failed before the fault: not a healthy start")
+        unsure.append(
+            f"{baseline[1]} of {baseline[0]} new connections failed before the fault: the service was already unhealthy"
+        )
     if probe["stall"] > max(5 * probe["resolution"], measured["blackout"] / 2):
-        unsure.append(f"the probe itself stood still for {probe['stall']:.3f} s: it sees no better than that")
+        unsure.append(f"the probe itself stood still for {probe['stall']:.3f} s: its times may be wrong by that much")
     broken = []
     worst = max(measured["blackout"], measured["return_blackout"])
     if limits.max_blackout is not None and worst > limits.max_blackout:
         broken.append(f"blackout {worst:.3f} s is above max_blackout {limits.max_blackout:g} s")
     if limits.max_lost is not None and measured["lost"] > limits.max_lost:
-        broken.append(f"{measured['lost']} requests lost are above max_lost {limits.max_lost}")
+        broken.append(f"{measured['lost']} requests were lost, more than max_lost {limits.max_lost}")
     if measured["blackout_open"]:
         broken.append("the service did not come back before the end of the observation")
     if broken:

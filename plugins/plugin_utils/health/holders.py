@@ -113,7 +113,9 @@ def _check_split_brain(
     known = {link["mac"] for host in survey.directors for link in survey.reports[host]["links"].values()}
     for owner in others:
         if owner.kind == ROUTER and owner.name not in known and not _is_virtual(owner):
-            cause = f"{owner.name}, which is no examined director, is master of {address} beside {masters[0]}"
+            cause = (
+                f"{owner.name}, which is not among the examined directors, is master of {address} beside {masters[0]}"
+            )
             yield Problem("", Finding(ERROR, "unknown-holder", cause, _ADD_OR_STOP))
 
 
@@ -206,7 +208,7 @@ def _check_owners(address: str, owners: list[Owner], *, is_conflict: bool) -> It
             remedy = "run lvs.cluster.site, which sets arp_ignore and arp_announce"
             yield Problem(owner.name, Finding(ERROR, "answers-for-vip", cause, remedy))
         elif owner.kind == STRANGER and is_conflict:
-            cause = f"{owner.name}, which is no director, answers for {address}"
+            cause = f"{owner.name}, which is not a director, answers for {address}"
             yield Problem("", Finding(ERROR, "address-in-use", cause, "remove the address from that host"))
 
 
@@ -214,7 +216,7 @@ def _check_trackers(survey: Survey, host: str, router: Router, address: str) -> 
     """Without a virtual service, the trackers are all that shows whether the holder serves."""
     report = survey.directors[host]
     if not report["engine"]:
-        cause = f"it has {address} but runs no engine, so no other director will take over in order"
+        cause = f"it has {address} but runs no engine, so no other director will take over cleanly"
         yield Problem(host, Finding(WARNING, "no-engine", cause, "start lvs-agent or keepalived there"))
     failed = report["instances"][router["name"]]["failed"] if router["name"] in report["instances"] else []
     if failed:

@@ -138,7 +138,7 @@ def _describe_last_director(survey: Survey, host: str, address: str, obstacles: 
     codes = [finding.code for name in obstacles for finding in _select_findings(survey, name, _LOSING_CONNECTIONS)]
     if codes:
         remedy += f"; {survey.format_ignoring(*codes)} accepts that open connections break"
-    cause = "; ".join(reasons) or "there is no other"
+    cause = "; ".join(reasons) or "there is no other director"
     return f"{host} is the last director that can serve {address}: {cause}\n  help: {remedy}"
 
 

@@ -28,13 +28,13 @@ RESIGNATION_WINDOW = 1.5
 REQUEST_WINDOW = 10.0
 """The longest time in seconds from a request until another director is master."""
 _PLAIN = {
-    "takeover": "as was asked: lvs-agent takeover",
-    "standby": "as was asked: lvs-agent standby",
+    "takeover": "an operator ran lvs-agent takeover",
+    "standby": "an operator ran lvs-agent standby",
     "the standby is over": "the standby that was asked for is over, and it ranks highest",
     "handed back": "the takeover that was asked for is over: it handed the addresses back",
-    "sync group": "another router of its sync group went first",
+    "sync group": "it followed another instance of its sync group",
     "owner": "its priority is 255: the addresses are its own",
-    "resumed": "its process started anew and went on as before",
+    "resumed": "its process restarted and kept its state",
     "startup": "its engine started",
     "shutdown": "its engine was stopped",
     "held up too long": "it could send no adverts in time: its host was too busy or suspended",
@@ -128,7 +128,7 @@ def _missing_adverts_reason(other: str, move: holders.Move, member: holders.Memb
         return f"{move.host} refused {other}'s adverts: {refused.fields['reason']}"
     late = _blocked_timer(other, move, index)
     if late:
-        return f"{other} sent no adverts in time: its own timer was served {late.fields['seconds']} s late"
+        return f"{other} sent no adverts in time: its timer fired {late.fields['seconds']} s late"
     if member.down_interval is None or member.priority is None:  # its file has no such router now
         return f"it heard no adverts of {other}, which was master, or ranks higher"
     since = clock(move.at - member.down_interval)
@@ -232,4 +232,4 @@ def of_server(one: Event, index: EventIndex) -> str:
         fields = event.fields
         return f"{fields.get('check', 'its check')} {fields.get('result', '')}: {fields.get('text', '')}".rstrip(": ")
     drain = index.last(one.host, "drain", at=one.at + 0.01, within=5.0)
-    return "as was asked" if drain else ""
+    return "at an operator's request" if drain else ""

@@ -46,8 +46,8 @@ def pictures(report: Report) -> list[dict[str, object]]:
         room = max(2.0, 0.1 * (times[-1] - times[0]))
         near = (max(since, times[0] - room), min(until, times[-1] + room))
         if near[1] - near[0] < 0.6 * (until - since):
-            diagrams.append(_picture("What happened, near", report, Scale(0.0, *near)))
-    diagrams.append(_picture("The whole time", report, Scale(0.0, since, until)))
+            diagrams.append(_picture("The events in detail", report, Scale(0.0, *near)))
+    diagrams.append(_picture("The whole period", report, Scale(0.0, since, until)))
     return diagrams
 
 

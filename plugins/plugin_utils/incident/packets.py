@@ -129,7 +129,7 @@ def read(data: bytes, since: float, until: float, ahead: float = 0.0) -> Read:
                 if packet is not None:
                     packets.append(packet._replace(at=at))
     except (scapy.Scapy_Exception, EOFError, KeyError, struct.error) as error:
-        raise CaptureError(f"it is no capture file of a network interface, or a damaged one: {error}") from error
+        raise CaptureError(f"it is not a capture file of a network interface, or it is damaged: {error}") from error
     return Read(sorted(packets, key=lambda one: one.at), min(times, default=0.0), max(times, default=0.0), cut)
 
 

@@ -55,7 +55,7 @@ def moment(text: str, now: float, word: str = "since") -> float:
             return result.timestamp()
         return dt.datetime.fromisoformat(re.sub(r"(?<=\d)Z$", "+00:00", stripped)).timestamp()
     except (ValueError, OverflowError):
-        raise ValueError(f"{word}: {text!r} is no time; write {FORMS}") from None
+        raise ValueError(f"{word}: {text!r} is not a valid time; write {FORMS}") from None
 
 
 def on_host(begin: float, end: float, ahead: float) -> dict[str, str]:

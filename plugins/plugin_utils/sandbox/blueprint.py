@@ -150,7 +150,7 @@ def _read_interfaces(value: object, place: str) -> dict[str, list[str]]:
             try:
                 ipaddress.ip_interface(address)
             except ValueError:
-                raise SandboxError(f"{place}.{name}: {address!r} is no address; {remedy}") from None
+                raise SandboxError(f"{place}.{name}: {address!r} is not a valid address; {remedy}") from None
     return interfaces
 
 

@@ -131,7 +131,7 @@ class Trial:
             self._network.set_cables(victim, "up")
             self._away.remove(victim)
             if not self._await_servers(before, all_active=True):
-                raise self._explain([f"{victim} gets no clients again"])
+                raise self._explain([f"{victim} gets no clients after its recovery"])
 
     def _await_servers(self, servers: set[tuple[str, str, str]], *, all_active: bool) -> bool:
         """Wait until all these servers get clients, or no longer all. Return whether that came in the checks' time."""

@@ -12,7 +12,7 @@
       register: drill_day
       run_once: true
 
-    - name: Forget the results of the drill before
+    - name: Clear the results of the previous drill
       ansible.builtin.set_fact:
         drill_report: {}
         drill_observations: 0
@@ -37,7 +37,7 @@
         drill_typed: "{{ (drill_asked.user_input | default('')).lower().split(',') | map('trim') | list }}"
       run_once: true
 
-    - name: Wait until the cluster has recovered from the drill before
+    - name: Wait until the cluster has recovered from the previous drill
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/recover.yml"
       when: drill_number | int > 0
 

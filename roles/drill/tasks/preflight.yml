@@ -5,9 +5,9 @@
   ansible.builtin.assert:
     that: drill_probe_host in groups['all'] or drill_probe_host in ('localhost', '127.0.0.1', '::1')
     fail_msg: >-
-      {{ 'drill_probe_host is not set' if not drill_probe_host else drill_probe_host ~ ' is no host of the inventory' }}:
+      {{ 'drill_probe_host is not set' if not drill_probe_host else drill_probe_host ~ ' is not a host of the inventory' }}:
       name the host that asks {{ drill_address }} as a client would, in drill_probe_host or as the first host of the group
-      drill_probes. The controller is only taken when it is named (localhost).
+      drill_probes. The controller is used only if it is named (localhost).
     quiet: true
   run_once: true
 
@@ -21,9 +21,11 @@
       - drill_directors | length > 1
       - drill_directors | difference(ansible_play_hosts) == []
     fail_msg: >-
-      drill_scenario is one of {{ drill_known | sort | join(', ') }}; drill_confirm repeats its name; some
-      are for the agent only; now ({{ drill_now }})
-      is within drill_window ({{ drill_window | default('any time', true) }}); the play has all of at least two directors.
+      The drill was not started, because one of these conditions is not met:
+      drill_scenario is one of {{ drill_known | sort | join(', ') }}; drill_confirm repeats its name;
+      the scenario supports the engine (some need the agent); the time now ({{ drill_now }})
+      is within drill_window ({{ drill_window | default('any time', true) }});
+      the cluster has at least two directors, and all of them are in the play.
     quiet: true
   vars:
     drill_known: "{{ (drill_scenarios | combine(drill_extra_scenarios)).keys() | list }}"

@@ -41,11 +41,11 @@
     that:
       - drill_report.verdict != 'failed'
       - drill_watched.dark | float == 0
-    fail_msg: "{{ drill_report.reasons | join('; ') or 'broken off: no answer for too long' }}; see {{ drill_report.files[2] }}"
+    fail_msg: "{{ drill_report.reasons | join('; ') or 'aborted: the service did not respond for too long' }}; see {{ drill_report.files[2] }}"
     success_msg: >-
       {{ [drill_report.verdict, drill_report.reasons | join('; ')] | select | join(' (') }}{{ ')' if drill_report.reasons }}:
       {{ '%.2f' | format(drill_report.report.measured.blackout) }} s without a response after the fault,
-      {{ '%.2f' | format(drill_report.report.measured.return_blackout) }} s when it was put back,
+      {{ '%.2f' | format(drill_report.report.measured.return_blackout) }} s after the repair,
       {{ drill_report.report.measured.lost }} of {{ drill_report.report.measured.requests }} requests lost{{
       ', theory %.2f s' | format(drill_report.report.theory.seconds) if drill_report.report.theory.seconds is not none
       }}; see {{ drill_report.files[2] }}

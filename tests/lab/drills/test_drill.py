@@ -234,7 +234,7 @@ def test_what_takes_too_long_is_broken_off_and_put_back(lab):
     begin = time.monotonic()
     done, report, _independent = lab.drill("all_real_servers", drill_abort_after=2, drill_hold=60)
     assert done.returncode != 0
-    assert report["verdict"] == "failed" or "broken off" in done.stdout
+    assert report["verdict"] == "failed" or "aborted: " in done.stdout
     undo = next(moment["at"] for moment in report["moments"] if moment["label"] == "undo")
     assert undo < 20, "not before its time"
     assert time.monotonic() - begin < 120
@@ -275,7 +275,7 @@ def test_a_dead_controller_leaves_nothing(lab):
         ({"drill_window": "00:00-00:00"}, "is within drill_window"),
         (
             {"drill_confirm": "takeover", "drill_scenario": "takeover", "drill_engine": "keepalived"},
-            "for the agent only",
+            "some need the agent",
         ),
         ({"drill_confirm": "nonsense", "drill_scenario": "nonsense"}, "drill_scenario is one of"),
     ],
@@ -314,4 +314,4 @@ def test_not_begun_while_another_drills(lab):
     done = lab.play("drill.yml", drill_scenario="stop", drill_confirm="stop")
     lab.cluster.ssh("d2", "rm /run/lvs-drill/lock")
     assert done.returncode != 0
-    assert "other-1 drills here" in done.stdout
+    assert "other-1 is running a drill" in done.stdout

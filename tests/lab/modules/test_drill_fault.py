@@ -69,7 +69,8 @@ def test_who_armed_it_is_killed(tmp_path):
     program = (
         "import os, sys, conftest\n"
         "from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault\n"
-        f"fault.arm(fault.Fault('three', ('touch {tmp_path}/broken',), ('rm {tmp_path}/broken',), 0.3, 1.0, (), '', 'x'))\n"
+        f"fault.arm(fault.Fault('three', ('touch {tmp_path}/broken',), ('rm {tmp_path}/broken',), 0.3, 1.0,"
+        " (), '', 'x'))\n"
         "os.kill(os.getpgid(0), 0); os.killpg(0, 9)\n"
     )
     done = subprocess.run(
@@ -106,7 +107,7 @@ def test_a_command_that_fails_is_told(tmp_path):
 def test_lock():
     assert fault.lock("mine", 60) is True
     assert fault.lock("mine", 60) is False
-    with pytest.raises(fault.FaultError, match="mine drills here, for 60 s more at most"):
+    with pytest.raises(fault.FaultError, match="mine is running a drill on this host, for 60 s more at most"):
         fault.lock("other", 60)
     assert fault.unlock("other") is False
     assert fault.unlock("mine") is True

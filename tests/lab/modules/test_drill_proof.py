@@ -21,7 +21,10 @@ from one_module import ROOT, play
 pytestmark = pytest.mark.netns(limit=400)
 
 VIP, PORT, TOKEN = "10.1.0.100", 8749, "word"
-COUNT = f"add table ip seen; add chain ip seen out {{ type filter hook output priority 0; }}; add rule ip seen out ip daddr {VIP} tcp flags syn counter"
+COUNT = (
+    f"add table ip seen; add chain ip seen out {{ type filter hook output priority 0; }};"
+    f" add rule ip seen out ip daddr {VIP} tcp flags syn counter"
+)
 
 
 class Net:
@@ -122,7 +125,7 @@ def test_behind_a_router_without_a_place_for_the_proof(net):
     ("variables", "words"),
     [
         ({}, "drill_probe_host is not set: name the host that asks"),
-        ({"drill_probe_host": "nobody"}, "nobody is no host of the inventory"),
+        ({"drill_probe_host": "nobody"}, "nobody is not a host of the inventory"),
     ],
 )
 def test_no_host_is_asked_before_the_probing_host_is_named(tmp_path, variables, words):

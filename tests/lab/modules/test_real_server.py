@@ -217,7 +217,7 @@ def test_only_the_answers_of_nat_go_by_the_gateway(hosts):
     assert way(server, "198.51.100.1") == "10.1.0.3"
     two = [*clusters, {"name": "mail", "services": [{**NAT, "gateway": "10.1.0.3"}]}]
     refused = play(server, clusters=two, route="default")[0]["msg"]
-    assert "the return path is by 10.1.0.1 and by 10.1.0.3" in refused
+    assert "need a return path by 10.1.0.1 and by 10.1.0.3" in refused
     assert changes(server, clusters=[])
     assert (state(server), *ways(server)) == before
     server.batch("address del fd01::2/64 dev eth0", "route del default via 10.1.0.254")
@@ -286,9 +286,9 @@ def test_what_is_old_goes_by_the_second_run_and_check_mode_shows_it_there(hosts)
 @pytest.mark.parametrize(
     ("options", "says"),
     [
-        ({"virtual_ipaddress": ["10.1.0.0/24"]}, "has /32"),
+        ({"virtual_ipaddress": ["10.1.0.0/24"]}, "must have the prefix length /32"),
         ({"virtual_ipaddress": []}, "at least one address"),
-        ({"virtual_ipaddress": [VIP], "name": "../x"}, "other signs"),
+        ({"virtual_ipaddress": [VIP], "name": "../x"}, "may contain only"),
     ],
 )
 def test_what_cannot_be_is_refused_and_nothing_is_changed(hosts, options, says):

@@ -86,4 +86,4 @@ def test_the_written_long_form_changes_nothing(user):
 
 def test_a_lost_service_is_refused(user):
     output = play(user, "lvs_cluster: {vip: 192.168.140.140, virtual_router_id: 51}", check=False)
-    assert "the change takes away what works now" in output
+    assert "the change removes or replaces something that works now" in output

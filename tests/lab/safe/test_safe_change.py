@@ -101,7 +101,7 @@ MISTAKES = {
     ),
     "check fails": (
         wrong("connect_timeout 10", "connect_timeout 2\n            connect_port 81"),
-        "has no server any more, it had",
+        "has no server any more; before the change it had",
         "director",
     ),
     "no such interface": (wrong("interface eth0", "interface eth9"), "eth9", "preflight"),
@@ -263,7 +263,7 @@ class TestEngine:
         assert file(cluster, "d2") != before
         play = Play(cluster, "site", director_engine=serving, persistence_timeout=0)
         assert play.good, play.output
-        assert "its guard was gone: it was taken back first" in play.output
+        assert "the process that watched it had ended: it was reverted first" in play.output
         assert file(cluster, "d2") == before
         assert left(cluster) == ""
         figures = load()

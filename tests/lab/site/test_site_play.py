@@ -170,7 +170,9 @@ def test_a_check_that_fails_is_taken_back_by_the_backup_itself(cluster):
     wrong = CONFIG.replace("connect_timeout 10", "connect_timeout 2\n            connect_port 81\n            retry 99")
     play = Play(cluster, director_config=wrong, persistence_timeout=0)
     assert not play.good
-    assert "has no server any more, it had 192.168.140.137:80, 192.168.140.139:80" in play.output, play.output
+    assert "has no server any more; before the change it had 192.168.140.137:80, 192.168.140.139:80" in play.output, (
+        play.output
+    )
     assert "lvs_accept_regressions" in play.output
     assert serves(cluster), "the master never got it"
     for name, (kernel, file) in present.items():

@@ -87,7 +87,7 @@ def test_adverts_are_lost_one_way(lan):
     lan.d1.serve(write_all_kinds(150))
     lan.d2.serve(write_all_kinds(100))
     becomes(lambda: list_split(lan.d1, "lost one way"), set(KINDS), TIME_TO_REPORT)
-    becomes(lambda: list_split(lan.d2, "no advert of it arrives"), set(KINDS), TIME_TO_REPORT)
+    becomes(lambda: list_split(lan.d2, "no advert arrives from it"), set(KINDS), TIME_TO_REPORT)
 
 
 def test_the_vrids_differ(lan):

@@ -32,7 +32,7 @@ def view_with(monkeypatch, verdict):
 @pytest.mark.parametrize(
     ("was", "now", "texts"),
     [
-        ("up", "down", ["vrrp_track_check api fails, it succeeded before"]),
+        ("up", "down", ["vrrp_track_check api fails, but it succeeded before"]),
         ("down", "down", []),
         ("up", "unknown", []),
         ("up", "up", []),

@@ -36,7 +36,7 @@ def run_slips(seeds, *, is_protected):
         assert change.old.list_working() >= set(change.old.services)
         failure = change.run()
         assert change.network.list_working() >= change.old.list_working(), f"outage with seed {seed}"
-        known = (words for words in ("takes away", "witnessed", "rejected") if words in failure)
+        known = (words for words in ("removes or replaces", "witnessed", "rejected") if words in failure)
         endings[next(known, failure or "harmless")] += 1
     return endings
 
@@ -45,7 +45,7 @@ def run_slips(seeds, *, is_protected):
 def test_no_slip_ends_with_fewer_working_services(count):
     endings = run_slips(range(count), is_protected=True)
     print(endings)
-    assert set(endings) == {"invalid", "takes away", "witnessed", "rejected", "harmless"}
+    assert set(endings) == {"invalid", "removes or replaces", "witnessed", "rejected", "harmless"}
 
 
 def test_without_protection_some_do():
@@ -147,7 +147,7 @@ def test_the_advised_rollback_is_not_refused(added):
     change = plan(old, new)
     change.run()
     advice = report.list_advice(change.read_change())["default"]
-    assert "takes away" in plan(new, old).run()
+    assert "removes or replaces" in plan(new, old).run()
     assert plan(new, old, accepted=read_advised_names(advice)).run() == ""
 
 
@@ -205,7 +205,7 @@ def test_a_refusal_comes_before_any_change_and_has_the_remedy():
 def test_a_backup_is_protected_while_the_play_leaves_its_master_out():
     change = plan(describe(SERVICE), describe())
     change.command = replace(change.command, left_out={"d1"})
-    assert "takes away" in change.run()
+    assert "removes or replaces" in change.run()
 
 
 def test_without_protection_a_removal_is_a_warning():

@@ -269,7 +269,10 @@ def test_a_regression_reverts_the_failing_master_first_unless_the_change_is_join
     assert play.failure.startswith("d1 rejected the change: it fails now")
 
 
-RESTORED, BOTH = "real servers: as these revisions need", "real servers: have the old and the new settings"
+RESTORED, BOTH = (
+    "real servers: have the settings that these revisions need",
+    "real servers: have the old and the new settings",
+)
 
 
 @pytest.mark.parametrize(
@@ -281,7 +284,7 @@ RESTORED, BOTH = "real servers: as these revisions need", "real servers: have th
         (OLD, {Stage.TURN: replace(NEW, pending=True)}, "revision new (CHANGED), a change is pending", BOTH),
         (BARE, {}, "no engine (as before)", RESTORED),
         (ADOPTED, {}, "revision old (as before)", BOTH),
-        (OLD, {Stage.SETTLE: None}, "lost; it reverts an unconfirmed change by itself", BOTH),
+        (OLD, {Stage.SETTLE: None}, "lost contact; it reverts an unconfirmed change by itself", BOTH),
         (None, {}, "not reached, and not changed", BOTH),
     ],
 )

@@ -88,7 +88,7 @@ def problems(text: str) -> View:
 
 
 GONE = (
-    "the change was not confirmed within 5 s after its watch: whoever made it is gone."
+    "the change was not confirmed within 5 s after the director had tested it, so the play was probably interrupted."
     " If the play is only slow, raise director_confirm_within"
 )
 
@@ -101,21 +101,21 @@ GONE = (
         (Fake(confirms=NEVER), BACK, 15, GONE),
         (Fake(cancels=2), BACK, 2, "a play has ordered to revert it"),
         (Fake(refuses="no such word"), BACK, 0, "no such word"),
-        (Fake({3: EMPTY}), BACK, 3.5, f"{WEB} has no server any more, it had a:80, b:80"),
+        (Fake({3: EMPTY}), BACK, 3.5, f"{WEB} has no server any more; before the change it had a:80, b:80"),
         (Fake({3: FEWER}), BACK, 10, f"{WEB} lost b:80"),
         # The trial of new checks decides, although the engine still uses the servers, and prolongs the watch.
-        (Fake({3: replace(GOOD_VIEW, failing={WEB: dict.fromkeys(ALL, "404")})}), BACK, 3.5, f"{WEB} has no server any more, it had a:80, b:80 (a:80: 404)"),
+        (Fake({3: replace(GOOD_VIEW, failing={WEB: dict.fromkeys(ALL, "404")})}), BACK, 3.5, f"{WEB} has no server any more; before the change it had a:80, b:80 (a:80: 404)"),
         (Fake({0: replace(GOOD_VIEW, is_trying=True), 40: replace(GOOD_VIEW, failing={WEB: {"b:80": "404"}})}), BACK, 40, f"{WEB} lost b:80 (b:80: 404)"),
         (Fake({0: replace(GOOD_VIEW, is_trying=True), 40: GOOD_VIEW}), CONFIRMED, -1, ""),
         (Fake({3: FEWER, 8: GOOD_VIEW}), CONFIRMED, -1, ""),
         (Fake({3: NO_ENGINE, 3.5: GOOD_VIEW}), CONFIRMED, -1, ""),
-        (Fake({3: NO_ENGINE}), BACK, 3.5, "the engine agent does not run"),
+        (Fake({3: NO_ENGINE}), BACK, 3.5, "the engine agent is not running"),
         # Something else each second: no complaint ever stands long enough, and there is an end to that too.
         (Fake({float(3 + n): problems(f"child {n % 2} is away") for n in range(60)}), BACK, 30, "child 1 is away, on and off"),
         # Ill when the watch ends: it is neither good nor lost before its patience is over.
         (Fake({9.5: replace(GOOD_VIEW, stuck=(make_finding("engine-stuck", "silent", "silent"),))}, confirms=9), BACK, 11.5, "silent"),
         # It gets worse while it waits for its confirmation.
-        (Fake({12: EMPTY}, confirms=NEVER), BACK, 12.5, f"{WEB} has no server any more, it had a:80, b:80"),
+        (Fake({12: EMPTY}, confirms=NEVER), BACK, 12.5, f"{WEB} has no server any more; before the change it had a:80, b:80"),
     ],
 )  # fmt: skip
 def test_a_change_ends(world: Fake, state: str, back: float, reason: str) -> None:
@@ -183,7 +183,7 @@ def test_good_is_said_once_and_before_the_confirmation() -> None:
 def test_what_goes_wrong_when_taking_back_is_said_too() -> None:
     world = Fake(refuses="no such word", wrong=("no room left",))
     guard(world, GOOD_VIEW, WANTED, TIMES)
-    assert world.states[-1] == (BACK, ("no such word", "taking it back: no room left"))
+    assert world.states[-1] == (BACK, ("no such word", "while reverting: no room left"))
 
 
 def test_a_guard_that_fails_takes_back() -> None:
@@ -213,7 +213,7 @@ def test_a_guard_that_hangs_is_made_to_take_back_by_the_alarm():
     finally:
         director_io.alarm(0)
     assert world.back == 0
-    assert world.states[-1] == (BACK, ("the guard failed: OverdueError: it does not come to an end",))
+    assert world.states[-1] == (BACK, ("the guard failed: OverdueError: it exceeded its time limit",))
 
 
 @pytest.mark.parametrize(("ends", "state"), [(8.0, CONFIRMED), (NEVER, BACK)])

@@ -74,10 +74,10 @@ def test_a_name_stands_for_its_servers(run, command, text, servers):
     [
         ("s1", "'s1' names several servers: 10.0.0.2, 10.0.0.3; write an address, or SERVICE/NAME"),
         ("r9", "or one of the names r1, s1, a, b,"),
-        ("r1:81", "'r1:81' is no server"),
-        ("shop", "'shop' is no server"),
-        ("", "'' is no server"),
-        ("10.0.0.1:99999", "a port is 1 to 65535"),
+        ("r1:81", "'r1:81' is not a valid server"),
+        ("shop", "'shop' is not a valid server"),
+        ("", "'' is not a valid server"),
+        ("10.0.0.1:99999", "the port must be from 1 to 65535"),
     ],
 )
 def test_an_unknown_or_ambiguous_name_changes_nothing(run, text, error):

@@ -51,7 +51,7 @@ def test_nonsense(more, word) -> None:
         ({}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
         ({"server": None}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
         ({"server": 5}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
-        ({"server": "web1"}, "'web1' is no server: ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT"),
+        ({"server": "web1"}, "'web1' is not a valid server: write ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT"),
         ({"server": "192.0.2.1", "floor": None}, "floor is how many servers each virtual_server keeps: 0 or more"),
         ({"server": "192.0.2.1", "deadline": 0}, "deadline is a number from 1 to 604800"),
     ],

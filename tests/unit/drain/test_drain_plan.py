@@ -63,8 +63,8 @@ def test_what_the_agent_s_status_names():
     ("rows", "mine", "record", "floor", "changes", "kept", "refused"),
     [
         ([R1, R2], [R1], {}, 1, ((R1, 0),), {plan.place(R1): 3}, ()),
-        ([R1, R2], [R1], {}, 2, (), {}, (f"{WEB} would have 1 servers left, the floor is 2", advise_floor(1))),
-        (ROWS, [R1, R1_DNS], {}, 1, (), {}, (f"{DNS} would have 0 servers left, the floor is 1", advise_floor(0))),
+        ([R1, R2], [R1], {}, 2, (), {}, (f"{WEB} would have 1 of its servers left, but the floor is 2", advise_floor(1))),
+        (ROWS, [R1, R1_DNS], {}, 1, (), {}, (f"{DNS} would have 0 of its servers left, but the floor is 1", advise_floor(0))),
         (ROWS, [R1, R1_DNS], {}, 0, ((R1, 0), (R1_DNS, 0)), {plan.place(R1): 3, plan.place(R1_DNS): 1}, ()),
         # Once more: nothing to do, and the weight from before is not forgotten.
         ([OUT, R2], [OUT], {plan.place(R1): 3}, 1, (), {plan.place(R1): 3}, ()),

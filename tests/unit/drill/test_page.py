@@ -59,7 +59,7 @@ def test_page_is_whole_and_needs_nothing_else(how):
 def test_a_comparison_stands_on_the_page():
     seen, summary = drawn()
     text = page(seen, summary, NAMES, compare.compare(dict(summary, started="2026-01-02T03:04:05Z"), summary))
-    assert "Beside the drill of 2026-01-02 03:04:05 UTC" in text
+    assert "Compared with the drill of 2026-01-02 03:04:05 UTC" in text
     assert "not comparable" not in text
     _seen, other = drawn(dark=(1003.0, 1004.0))
     text = page(seen, summary, NAMES, compare.compare(dict(other, probe=dict(other["probe"], port=81)), summary))

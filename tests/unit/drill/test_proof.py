@@ -23,10 +23,10 @@ def reply(mac, address=VIP, how="reply"):
         (HERE, [reply(DIRECTOR.upper())], ""),
         (HERE, [], "nobody answers for 192.0.2.80 on eth0"),
         (HERE, [reply(DIRECTOR, "192.0.2.81"), reply(DIRECTOR, how="request")], "nobody answers"),
-        (HERE, [reply(STRANGER)], f"{STRANGER} answers for 192.0.2.80 on eth0, no director"),
+        (HERE, [reply(STRANGER)], f"{STRANGER} answers for 192.0.2.80 on eth0, but is not a director"),
         (HERE, [reply(DIRECTOR), reply(STRANGER)], f"{STRANGER} answers"),
         ({"via": "", "dev": "lo"}, [], "this host has 192.0.2.80 itself"),
-        ({}, [], "no way to 192.0.2.80"),
+        ({}, [], "no route to 192.0.2.80"),
     ],
 )
 def test_who_answers_on_the_segment(way, seen, words):

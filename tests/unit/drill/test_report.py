@@ -51,10 +51,10 @@ def test_a_failover():
     [
         ({}, report.Limits(3.6, 350), "passed", ""),
         ({}, report.Limits(3.5, None), "failed", "blackout 3.510 s is above max_blackout 3.5 s"),
-        ({}, report.Limits(None, 349), "failed", "350 requests lost are above max_lost 349"),
+        ({}, report.Limits(None, 349), "failed", "350 requests were lost, more than max_lost 349"),
         ({"fault": None}, report.Limits(), "unmeasured", "no mark of the fault"),
-        ({"fault": 1000.5}, report.Limits(), "unmeasured", "not been at work long enough"),
-        ({"fault": 1005.0}, report.Limits(), "unmeasured", "not a healthy start"),
+        ({"fault": 1000.5}, report.Limits(), "unmeasured", "not been running long enough"),
+        ({"fault": 1005.0}, report.Limits(), "unmeasured", "the service was already unhealthy"),
         ({"dark": (1003.0, 1010.0)}, report.Limits(), "failed", "did not come back"),
         ({"dark": (1003.0, 1003.0)}, report.Limits(0.05, 0), "passed", ""),
         # The blackout is after the putting back: it counts as well.

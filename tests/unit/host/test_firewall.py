@@ -142,7 +142,7 @@ def answering(**outputs):
     [
         ("auto", {"firewall-cmd": firewalls.TIMED_OUT}, "systemctl restart firewalld"),
         ("auto", {"firewall-cmd": 36, "pgrep": 0}, "systemctl restart firewalld"),
-        ("auto", {"firewall-cmd": 252, "pgrep": 1, "ufw": firewalls.TIMED_OUT}, "`ufw status` does not end"),
+        ("auto", {"firewall-cmd": 252, "pgrep": 1, "ufw": firewalls.TIMED_OUT}, "`ufw status` timed out"),
         ("firewalld", {"firewall-cmd": 252, "pgrep": 1}, "real_server_firewall to auto"),
     ],
 )

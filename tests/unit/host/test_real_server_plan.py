@@ -51,8 +51,8 @@ def test_live(method, vips, modules, sysctls, links, addresses):
     ("text", "says"),
     [
         ("192.0.2", "not an address"),
-        ("192.0.2.1/24", "has /32"),
-        ("2001:db8::1/64", "has /128"),
+        ("192.0.2.1/24", "must have the prefix length /32"),
+        ("2001:db8::1/64", "must have the prefix length /128"),
         ("127.0.0.1", "cannot be"),
         ("224.0.0.18", "cannot be"),
         ("0.0.0.0", "cannot be"),

@@ -105,7 +105,7 @@ def test_connections_and_bfd():
 
 @pytest.mark.parametrize("data", [b"", b"no capture at all" * 9, pcap((0, advert()))[:50]])
 def test_what_is_no_capture(data):
-    with pytest.raises(packets.CaptureError, match="it is no capture file"):
+    with pytest.raises(packets.CaptureError, match="it is not a capture file"):
         packets.read(data, 0, 4e9)
 
 
@@ -168,4 +168,4 @@ def test_the_changes_are_told_and_not_each_message():
 
 def test_a_file_that_cannot_be_read_is_named():
     (row,) = lost(d2=b"?")["captures"]
-    assert row["problem"].startswith("it is no capture file")
+    assert row["problem"].startswith("it is not a capture file")

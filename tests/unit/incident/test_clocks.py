@@ -32,7 +32,7 @@ def test_a_time(text, expected):
 
 @pytest.mark.parametrize("text", ["", "yesterday", "25:00", "3", "2026-13-01", "03:00; reboot", "-1e999h", "10800"])
 def test_what_is_no_time(text):
-    with pytest.raises(ValueError, match=r'since: .* is no time; write "03:00"'):
+    with pytest.raises(ValueError, match=r'since: .* is not a valid time; write "03:00"'):
         times.moment(text, NOW.timestamp())
 
 

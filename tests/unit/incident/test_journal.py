@@ -112,7 +112,7 @@ def test_the_journal_is_read(journalctl):
     assert asked.read_text() == "--quiet --no-pager --output=json --since=@1 A=b + C=d\n"
 
 
-@pytest.mark.parametrize(("lines", "octets", "word"), [(3, 10_000, "there are more"), (100, 500, "they are longer")])
+@pytest.mark.parametrize(("lines", "octets", "word"), [(3, 10_000, "number of lines"), (100, 500, "size limit")])
 def test_no_more_than_is_allowed(journalctl, lines, octets, word):
     journalctl([line(number) for number in range(50)])
     bounds = journal_io.Bounds(lines, octets)

@@ -192,10 +192,10 @@ def test_what_was_asked_for(night):
     night.run(100)
     changes = night.master_changes(19.99)
     assert [one[1] for one in changes] == ["b", "a", "a", "b"]
-    assert changes[0][2] == "as was asked: lvs-agent takeover"
+    assert changes[0][2] == "an operator ran lvs-agent takeover"
     assert changes[1][2] == "a heard b, which has higher priority, and stepped down"
     assert changes[2][2] == "b was asked to stand by"
-    assert changes[3][2] == "as was asked: lvs-agent standby"
+    assert changes[3][2] == "an operator ran lvs-agent standby"
 
 
 TRUE_OF = {

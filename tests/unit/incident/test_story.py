@@ -94,7 +94,10 @@ def test_a_power_cut():
     state(d1, 140.0, "INIT", "BACKUP", "startup")
     d2 = state(Host(), 100.6, "BACKUP", "MASTER", UP)
     incident = build_report(d1=d1, d2=d2)
-    why = f"d1 went down without a shutdown (power, or a crash): its journal ends at {at(97)}, and it started again at {at(130)}"
+    why = (
+        f"d1 went down without a shutdown (power, or a crash): its journal ends at {at(97)},"
+        f" and it started again at {at(130)}"
+    )
     assert ("d2", 100.6, why) in causes(incident)
     assert causes(incident, "start") == [
         ("d1", 130.0, "without a shutdown before: its power was cut, or it crashed; its journal ends 33.0 s before")
@@ -149,9 +152,7 @@ def test_a_master_that_stood_still():
     d1 = state(Host(priority=150), 10.0, "BACKUP", "MASTER", UP)
     d1.say(105.0, "(VI_1) its own timer was served 8.123 s late: late_timer", level=4)
     d2 = state(Host(), 100.0, "BACKUP", "MASTER", UP)
-    assert (
-        causes(build_report(d1=d1, d2=d2))[1][2] == "d1 sent no adverts in time: its own timer was served 8.123 s late"
-    )
+    assert causes(build_report(d1=d1, d2=d2))[1][2] == "d1 sent no adverts in time: its timer fired 8.123 s late"
 
 
 def test_a_master_for_a_moment_is_named():

@@ -89,7 +89,7 @@ def test_a_table_alone() -> None:
     text = "\n".join(result.findings)
     assert "r1: /etc/rc.local:3 has 10.9.0.80, which is on lo" in text
     assert "r1: arp_ignore is 0" in text
-    assert "r2: 10.9.0.99 on lo is of no service" in text
+    assert "r2: 10.9.0.99 on lo belongs to no service" in text
     assert "r2: arp_ignore" not in text
 
 

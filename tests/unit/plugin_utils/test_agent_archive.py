@@ -89,7 +89,7 @@ def test_nothing_that_the_agent_imports_is_left_out_of_a_library(archive, tmp_pa
 @pytest.mark.parametrize("part", ["lvs_agent", *agent_archive.WHEELS])
 def test_a_collection_that_is_not_whole_is_said(copy, part):
     shutil.rmtree(copy / "agent" / part) if part == "lvs_agent" else (copy / "agent" / part).unlink()
-    with pytest.raises(agent_archive.ArchiveError, match="not whole"):
+    with pytest.raises(agent_archive.ArchiveError, match="is incomplete"):
         agent_archive.build(copy)
 
 

@@ -42,7 +42,7 @@ def text(description=ANNOUNCE, addresses=("192.0.2.11",)):
         (
             {**ANNOUNCE, "routers": ROUTERS[:1] * 2},
             "announce.routers[1].address",
-            "the router 192.0.2.1 is there twice",
+            "the router 192.0.2.1 is listed twice",
         ),
         (
             {**ANNOUNCE, "password": 'x"; include "/etc/passwd'},

@@ -164,13 +164,13 @@ def test_a_path_behind_a_router_that_is_left_out():
 def test_an_unknown_director():
     routers = [{**ROUTER, "directors": ["d1", "d3"]}]
     (error,) = of_host({"vrrp_instances": routers}, "d1", inventory(), "lvs_cluster").errors
-    assert error.startswith("lvs_cluster.vrrp_instances[0].directors: error[unknown-director]: d3 is no director")
+    assert error.startswith("lvs_cluster.vrrp_instances[0].directors: error[unknown-director]: d3 is not a director")
 
 
 def test_the_peers_of_an_unknown_director():
     routers = [{**ROUTER, "directors": ["d1", "d3"], "unicast_peer": "directors"}]
     (error,) = of_host({"vrrp_instances": routers}, "d1", inventory(), "lvs_cluster").errors
-    assert error.startswith("lvs_cluster.vrrp_instances[0].directors: error[unknown-director]: d3 is no director")
+    assert error.startswith("lvs_cluster.vrrp_instances[0].directors: error[unknown-director]: d3 is not a director")
 
 
 @pytest.mark.parametrize(

@@ -27,5 +27,5 @@ def test_a_director_s_own_interface_and_the_way_to_the_directors_for_others(host
 @pytest.mark.parametrize("addresses", [["192.0.2.99"], ["192.0.2.80", "10.0.0.1"]])
 def test_an_address_that_is_nobody_s_or_two_interfaces(addresses):
     known = inventory({**CLUSTER, "vrrp_instances": TWO})
-    with pytest.raises(ValueError, match="nothing was asked"):
+    with pytest.raises(ValueError, match="nothing was probed"):
         place("d1", addresses, known)

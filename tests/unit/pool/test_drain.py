@@ -83,7 +83,7 @@ def test_a_held_server_counts_only_if_none_is_up(drained, other, is_refused) -> 
 
 def test_under_dh_it_is_said_first_that_clients_would_be_refused() -> None:
     pools = [POOLS[0]._replace(pins_clients=True)]
-    assert "dh gives the clients of this server no other one" in find_refusal(pools, (), ONE, 1)
+    assert "dh does not send the clients of this server to another one" in find_refusal(pools, (), ONE, 1)
     assert find_refusal(pools, (), ONE, 0) == ""
 
 

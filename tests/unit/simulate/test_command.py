@@ -181,7 +181,10 @@ def test_clients_of_one_address_have_one_server(simulate):
         (["--event", "drain=10.0.0.1,5"], "an event is"),
         (["--event", "weight=10.0.0.1"], "the weight is missing: weight=10.0.0.1,N with N from 0 to"),
         (["--event", "add=10.0.0.9,-1"], "the weight is missing"),
-        (["--event", "fail=10.0.0.1:99999"], "--event fail=10.0.0.1:99999: '10.0.0.1:99999': a port is 1 to 65535"),
+        (
+            ["--event", "fail=10.0.0.1:99999"],
+            "--event fail=10.0.0.1:99999: '10.0.0.1:99999': the port must be from 1 to 65535",
+        ),
         (
             ["--event", "fail=10.0.0.8"],
             "no virtual_server of {file} has this server; there are 10.0.0.1:80, 10.0.0.2:80",

@@ -78,7 +78,7 @@ def _require_values(reading: Reading, kind: ServiceType, written: Block, path: s
 def _list_addresses(reading: Reading, written: Block, path: str, vips: Sequence[str]) -> list[tuple[Block, str]]:
     """Return the key `address` of each virtual server, with the place that it comes from."""
     if "vip" in written and "address" in written:
-        reading.refuse("duplicate-keyword", f"{path}.address", "there is vip already", "keep one of them")
+        reading.refuse("duplicate-keyword", f"{path}.address", "vip is set as well", "keep one of them")
     if "address" in written or "group" in written or ("fwmark" in written and "ports" not in written):
         return [({}, path)]
     addresses = list_items(written["vip"], f"{path}.vip") if "vip" in written else [(vip, path) for vip in vips]
