@@ -111,8 +111,9 @@ def install(module: AnsibleModule) -> None:
     systemd = module.params["service_manager"] == "systemd"
     files = install_io.small_files(sys.executable, module.params["config_file"], systemd=systemd)
     diffs = install_io.differing(files)
-    for warning in install_io.alias_warnings() if systemd else ():
-        module.warn(warning)
+    if systemd:
+        for warning in install_io.alias_warnings():
+            module.warn(warning)
     results = {"version": digest, "previous": previous or "", "upgraded": previous not in (None, digest)}
     if previous != digest:
         diffs.insert(0, {"before": f"lvs-agent {previous}\n" if previous else "", "after": f"lvs-agent {digest}\n"})

@@ -67,7 +67,7 @@ options:
     description: For V(change), by cluster, the parts that the change cannot have broken. Its keys are internal.
     type: dict
     default: {}
-    version_added: 1.2.0
+    version_added: 1.3.0
   warned:
     description: The warnings about the configuration. A rejection repeats those that may explain it.
     type: list

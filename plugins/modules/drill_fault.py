@@ -173,8 +173,9 @@ def prove(module: AnsibleModule) -> None:
     options = module.params
     address, limit = options["address"], min(options["limit"], 20)
     routed = socket_io.plain(address) in observe.list_announcements(module.run_command)["routed"]
-    for probe in places(options["probes"]) if not module.check_mode else ():
-        prover.prove(address, probe, options["token"], os.uname().nodename, limit, routed=routed)
+    if not module.check_mode:
+        for probe in places(options["probes"]):
+            prover.prove(address, probe, options["token"], os.uname().nodename, limit, routed=routed)
     module.exit_json(changed=False, proved=True)
 
 

@@ -213,8 +213,9 @@ def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> No
     for number, name in enumerate(names):
         answer = ask_agent(command, server=name, **words)
         if answer is None or not answer.get("ok"):
-            for earlier in names[:number] if draining else ():
-                ask_agent("undrain", server=earlier)
+            if draining:
+                for earlier in names[:number]:
+                    ask_agent("undrain", server=earlier)
             module.fail_json(msg=f"the agent did not {command} it: {(answer or {}).get('error', 'no answer')}")
 
 

@@ -99,7 +99,8 @@ class _Pattern:
         raw = pattern.encode("utf-8", "surrogateescape")
         bits = sum(1 << OPTIONS.index(option) for option in {*options, "use_offset_limit"})
         error, offset = pcre2.error, pcre2.offset
-        for more in (_MATCH_INVALID_UTF, 0) if "utf" in options else (0,):
+        bits_to_try = (_MATCH_INVALID_UTF, 0) if "utf" in options else (0,)
+        for more in bits_to_try:
             self.code = pcre2.compile(raw, len(raw), bits | more, error, offset, None)
             if self.code or error.value != _BAD_OPTIONS:
                 break

@@ -56,6 +56,7 @@ def _block(value: object, indent: str, lines: list[str]) -> None:
 
 def _keyword(keyword: Keyword, item: Any, indent: str, lines: list[str]) -> None:
     kind, start = keyword.kind, len(lines)
+    occurrences = item if keyword.many else (item,)
     if isinstance(kind, Checks):
         for check in item:
             start = len(lines)
@@ -63,14 +64,14 @@ def _keyword(keyword: Keyword, item: Any, indent: str, lines: list[str]) -> None
             if check.agent:
                 _agent(indent, lines, start)
     elif isinstance(kind, Block):
-        for one in item if keyword.many else (item,):
+        for one in occurrences:
             _nested(kind, keyword.word, one, indent, lines)
     elif kind.listed:
         _braces(keyword.word, [kind.write(one) for one in item], indent, lines)
     elif kind.names:
         _braces(keyword.word, kind.write(item).split("\n") if item else [], indent, lines)
     else:
-        for one in item if keyword.many else (item,):
+        for one in occurrences:
             _line(f"{keyword.word} {kind.write(one)}".rstrip(), indent, lines)
     if keyword.agent:
         _agent(indent, lines, start)

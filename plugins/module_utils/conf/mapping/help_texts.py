@@ -70,8 +70,11 @@ def _index_kinds() -> dict[str, list[scalars.Kind]]:
 def _walk_blocks(block: type) -> Iterator[type]:
     yield block
     for keyword in spec(block).keywords:
-        for inner in model.CHECKS if isinstance(keyword.kind, Checks) else filter(None, [keyword.kind.block]):
-            yield from _walk_blocks(inner)
+        if isinstance(keyword.kind, Checks):
+            for check in model.CHECKS:
+                yield from _walk_blocks(check)
+        elif keyword.kind.block:
+            yield from _walk_blocks(keyword.kind.block)
 
 
 def convert_value_help(kind: scalars.Kind, item: object, error: InvalidValue) -> str:

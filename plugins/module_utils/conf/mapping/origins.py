@@ -108,8 +108,9 @@ class _Walk:
             self._line(node, where, _heads(inner, node[0], where))
             if entry.mode == BLOCK:
                 self.block(inner, items, where)
-            for at, item in enumerate(items if entry.mode == MEMBERS else ()):
-                self._line(item, f"{where}.members[{at}]")
+            else:
+                for at, item in enumerate(items):
+                    self._line(item, f"{where}.members[{at}]")
         elif entry.mode in (LISTED, NAMES):
             self._line(node, path)
             at = 0

@@ -79,7 +79,9 @@ def _list_blocks(config: Block, keyword: str, block_class: type, path: str) -> I
         blocks = config.get(key)
         if blocks and isinstance(blocks, dict) and not habits.is_by_name(block_class, blocks):
             blocks = config[key] = [blocks]
-        for number, block in enumerate(blocks if isinstance(blocks, list) else ()):
+        if not isinstance(blocks, list):
+            continue
+        for number, block in enumerate(blocks):
             if isinstance(block, dict):
                 yield f"{path}.{key}[{number}]", block
 
@@ -171,8 +173,10 @@ def summarize_groups(description: Block) -> dict[str, Block]:
     """By the name of each virtual_server_group, the port and the address family that all its members have."""
     words = ("virtual_server_group", "virtual_server_groups")
     document, _findings = from_mapping({word: description[word] for word in words if word in description})
+    if document is None:
+        return {}
     groups = {}
-    for group in document.virtual_server_groups if document else ():
+    for group in document.virtual_server_groups:
         ports = {member.port for member in group.members}
         is_ipv6 = {":" in (member.address or "") or member.family == "inet6" for member in group.members} == {True}
         groups[group.name] = {

@@ -108,7 +108,7 @@ def scripts_exist(context: RuleContext) -> None:
             context.warning("missing-script", message, block, word, help_text="install the script, or correct its path")
 
 
-def scripts_are_guarded(context: RuleContext) -> None:
+def script_security_is_enabled(context: RuleContext) -> None:
     """Without enable_script_security, root runs scripts from any directory."""
     glob = effective.global_defs(context.document)
     if glob.enable_script_security:
@@ -198,7 +198,7 @@ RULES = (
     mail_has_a_server,
     peers_have_a_key,
     scripts_exist,
-    scripts_are_guarded,
+    script_security_is_enabled,
     script_times_fit,
     processes_have_room,
     sessions_fit,

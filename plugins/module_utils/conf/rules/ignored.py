@@ -40,7 +40,10 @@ def _set_keywords(block: object, where: str) -> Iterator[tuple[str, Keyword]]:
             yield where, keyword
     for attribute, word in _inside(kind):
         value = own.get(attribute)
-        for one in value if isinstance(value, tuple) else () if value is None else (value,):
+        if value is None:
+            continue
+        inner_blocks = value if isinstance(value, tuple) else (value,)
+        for one in inner_blocks:
             yield from _set_keywords(one, f"{' '.join([word, *_title(one)])}: ")
 
 

@@ -404,7 +404,9 @@ def addresses_are_no_sources(context: RuleContext) -> None:
         for real in server.server_blocks
         if effective.forwarding(server, real).method != "NAT"
     }
-    for instance in context.document.vrrp_instances if on_servers else ():
+    if not on_servers:
+        return
+    for instance in context.document.vrrp_instances:
         for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):
             for position, item in enumerate(getattr(instance, attribute)):
                 if item.address in on_servers and item.prefixlen not in (None, 128) and item.preferred_lft != 0:

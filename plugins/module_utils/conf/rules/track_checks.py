@@ -96,7 +96,9 @@ def checks_do_not_need_the_address(context: RuleContext) -> None:
     for instance in context.document.vrrp_instances:
         own = {line.address for line in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)}
         for line in instance.track_check:
-            for check in blocks[line.name].checks if line.name in blocks else ():
+            if line.name not in blocks:
+                continue
+            for check in blocks[line.name].checks:
                 if getattr(check, "connect_ip", None) in own:
                     message = f"{instance.name} tracks its own VIP: once no host has it, none takes it"
                     help_text = "check this host's own address, or leave connect_ip out"
