@@ -11,8 +11,8 @@ version_added: 1.0.0
 description:
   - Listens on an interface for some seconds and asks repeatedly which host has each address. Returns what this host
     received.
-  - The questions are ARP probes with sender 0.0.0.0, and Neighbor Solicitations. They change no ARP cache, and
-    nothing is announced.
+  - The requests are ARP probes with sender 0.0.0.0, and Neighbor Solicitations. They change no ARP cache, and nothing
+    is announced.
   - M(lvs.cluster.cluster_findings) compares the results of several hosts.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -29,8 +29,8 @@ options:
   interface:
     description:
       - The interface on the network of the VIPs.
-      - By default the one in the cluster configuration on a director, and the one towards the directors on other
-        hosts. Addresses without a configuration are then not asked for.
+      - By default, a director uses the interface in the cluster configuration, and other hosts use the one towards the
+        directors. Addresses without a configuration are then not probed.
     type: str
   near:
     description: Addresses on that network. If O(interface) is not set, the interface towards them is used.
@@ -48,7 +48,7 @@ options:
     type: float
     default: 4
   interval:
-    description: Seconds between two questions for each address. With V(0) none are sent.
+    description: Seconds between two probes for each address. With V(0) none are sent.
     type: float
     default: 0.5
   route_to:
@@ -99,7 +99,7 @@ view:
       returned: always
       sample: [198.51.100.80]
     announced:
-      description: Those of them that it offers to the routers now.
+      description: The VIPs that this director currently announces to the routers.
       type: list
       elements: str
       returned: always
@@ -159,9 +159,9 @@ def main() -> None:
     module.run_command_environ_update = C_LOCALE
     options = module.params
     if not 0.2 <= options["seconds"] <= 60:
-        module.fail_json(msg=f"seconds: {options['seconds']} is not within 0.2 and 60")
+        module.fail_json(msg=f"seconds: {options['seconds']} is not between 0.2 and 60")
     if options["interval"] and not 0.05 <= options["interval"] <= 60:
-        module.fail_json(msg=f"interval: {options['interval']} is not within 0.05 and 60")
+        module.fail_json(msg=f"interval: {options['interval']} is not between 0.05 and 60")
     try:
         addresses = [str(ipaddress.ip_address(text)) for text in options["address"]]
         view = observe(

@@ -9,8 +9,8 @@ module: client_probe_info
 short_description: (Playbook step) Send a client's requests to VIPs
 version_added: 1.1.0
 description:
-  - What M(lvs.cluster.cluster_health_info) runs on a probe host. Use that module instead. It changes nothing, and
-    needs no privileges.
+  - The module that M(lvs.cluster.cluster_health_info) runs on a probe host. Use that module instead. It changes
+    nothing, and needs no privileges.
 author:
   - lvs.cluster authors (@lvs-cluster)
 extends_documentation_fragment:

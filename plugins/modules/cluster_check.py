@@ -47,7 +47,7 @@ options:
     type: bool
     default: false
   await_facts:
-    description: Act as with O(facts) if there are such hosts, and check otherwise.
+    description: If facts of some hosts are missing, return these hosts as O(facts) does. Otherwise run the check.
     type: bool
     default: false
     version_added: 1.2.0

@@ -86,8 +86,8 @@ findings:
       mend: sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
 modes:
   description:
-    - How each address is served. V(vrrp) is by one director, V(active_active) by all on one segment, and V(announce) by
-      all behind routers.
+    - How each address is served. V(vrrp) means by one director, V(active_active) by all directors on one segment, and
+      V(announce) by all directors behind routers.
   type: dict
   returned: success
   sample: {192.0.2.80: vrrp}

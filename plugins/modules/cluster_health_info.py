@@ -48,13 +48,15 @@ options:
     type: list
     elements: str
   report:
-    description: An earlier RV(report) of this host that still holds. It is returned, and the host is not asked.
+    description: An earlier RV(report) of this host that is still valid. It is returned, and the host is not asked.
     type: dict
   real_server:
-    description: Options of M(lvs.cluster.real_server). A host that is no director also says whether they change it.
+    description: Options of M(lvs.cluster.real_server). A host that is not a director also reports whether they would
+      change it.
     type: dict
   director:
-    description: This host's entry in RV(lvs.cluster.cluster_check#module:directors). It asks for RV(inspection).
+    description: This host's entry in RV(lvs.cluster.cluster_check#module:directors). With it, the module returns
+      RV(inspection).
     type: dict
     version_added: 1.3.0
   version:

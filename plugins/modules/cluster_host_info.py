@@ -110,7 +110,7 @@ def main() -> None:
     def output_of(*words: str) -> str:
         program = module.get_bin_path(words[0])  # type: ignore[no-untyped-call]
         if program is None:
-            module.warn(f"{words[0]} is not installed here: what it would tell is missing")
+            module.warn(f"{words[0]} is not installed on this host, so the information that it provides is missing")
             return ""
         status, out, _error = module.run_command([program, *words[1:]])  # type: ignore[no-untyped-call]
         return str(out) if status == 0 else ""

@@ -42,7 +42,7 @@ facts_of:
   elements: str
   returned: success
 lacking:
-  description: Those of them whose facts are not in a cache either.
+  description: The hosts of RV(facts_of) whose facts are not cached.
   type: list
   elements: str
   returned: success

@@ -39,12 +39,12 @@ options:
     type: dict
     required: true
   results:
-    description: The registered result of M(lvs.cluster.cluster_health_info), by host.
-      A host may be missing. A cluster without a director here is left out, unless all are like that.
+    description: The registered result of M(lvs.cluster.cluster_health_info), by host. A host may be missing. A cluster
+      with no director among these hosts is left out, unless that is true of all clusters.
     type: dict
     required: true
   after_change:
-    description: An election may have ended between the reports of two directors.
+    description: Whether to allow for an election that ended between the reports of two directors.
     type: bool
     default: false
   ignore:
@@ -86,7 +86,7 @@ options:
     default: false
     version_added: 1.1.0
   required:
-    description: The play fails with the verdict if a cluster does not serve, so no warning is needed.
+    description: Whether the play fails with the verdict if a cluster does not serve. No warning is needed then.
     type: bool
     default: false
     version_added: 1.1.0

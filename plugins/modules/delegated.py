@@ -19,13 +19,13 @@ extends_documentation_fragment:
   - lvs.cluster.attributes.linux
 attributes:
   idempotent:
-    description: As the module that it runs.
+    description: The same as for the module that it runs.
     support: partial
   check_mode:
-    description: As the module that it runs.
+    description: The same as for the module that it runs.
     support: partial
   diff_mode:
-    description: As the module that it runs.
+    description: The same as for the module that it runs.
     support: partial
 options:
   builtin:
@@ -34,7 +34,7 @@ options:
     choices: [command, fetch, file, setup]
     required: true
   options:
-    description: Its options.
+    description: The options of that module.
     type: dict
     required: true
 """

@@ -79,7 +79,7 @@ options:
   confirm_within:
     description:
       - The time in seconds within which the controller must confirm the change. Otherwise the director reverts it.
-      - After a watch without complaints, the controller always has at least 8 seconds to confirm.
+      - If the watch finds no fault, the controller always has at least 8 seconds to confirm.
     type: int
     default: 28
   state:

@@ -94,7 +94,10 @@ def main() -> None:
     except (linux_io.HostError, ValueError) as error:
         module.fail_json(msg=str(error))
     for interface in chosen.unknown:
-        module.warn(f"{interface}: no other director has a known address in reach, so nothing is limited there")
+        module.warn(
+            f"{interface}: no other director has a known address on this network, so "
+            "the senders are not restricted there"
+        )
     for warning in chosen.warnings:
         module.warn(warning)
     settle(module, firewall_choice.OWNER, chosen.desired, backend=chosen.backend)

@@ -47,7 +47,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 expected:
-  description: What the file that runs needs, for M(lvs.cluster.cluster_health_info). Its keys are internal.
+  description: What the running configuration needs, for M(lvs.cluster.cluster_health_info). Its keys are internal.
   type: dict
   returned: success
 stored:

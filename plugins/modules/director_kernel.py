@@ -39,7 +39,8 @@ options:
     default: {}
   conn_tab_bits:
     description:
-      - The IPVS connection table gets 2 to this power buckets, from 8 to 20. V(0) leaves the size to the kernel.
+      - The size of the IPVS connection table as a power of two, from 8 to 20. For example, V(12) gives 4096 buckets.
+        V(0) leaves the size to the kernel.
       - By default it has one bucket for each 8 KiB of memory. An option of your own in C(modprobe.d) or on the kernel's
         command line takes precedence.
     type: int

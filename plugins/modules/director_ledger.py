@@ -65,7 +65,9 @@ def send_to_agent(module: AnsibleModule, own: ledger.Ledger, merged: ledger.Ledg
     for part in ledger.split(merged._replace(records=news)):
         response = ask_agent("ledger", merged=ledger.dump(part, is_message=True)) or {}
         if not response.get("ok"):
-            module.fail_json(msg=f"the agent did not take the drains and weights: {response.get('error', 'no answer')}")
+            module.fail_json(
+                msg=f"the agent did not accept the drains and weights: {response.get('error', 'no answer')}"
+            )
 
 
 def main() -> None:

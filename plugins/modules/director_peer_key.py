@@ -47,7 +47,7 @@ fingerprint:
   type: str
   returned: success
 key:
-  description: The key. In check mode it is one that is not stored, if the host has none.
+  description: The key. In check mode, a host without a key returns a new one that is not stored.
   type: str
   returned: O(state=fetched)
 """

@@ -12,7 +12,7 @@ description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - With O(state=armed) starts two processes on the host. The first waits O(hold) seconds and then runs O(undo), even if
     the controller or its connection fails. Only when it is waiting, the second runs O(do).
-  - Both report the moments to the probes of M(lvs.cluster.drill_probe), with one datagram each.
+  - Both report the time of their action to the probes of M(lvs.cluster.drill_probe), with one datagram each.
   - With O(state=restored) runs O(undo) now and waits for its end.
   - With O(state=locked) prevents other drills on the host, for O(hold) seconds at most.
   - With O(state=proved) a director proves to the O(probes) that it has O(address). They send nothing to that address
@@ -165,7 +165,9 @@ def restore(module: AnsibleModule) -> None:
     bad = [row for row in state["undone"]["results"] if row["rc"]] if state["undone"] else []
     if bad:
         words = "; ".join(f"{row['command']}: exit {row['rc']}: {row['output'].strip()}" for row in bad)
-        module.fail_json(msg=f"not all was put back: {words}", done=state["done"], undone=state["undone"])
+        module.fail_json(
+            msg=f"the fault was not completely repaired: {words}", done=state["done"], undone=state["undone"]
+        )
     module.exit_json(changed=armed, done=state["done"], undone=state["undone"])
 
 
@@ -203,9 +205,9 @@ def main() -> None:
     module.run_command_environ_update = C_LOCALE
     name, hold = module.params["name"], module.params["hold"]
     if not re.match(r"[A-Za-z0-9][A-Za-z0-9_-]*\Z", name):
-        module.fail_json(msg=f"name: {name!r} has other signs than letters, digits, '-' and '_'")
+        module.fail_json(msg=f"name: {name!r} may contain only letters, digits, '-' and '_'")
     if not 0 < hold <= 3600:
-        module.fail_json(msg=f"hold: {hold} is not within 0 and 3600")
+        module.fail_json(msg=f"hold: {hold} is not between 0 and 3600")
     try:
         if module.params["state"] == "armed":
             arm(module)

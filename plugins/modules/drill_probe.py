@@ -250,8 +250,8 @@ def with_proof(module: AnsibleModule, settings: Settings) -> Settings:
     if proof.uses_router(way) or (way and way["dev"] != "lo" and os.geteuid() != 0):
         waiting = replace(settings, waits=True)
         if problems(waiting):
-            where = f"is behind the router {way['via']}" if way["via"] else "can be looked for as root only"
-            reason = f"nothing was sent: {address} {where}, so a director has to prove that it has it"
+            where = f"is behind the router {way['via']}" if way["via"] else "can be probed only by root"
+            reason = f"nothing was sent: {address} {where}, so a director has to prove that it holds this address"
             module.fail_json(msg=f"{reason}. Set mark_port and mark_token (drill_probe_address in the role drill)")
         return waiting
     sightings = []

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: real_server_health_info
-short_description: (Playbook step) Examine a host that is no director
+short_description: (Playbook step) Examine a host that is not a director
 version_added: 1.0.0
 description:
-  - What M(lvs.cluster.cluster_health_info) runs on a host that is no director, because it is smaller. Use that
-    module instead. It changes nothing.
+  - The smaller module that M(lvs.cluster.cluster_health_info) runs on a host that is not a director. Use that module
+    instead. It changes nothing.
 author:
   - lvs.cluster authors (@lvs-cluster)
 extends_documentation_fragment:

@@ -30,7 +30,7 @@ options:
     description:
       - The addresses of the real server. One of its addresses is enough. Addresses that this director does not use are
         ignored if another one matches.
-      - With the agent, one name that its status shows works too.
+      - With the agent, you can instead give one server name from its status.
     type: list
     elements: str
     required: true
@@ -161,7 +161,7 @@ def was_drained(target: plan.Target) -> bool:
 def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) -> dict[str, object]:
     """Let the agent drain the server or return it to service, for each of its addresses that the agent knows."""
     if target.service:
-        module.fail_json(msg="service: the agent takes a server out of all its services; say port instead")
+        module.fail_json(msg="service: the agent takes a server out of all its services; use the option port instead")
     out = {row["server"] for row in drains if "maintenance" not in row}
     places = plan.places_of_agent((ask_agent("status") or {}).get("status") or {})
     names = {plan.format_server(server, target.port): target._replace(servers=(server,)) for server in target.servers}
@@ -264,7 +264,7 @@ def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
         carry_out(module, program, planned, files, target, servers)
     notes = [
         *((plan.place(row), f"weight {row.weight}", f"weight {weight}") for row, weight in planned.changes),
-        *((path, *((text or "is not there").strip() for text in texts)) for path, texts in files.items()),
+        *((path, *((text or "does not exist").strip() for text in texts)) for path, texts in files.items()),
     ]
     before, after = ("".join(f"{words[0]} {words[side]}\n" for words in notes) for side in (1, 2))
     weights = {plan.place(row): weight for row, weight in planned.changes}

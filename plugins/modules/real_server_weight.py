@@ -22,7 +22,7 @@ options:
   server:
     description:
       - The addresses of the real server. Addresses that this director does not use are ignored if another one matches.
-      - One name that the agent's status shows works too.
+      - You can instead give one server name from the agent's status.
     type: list
     elements: str
     required: true

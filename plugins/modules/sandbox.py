@@ -12,7 +12,7 @@ description:
   - Builds the hosts of an inventory as namespaces without a route out, runs the roles twice, sends requests to each
     service, and causes faults. It fails if a client is not served afterwards.
   - The playbook C(lvs.cluster.sandbox) runs it, with each option in a variable such as C(lvs_sandbox_inventory).
-  - Paths begin at Molecule's project directory, or else at the working directory.
+  - Paths are relative to Molecule's project directory, or else to the working directory.
 author:
   - lvs.cluster authors (@lvs-cluster)
 extends_documentation_fragment:
@@ -44,12 +44,14 @@ options:
     type: str
   hosts:
     description:
-      - What the inventory does not tell, by host. C(interfaces) has addresses with prefix lengths by interface.
-        C(ports) lists where the real host listens; by default its stand-in listens wherever the configuration says.
+      - Details that the inventory does not provide, by host. C(interfaces) has addresses with prefix lengths by
+        interface. C(ports) lists where the real host listens; by default its stand-in listens wherever the
+        configuration says.
     type: dict
     default: {}
   faults:
-    description: What is killed or cut. A real server, the service of a floating IP, a link of the master, the master.
+    description: The faults to cause. The test can kill a real server, kill the service of a floating IP, cut a link of
+      the master, and kill the master.
     type: list
     elements: str
     choices: [server, service, link, master]

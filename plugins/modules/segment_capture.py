@@ -13,7 +13,7 @@ description:
   - Captures ARP, Neighbor Discovery, VRRP, BFD and the connections that IPVS daemons send each other on one interface,
     and writes them on the controller as a file for tcpdump, Wireshark and M(lvs.cluster.incident_report).
   - Uses C(tcpdump) if the host has it, and otherwise a packet socket. Leaves nothing on the host.
-  - Asks every second who has each address, with questions that change no ARP cache.
+  - Asks every second who has each address, with probes that change no ARP cache.
   - The times in the file are by the controller's clock, so that the files of several hosts can be merged.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -63,7 +63,7 @@ options:
     type: int
     default: 8
   program:
-    description: What captures. With V(auto), it is C(tcpdump) if the host has it, and otherwise the V(probe).
+    description: The capture tool. With V(auto), it is C(tcpdump) if the host has it, and otherwise the V(probe).
     type: str
     choices: [auto, tcpdump, probe]
     default: auto
@@ -88,7 +88,7 @@ frames:
   returned: success
   sample: 42
 program:
-  description: What captured, C(tcpdump) or C(probe).
+  description: The capture tool that was used, C(tcpdump) or C(probe).
   type: str
   returned: success
   sample: tcpdump
@@ -125,9 +125,9 @@ def main() -> None:
     module.run_command_environ_update = C_LOCALE
     params = module.params
     if not 0.2 <= params["seconds"] <= 300:
-        module.fail_json(msg=f"seconds: {params['seconds']} is not within 0.2 and 300")
+        module.fail_json(msg=f"seconds: {params['seconds']} is not between 0.2 and 300")
     if not 1 <= params["mebibytes"] <= 64:
-        module.fail_json(msg=f"mebibytes: {params['mebibytes']} is not within 1 and 64")
+        module.fail_json(msg=f"mebibytes: {params['mebibytes']} is not between 1 and 64")
     if module.check_mode:
         module.exit_json(changed=False)
     try:

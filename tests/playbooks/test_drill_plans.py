@@ -42,7 +42,7 @@ def play(folder, plan, *arguments, oldest=False):
 @pytest.mark.parametrize(
     ("drill", "words"),
     [
-        ("hodl: 5", "drills[1].hodl: error[unknown-option]: there is no 'hodl' here help: did you mean 'hold'?"),
+        ("hodl: 5", "drills[1].hodl: error[unknown-option]: 'hodl' is not a valid key here help: did you mean 'hold'?"),
         ("confirmed_by: Anna", "Anna: a drill needs your confirmation, and there is no terminal to ask for it"),
     ],
 )

@@ -89,9 +89,11 @@ class Finding:
             more = ", ..." if len(self.also) > _MAX_LINES_SHOWN else ""
             text.append(f"  also in line {', '.join(map(str, self.also[:_MAX_LINES_SHOWN]))}{more}")
         if self.tolerated and self.code == "missing-value":
-            text.append("  served all the same, without it; keepalived exits at most keywords without their value")
+            text.append(
+                "  the rest of the file is used without it; keepalived usually exits if a keyword lacks its value"
+            )
         elif self.tolerated:
-            text.append("  served all the same, without it, as keepalived does")
+            text.append("  the rest of the file is used without it, as in keepalived")
         if self.help:
             text.append(f"  help: {printable_lines(self.help)}")
         return "\n".join(text)

@@ -41,9 +41,9 @@ def fmt(text: str, file: str = "keepalived.conf") -> str:
     """The formatted file. Raises CannotFormat."""
     formatted = _Layout().format(text)
     if read(text, file).document != read(formatted, file).document:
-        raise CannotFormat(1, "the file would not mean the same")
+        raise CannotFormat(1, "formatting would change the meaning of the file")
     if _Layout().format(formatted) != formatted:
-        raise CannotFormat(1, "the layout would not be stable")
+        raise CannotFormat(1, "formatting the result again would change it")
     return formatted
 
 
@@ -93,7 +93,7 @@ class _Layout:
         if self.defining:
             self.entries.append(_Entry(1, words, comment))
             self.defining = words.endswith("\\")
-            self._no_braces(words, "a variable of several lines")
+            self._no_braces(words, "a variable spans several lines")
         elif not words:
             self._empty(comment)
         elif _DEFINITION.match(words):
@@ -101,7 +101,7 @@ class _Layout:
             self.defining = words.endswith("\\")
             self._no_braces(words, "a variable")
         elif words.endswith("\\"):
-            raise CannotFormat(self.number, "the line goes on in the next one")
+            raise CannotFormat(self.number, "the line is continued on the next one")
         elif words.replace("\t", " ").startswith(f"@{AGENT} "):
             self._agent(words, comment)
         elif words.startswith(_EVERYWHERE):
@@ -174,7 +174,7 @@ class _Layout:
             at -= 1
         entry = self.entries[at] if at >= 0 else None
         if entry is None or entry.depth != self._depth() or entry.words.endswith(("{", "}")):
-            raise CannotFormat(self.number, "no keyword stands before this '{'")
+            raise CannotFormat(self.number, "there is no keyword before this '{'")
         if self._depth() == 0 and at > 0 and self.entries[at - 1].words:
             self.entries.insert(at, _Entry(0, ""))
         word = split(entry.words)[0]
@@ -189,7 +189,7 @@ class _Layout:
 
     def _close(self) -> None:
         if len(self.blocks) == 1:
-            raise CannotFormat(self.number, "this '}' closes nothing")
+            raise CannotFormat(self.number, "this '}' has no opening brace")
         self.blocks.pop()
         while self.entries and not str(self.entries[-1]):
             self.entries.pop()

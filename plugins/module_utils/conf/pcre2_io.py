@@ -110,7 +110,7 @@ class _Pattern:
             raise ValueError(f"{_message(error.value)}, at character {offset.value}")
         result = pcre2.jit_compile(self.code, _JIT_COMPLETE)
         if result:  # like keepalived; without machine code, steps count differently and are a hundred times slower
-            raise ValueError(f"PCRE2 makes no machine code of it: {_message(result)}")
+            raise ValueError(f"PCRE2 cannot compile it to machine code: {_message(result)}")
 
     def __del__(self) -> None:
         if self.code and self._free:

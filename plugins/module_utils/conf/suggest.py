@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
-NO_SUCH_VARIABLE = "no such variable is defined; beside other characters its name needs braces: ${NAME}"
+NO_SUCH_VARIABLE = "no such variable is defined; next to other characters, its name needs braces: ${NAME}"
 _MAX_WORD_LENGTH = 64
 _HIGHEST_PORT = 65535
 _UNIT = re.compile(r"(\d+(?:\.\d+)?)(us|ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)\Z", re.IGNORECASE)
@@ -24,11 +24,11 @@ _STRING = re.compile(r'"[^"]*"?')
 _SUSPECT_CHARACTERS = {
     "\ufeff": ("a byte order mark", "save the file as UTF-8 without it"),
     **dict.fromkeys(
-        "\u00a0\u2007\u202f\u3000\u2003\u2002\u2009", ("a blank that is no plain one", "write a plain blank")
+        "\u00a0\u2007\u202f\u3000\u2003\u2002\u2009", ("a special space character", "write an ordinary space")
     ),
-    **dict.fromkeys("\u200b\u200c\u200d\u2060\u00ad", ("a character that cannot be seen", "take it away")),
+    **dict.fromkeys("\u200b\u200c\u200d\u2060\u00ad", ("an invisible character", "remove it")),
     **dict.fromkeys("\u201c\u201d\u201e\u201f\u00ab\u00bb\u2018\u2019", ("a typographic quote", 'write "')),
-    **dict.fromkeys("\u2010\u2011\u2012\u2013\u2014\u2212", ("a dash that is no minus sign", "write -")),
+    **dict.fromkeys("\u2010\u2011\u2012\u2013\u2014\u2212", ("a typographic dash", "write -")),
 }
 
 
@@ -89,7 +89,7 @@ def instead_of_number(word: str, expected: str, scale: float = 0, limits: tuple[
         return limits[0] <= round(number / (scale or 1), 6) <= limits[1]
 
     if word.startswith("="):
-        return f"no '=' belongs here: {expected}"
+        return f"remove the '=': {expected}"
     unit = _UNIT.match(word)
     if unit and scale:
         name = unit.group(2).lower()
@@ -99,9 +99,9 @@ def instead_of_number(word: str, expected: str, scale: float = 0, limits: tuple[
             plain = f"{number:.6f}".rstrip("0").rstrip(".")
             return f"write {plain}, without a unit: {expected}"
     if unit:
-        return f"without a unit: {expected}"
+        return f"leave out the unit: {expected}"
     if re.match(r"[1-9]\d{0,2},\d{3}\Z", word):  # the comma can separate thousands or decimals
-        return f"without a comma: {expected}" if scale or fits(int(word.replace(",", ""))) else expected
+        return f"leave out the comma: {expected}" if scale or fits(int(word.replace(",", ""))) else expected
     if re.match(r"\d+,\d+\Z", word) and scale and fits(float(word.replace(",", "."))):
         return f"write {word.replace(',', '.')}"
     digits = word.rstrip(";,")
@@ -111,7 +111,7 @@ def instead_of_number(word: str, expected: str, scale: float = 0, limits: tuple[
 def instead_of_keyword(word: str) -> str:
     """A help text for an unknown word that is not similar to any keyword."""
     if word.startswith("$"):
-        return "a variable is set by $NAME=VALUE, without blanks; its name starts with a letter"
+        return "a variable is set by $NAME=VALUE, without spaces; its name starts with a letter"
     if word.startswith(("//", "/*", "--", ";", "<!--")):
         return "a comment starts with # or !"
     return ""
@@ -128,15 +128,19 @@ def instead_of_address(word: str, *, with_port: bool = False) -> str:
     parts = word.split(".")
     if len(parts) == 4 and all(part.isdigit() and len(part) <= 3 for part in parts):
         plain = ".".join(str(int(part)) for part in parts)
-        return f"write {plain}, without leading zeros" if _IPV4.match(plain) else "each of the four numbers is 0 to 255"
+        return (
+            f"write {plain}, without leading zeros"
+            if _IPV4.match(plain)
+            else "each of the four numbers must be between 0 and 255"
+        )
     if _HOST.match(word):
-        return "no names are looked up: write the address"
+        return "host names are not resolved: write the address"
     where, colon, port = word.partition(":")
     if colon and _IPV4.match(where):
         if with_port and not (port.isdecimal() and float(port) <= _HIGHEST_PORT):
             return f"the port is a number up to {_HIGHEST_PORT}"
-        return f"write {where} {port}, the port is a word of its own" if with_port else f"write {where}, without a port"
+        return f"write {where} {port}, with a space before the port" if with_port else f"write {where}, without a port"
     where = word.partition("/")[0]
     if where != word and (_IPV4.match(where) or _IPV6.match(where)):
-        return f"write {where}, no prefix length belongs here"
-    return "without a comma, one address a line" if word.endswith((",", ";")) else ""
+        return f"write {where}, without a prefix length"
+    return "leave out the comma, and put one address per line" if word.endswith((",", ";")) else ""

@@ -112,5 +112,5 @@ def _braces(word: str, items: list[str], indent: str, lines: list[str]) -> None:
 def _line(text: str, indent: str, lines: list[str]) -> None:
     line = indent + text
     if len(line if line.isascii() else line.encode("utf-8", "replace")) > MAX_LINE_LENGTH:
-        raise ValueError(f"the line would be longer than the {MAX_LINE_LENGTH} characters keepalived takes")
+        raise ValueError(f"the line would be longer than the {MAX_LINE_LENGTH} characters that keepalived accepts")
     lines.append(line)

@@ -61,10 +61,11 @@ CODES = (
         "last-resort",
         ERROR,
         Source.AGENT,
-        "The director cannot forward or check, or what an instance tracks fails, so it has priority 1 and yields.",
+        "The director cannot forward packets or run checks, or a tracked object fails, so it drops "
+        "to priority 1 and lets another director take over.",
         "repair the cause that the message names",
         no_outage=REDUNDANT,
-        no_revert="its cause is judged under a code of its own",
+        no_revert="its cause is reported under a separate code",
     ),
     Code(
         "nothing-configured",
@@ -84,22 +85,23 @@ CODES = (
         "state-damaged",
         WARNING,
         Source.AGENT,
-        "A file of stored state was damaged or of a later format. The agent uses what it could read.",
+        "A state file was damaged, or has the format of a newer version. The agent uses what it could read.",
         "repeat any drain, weight, standby or withdrawal that is lost, then remove the file NAME.damaged",
     ),
     Code(
         "state-not-saved",
         WARNING,
         Source.AGENT,
-        "The agent cannot write the file from which a restart continues.",
+        "The agent cannot write the state file that it needs to resume after a restart.",
         "make room in the file system that the message names",
     ),
     Code(
         "python-replaced",
         WARNING,
         Source.AGENT | Source.DOCTOR,
-        "An upgrade has replaced the agent's Python. It serves on, but may fail to start a process or a new feature.",
-        "`lvs-agent restart`, which causes no failover",
+        "An upgrade has replaced the agent's Python. It keeps serving, but may fail "
+        "to start a process or a new feature.",
+        "run `lvs-agent restart`, which causes no failover",
     ),
     Code(
         "no-control-socket",
@@ -127,7 +129,7 @@ CODES = (
         ERROR,
         Source.DOCTOR,
         "A script that the file names does not exist.",
-        "make the script exist, begin with #!, and belong to root: chown root: FILE; chmod 755 FILE",
+        "install the script, begin it with #!, and give it to root: chown root: FILE; chmod 755 FILE",
     ),
     Code(
         "unusable-script",
@@ -147,8 +149,8 @@ CODES = (
         "no-successor",
         ERROR,
         Source.PREFLIGHT,
-        "A master is to get another engine, and no other director can serve its VIPs.",
-        "make another director able to serve",
+        "The play would change a master's engine, but no other director can serve its VIPs meanwhile.",
+        "repair or start another director, so that it can take over",
     ),
     Code(
         "change-pending",
@@ -168,14 +170,14 @@ CODES = (
         "not-applied",
         WARNING,
         Source.PLAY,
-        "The cluster configuration is new or was rolled back. `verify` then judges the revision that runs.",
+        "The cluster configuration is not deployed yet, or was rolled back. `verify` then checks the running revision.",
         "after a rollback, restore the configuration of that revision; otherwise run lvs.cluster.site",
     ),
     Code(
         "revisions-differ",
         WARNING,
         Source.AGENT | Source.PLAY,
-        "A director missed a play, and would serve by an older configuration.",
+        "A director missed a play, and would serve with an older configuration.",
         "run lvs.cluster.site for all directors",
         aliases=("revision-differs",),
     ),
@@ -197,7 +199,8 @@ CODES = (
         "notify-script-left-out",
         WARNING,
         Source.AGENT,
-        "A notify, quorum, FIFO, acquire or verify script was missing, not executable or insecure at loading.",
+        "A notify, quorum, FIFO, acquire or verify script was missing, not executable or "
+        "insecure when the configuration was loaded.",
         "install the script or correct its permissions, and reload",
     ),
     Code(

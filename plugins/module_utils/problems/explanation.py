@@ -38,11 +38,11 @@ def explain_code(code: Code) -> str:
         lines.append(f"Also called: {', '.join(code.aliases)}")
     lines.append(f"Reported by: {', '.join(list_reporters(code))}")
     if code.no_outage:
-        lines.append(f"A director's report of it is only a warning in the verdict: {code.no_outage}.")
+        lines.append(f"When a director reports it, the verdict only warns: {code.no_outage}.")
     if code.not_in_verdict:
         lines.append(f"The verdict leaves it out: {code.not_in_verdict}.")
     if code.no_revert:
-        lines.append(f"By itself it reverts no change: {code.no_revert}.")
+        lines.append(f"By itself it does not cause a change to be reverted: {code.no_revert}.")
     if code.patience is not None:
         lines.append(f"A change that causes it is reverted {_describe_patience(code)}.")
     return "\n".join(lines)
@@ -51,4 +51,4 @@ def explain_code(code: Code) -> str:
 def _describe_patience(code: Code) -> str:
     if code.patience != FOREVER:
         return f"after {code.patience:g} s" if code.patience else "at once"
-    return "after the time of an election" if code.ends_with_election else "at the end of the watch"
+    return "once an election has had time to finish" if code.ends_with_election else "at the end of the watch"

@@ -34,14 +34,14 @@ CODES = (
         WARNING,
         Source.AGENT,
         "The port of the peer link cannot be opened.",
-        "stop the program that has the port, or choose another port",
+        "stop the program that uses the port, or choose another port",
     ),
     Code(
         "return-waits",
         WARNING,
         Source.AGENT,
         "A failback waits until this director is ready for the clients.",
-        "wait; the message says for what and for how long at most",
+        "wait; the message says what the director is waiting for, and for how long at most",
     ),
     Code(
         "link-one-way",
@@ -54,7 +54,7 @@ CODES = (
         "connections-missing",
         WARNING,
         Source.AGENT,
-        "The sync daemon has not brought the master's connections, so a failover would break them.",
+        "The sync daemon has not delivered the master's connections, so a failover would break them.",
         "let its multicast (by default UDP port 8848) pass between the directors",
     ),
     Code(
@@ -68,7 +68,7 @@ CODES = (
         "ping-nodes-lost",
         WARNING,
         Source.AGENT,
-        "This director reaches fewer ping nodes than another, and yields.",
+        "This director reaches fewer ping nodes than another, and lets that one take over.",
         "repair its path to the ping nodes",
     ),
     Code(
@@ -99,7 +99,7 @@ CODES = (
         WARNING,
         Source.AGENT,
         "Another director does not share an active_active VIP.",
-        "give it active_active, with the same VIP first",
+        "set active_active on that director too, and list the same VIP first",
     ),
     Code(
         "bgp-session-down",

@@ -13,15 +13,15 @@ CODES = (
         ERROR,
         Source.PLAY,
         "Requests to a service's VIP and port failed in two rounds.",
-        "follow a request with tcpdump on the master and the real servers; if only the probe's source is kept out,"
-        " name a host among the clients in lvs_probe_hosts",
+        "follow a request with tcpdump on the master and the real servers; if only the probe's source is "
+        "blocked, name a host among the clients in lvs_probe_hosts",
     ),
     Code(
         "not-served",
         ERROR,
         Source.AGENT | Source.DOCTOR,
         "Requests through the master, or those that reach one real server, keep failing.",
-        "run `lvs-agent doctor` on the master; if only the backup is kept out, admit it or set peer_probe off",
+        "run `lvs-agent doctor` on the master; if only the backup is blocked, allow its requests or set peer_probe off",
         covered_by=("probe-failed",),
         no_outage=OBSERVED,
         no_revert="its requests may be older than the change",
@@ -37,14 +37,15 @@ CODES = (
         "path-failed",
         ERROR,
         Source.DOCTOR,
-        "A real server gets clients, but fails requests that come as theirs do.",
-        "DR and TUN: give it the VIP, and listen there. Check its firewall, tunnel, rp_filter and routes",
+        "A real server gets clients, but fails test requests that take the same path as theirs.",
+        "with DR and TUN, give the server the VIP and let it listen there. Check its "
+        "firewall, tunnel, rp_filter and routes",
     ),
     Code(
         "probe-inconclusive",
         WARNING,
         Source.PLAY | Source.DOCTOR,
-        "Requests to a service failed, but they might on a healthy site too. `doctor` gives only a note.",
+        "Requests to a service failed, but they could fail on a healthy site too. `doctor` gives only a note.",
         "try the VIP from a client",
     ),
     Code(

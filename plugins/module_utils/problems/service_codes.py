@@ -12,7 +12,7 @@ CODES = (
         "no-server",
         ERROR,
         Source.AGENT | Source.PLAY | Source.GUARD,
-        "No real server of a service gets clients; at most its sorry server does.",
+        "No real server of a service gets clients. They go to its sorry server, if it has one.",
         "start or undrain the real servers, or correct their check or weight",
         covered_by=("all-servers-drained",),
         no_outage=OBSERVED,
@@ -22,7 +22,8 @@ CODES = (
         "all-servers-down",
         ERROR,
         Source.AGENT,
-        "Every real server of a service fails its checks. A warning if it fails open to servers that can be reached.",
+        "Every real server of a service fails its checks. This is only a warning if the "
+        "service fails open to servers that can be reached.",
         "start the service on the real servers and let the director reach it, or correct its check",
         covered_by=("no-server",),
         no_outage=OBSERVED,
@@ -47,7 +48,7 @@ CODES = (
         "dns-record-refused",
         WARNING,
         Source.AGENT,
-        "A record of a dns_pool has an address or a port that its servers may not have.",
+        "A record of a dns_pool has an address or a port that is not allowed for its servers.",
         "correct the record, or add its network",
     ),
     Code(
@@ -103,7 +104,8 @@ CODES = (
         "dead-server",
         ERROR,
         Source.PLAY,
-        "A server accepts no connection and still gets clients 15 s later; an error on the clients' port.",
+        "A server accepts no connection and still gets clients 15 s later. This is an "
+        "error if it concerns the port that clients use.",
         "start or drain that server; with a shorter delay_loop its check takes it out sooner",
     ),
     Code(
@@ -202,7 +204,7 @@ CODES = (
         "local-node-loop",
         ERROR,
         Source.AGENT | Source.DOCTOR | Source.PLAY,
-        "A director that is a real server schedules the master's packets again.",
+        "A director that is also a real server balances the packets from the master a second time.",
         "set lvs_sync_daemon and net.ipv4.vs.backup_only",
         no_outage=OBSERVED,
         no_revert=OBSERVED,
@@ -212,13 +214,13 @@ CODES = (
         ERROR,
         Source.DOCTOR | Source.PLAY,
         "With backup_only, the master would forward nothing.",
-        "name an instance in lvs_sync_daemon, and do without active_active",
+        "name an instance in lvs_sync_daemon, and do not use active_active",
     ),
     Code(
         "local-node-nat",
         ERROR,
         Source.DOCTOR | Source.PLAY,
-        "A director is a real server by NAT.",
+        "A director is also a real server of a NAT service.",
         "use DR or TUN, or other real servers",
     ),
     Code(
@@ -253,7 +255,7 @@ CODES = (
         "bound-elsewhere",
         ERROR,
         Source.DOCTOR | Source.PLAY,
-        "A service does not listen on the address to which clients come.",
+        "A service does not listen on the address to which clients connect.",
         "let it listen on the VIP too, or on all addresses",
     ),
     Code(
@@ -317,13 +319,14 @@ CODES = (
         WARNING,
         Source.AGENT,
         "A drained server gets clients, because it was the last working one when its drain reached this director.",
-        "repair or undrain another server; `lvs-agent drain --floor 0` drains it all the same",
+        "repair or undrain another server; `lvs-agent drain --floor 0` drains it anyway",
     ),
     Code(
         "commands-conflict",
         WARNING,
         Source.AGENT,
-        "Directors got different commands for a server while apart. The drain, or the lowest set weight, holds.",
+        "Directors got different commands for a server while they were disconnected. The "
+        "drain, or the lowest weight that was set, applies.",
         "repeat the command that you want",
     ),
     Code(

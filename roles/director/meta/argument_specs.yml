@@ -85,7 +85,8 @@ argument_specs:
         elements: str
       director_conn_tab_bits:
         description:
-          - The IPVS connection table gets 2 to this power buckets, from 8 to 20. V(0) leaves the size to the kernel.
+          - The size of the IPVS connection table as a power of two, from 8 to 20. For example, V(12) gives 4096
+            buckets. V(0) leaves the size to the kernel.
           - By default it has one bucket for each 8 KiB of the director's memory. An option of your own in
             C(modprobe.d) or on the kernel's command line takes precedence.
           - If C(ip_vs) is loaded already, the size takes effect at the next boot, and the play says so.
@@ -147,7 +148,7 @@ argument_specs:
           - How many seconds a change is watched at most before it is confirmed. The actual time is what new checks
             and scripts need to fail, but at least three VRRP intervals and 4 seconds, or 1 second if only virtual
             servers change.
-          - If the director gets worse by the change, it reverts the change by itself.
+          - If the change makes the director's service worse, the director reverts it by itself.
         type: int
         default: 20
       lvs_protect_services:
@@ -161,7 +162,7 @@ argument_specs:
           - VIPs, services and real servers that a change may remove or take out of service. A name is a service
             as the verdict prints it (C(TCP 192.0.2.1:80), C(FWM 5)), or the C(ADDRESS:PORT) or C(ADDRESS) of a service
             or real server.
-          - A rejection prints the value that accepts it. Give it with C(-e), so that it holds for one play only.
+          - A rejection prints the value that accepts it. Give it with C(-e), so that it applies to one play only.
         type: list
         elements: str
         default: []

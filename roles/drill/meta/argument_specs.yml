@@ -84,13 +84,13 @@ argument_specs:
       drill_probe_address:
         description:
           - An address of the probing host that directors and real servers can reach. They report the time of the
-            failure there. Without it the controller records the time, which is a little too early. By default this
-            variable of O(drill_probe_host).
+            failure there. Without it the controller records the time, which is a little too early. The default is the
+            value of this variable on O(drill_probe_host).
         type: str
       drill_probe_interface:
         description:
-          - The probing host's interface on the network of the VIP; without it ARP and VRRP packets are
-            not recorded. By default this variable of O(drill_probe_host).
+          - The probing host's interface on the network of the VIP; without it ARP and VRRP packets are not recorded.
+            The default is the value of this variable on O(drill_probe_host).
         type: str
       drill_mark_port:
         description: The UDP port to which hosts report the time of a failure.

@@ -5,8 +5,8 @@ argument_specs:
     short_description: A real server of an LVS cluster
     version_added: 1.0.0
     description:
-      - For DR and TUN, gives the host the cluster's VIPs in such a way that it never answers ARP for
-        them. For NAT, routes its responses back through the directors. Both also after each boot.
+      - For DR and TUN, gives the host the cluster's VIPs in such a way that it never answers ARP for them. For NAT,
+        routes its responses back through the directors. Both are applied again at each boot.
       - >-
         Finds the host's services in C(lvs_cluster) or C(director_config) of the directors, by the host's
         address: its variable C(lvs_address) (one address, or a list with one IPv4 and one IPv6 address), else
@@ -91,9 +91,8 @@ argument_specs:
         default: false
       real_server_load_agent_settings:
         description:
-          - Its port, the hosts that may ask besides the directors, and what counts as load, as in
-            O(lvs.cluster.real_server#module:load_agent). By default it reports the CPU usage on port
-            3333.
+          - The load agent's port, the hosts that may query it besides the directors, and what counts as load, as in
+            O(lvs.cluster.real_server#module:load_agent). By default it reports the CPU usage on port 3333.
         type: dict
         default: {}
       lvs_directors_group:

@@ -79,11 +79,11 @@ def test_marks_stay_and_never_meet():
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        (file(method="NAT"), "a server of NAT has not"),
+        (file(method="NAT"), "a NAT server does not have"),
         (file("fwmark"), "needs connect_ip"),
         (file("fwmark", more="connect_ip 192.0.2.7"), "needs connect_port"),
         (file(method="TUN", address="2001:db8::2"), "needs bindto"),
-        (file(more="").replace("TCP_CHECK", "PING_CHECK"), "a ping is not forwarded"),
+        (file(more="").replace("TCP_CHECK", "PING_CHECK"), "IPVS does not forward pings"),
     ],
 )
 def test_data_paths_that_lead_nowhere(text, message):

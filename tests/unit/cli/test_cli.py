@@ -260,7 +260,7 @@ def test_dump_reads_back(tmp_path, capsys) -> None:
     ("name", "text", "status", "says"),
     [
         ("a.conf", BAD, 2, "error[unknown-keyword]"),
-        ("a.json", "{", 2, "no JSON"),
+        ("a.json", "{", 2, "not valid JSON"),
         ("a.json", '{"vrrp_instances": [{"name": "a", "priority": 999}]}', 2, "vrrp_instances[0].priority"),
         ("none", None, 3, "No such file"),
     ],

@@ -62,8 +62,8 @@ def test_a_finding_is_given_once_at_its_place(check, text: str, status: int, fin
 def test_a_start_does_not_claim_that_keepalived_goes_on_without_a_value(check) -> None:
     status, printed = check(ROUTER.format("preempt_delay"), options=("--as-start",))
     assert status == 0
-    assert "keepalived exits" in printed
-    assert "as keepalived does" not in printed
+    assert "keepalived usually exits" in printed
+    assert "as in keepalived" not in printed
 
 
 @pytest.mark.parametrize(("backup", "warned"), [(190, False), (100, True)])

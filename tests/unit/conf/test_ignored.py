@@ -66,7 +66,7 @@ def test_what_is_said_of_a_file() -> None:
         "virtual_server 10.0.0.1 80 {\n  hashed\n  real_server 10.1.0.1 80 {\n  }\n}\n"
     )
     messages = [one.message for one in ignored(read(text, "k.conf").document, "k.conf")]
-    assert [one.partition(" is not done by lvs-agent: ")[0] for one in messages] == [
+    assert [one.partition(" is ignored by lvs-agent: ")[0] for one in messages] == [
         "global_defs: vrrp_iptables",
         "global_defs: random_seed",
         "global_defs: tmp_config_directory",

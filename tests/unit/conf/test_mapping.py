@@ -239,7 +239,7 @@ def test_milliseconds_are_milliseconds_as_in_the_file() -> None:
 def test_a_hint_for_a_mistyped_key() -> None:
     (finding,) = mapping.from_mapping({"virtul_servers": []})[1]
     assert finding.render() == (
-        "virtul_servers: error[unknown-keyword]: there is no 'virtul_servers' here\n"
+        "virtul_servers: error[unknown-keyword]: 'virtul_servers' is not a valid key here\n"
         "  help: did you mean 'virtual_servers'?"
     )
 
@@ -276,7 +276,7 @@ def test_a_finding_shows_no_secret(secret: str) -> None:
 def test_what_is_no_json() -> None:
     document, (finding,) = mapping.from_json("{")
     assert document is None
-    assert "no JSON" in finding.message
+    assert "not valid JSON" in finding.message
 
 
 @settings(max_examples=60, deadline=None, suppress_health_check=list(HealthCheck))

@@ -175,7 +175,7 @@ def test_a_search_that_goes_back_far_is_not_a_runaway(text: bytes) -> None:
         (
             "a\\Cb",
             ("utf",),
-            "PCRE2 makes no machine code of it: (no more memory|feature is not supported by the JIT compiler)",
+            "PCRE2 cannot compile it to machine code: (no more memory|feature is not supported by the JIT compiler)",
         ),
         ("\ud800", (), "'utf-8' codec can't encode character.*"),
         ("(" * 1000, (), "parentheses are too deeply nested, at character .*"),
@@ -292,13 +292,13 @@ def test_without_the_library_a_controller_warns_and_an_agent_refuses(monkeypatch
         return [(one.level, one.line, one.message) for one in findings if one.code == "bad-regex"]
 
     assert regex_findings(load.load(str(file)).findings) == [
-        ("error", 7, "no regular expression: missing closing parenthesis, at character 3")
+        ("error", 7, "invalid regular expression: missing closing parenthesis, at character 3")
     ]
     monkeypatch.setattr(pcre2_io, "_LIBRARY", "libpcre2-8.so.none")
     pcre2_io._library.cache_clear()
     pcre2_io._compile_pattern.cache_clear()
     for actual, level in ((read(TEXT, "x").findings, "warning"), (load.load(str(file)).findings, "error")):
-        message = "nobody knows whether this is a regular expression: libpcre2-8.so.none is not on this machine"
+        message = "the regular expression cannot be validated: libpcre2-8.so.none is not on this machine"
         assert regex_findings(actual) == [(level, 7, message)]
         assert any("install libpcre2-8" in one.help for one in actual)
     monkeypatch.undo()

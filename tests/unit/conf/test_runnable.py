@@ -46,9 +46,9 @@ def asked(path, owner=ROOT, *, secure=False):
     [
         ("gone", "{} does not exist"),
         ("modeless", "user root may not run {}"),
-        ("folder", "{} is no file"),
+        ("folder", "{} is not a regular file"),
         ("bare", "{} has no #! line"),
-        ("lost", "{} asks for /no/such/shell, which does not exist"),
+        ("lost", "{} needs the interpreter /no/such/shell, which does not exist"),
     ],
 )
 def test_what_cannot_be_run_is_refused(folder, name, reason):
@@ -93,7 +93,7 @@ def test_another_user_needs_the_right():
 @pytest.mark.needs("root")
 def test_root_runs_nothing_that_others_may_write(folder):
     assert asked(folder / "open") == (f"{folder}/open", "-x")
-    assert "everybody may write" in asked(folder / "open", secure=True)
+    assert "is writable by all users" in asked(folder / "open", secure=True)
 
 
 def test_check_tells_each_reason_once(folder):

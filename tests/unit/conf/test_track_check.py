@@ -47,7 +47,7 @@ def text(lines, name="web"):
         ("TCP_CHECK {\nconnect_port 80\nconnect_ip 10.0.0.9\n}", "its own VIP"),
         ("TCP_CHECK {\nconnect_port 80\ndata_path\n}", "data_path"),
         ("MISC_CHECK {\nmisc_path /bin/true\n}", "only checks over the network"),
-        ("SIMPLETCP_CHECK {\nconnect_port 80\nreceive (\n}", "no regular expression"),
+        ("SIMPLETCP_CHECK {\nconnect_port 80\nreceive (\n}", "invalid regular expression"),
         (f"intervall 1\n{TCP}", "intervall"),
     ],
 )

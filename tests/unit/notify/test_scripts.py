@@ -165,11 +165,11 @@ def test_a_dead_helper_is_noticed_and_replaced(scripts: Scripts) -> None:
     ("folder_mode", "file_mode", "owner", "reason"),
     [
         (0o755, 0o755, (0, 0), ""),
-        (0o755, 0o757, (0, 0), "everybody may write"),
-        (0o777, 0o755, (0, 0), "everybody may write"),
+        (0o755, 0o757, (0, 0), "is writable by all users"),
+        (0o777, 0o755, (0, 0), "is writable by all users"),
         (0o1777, 0o755, (0, 0), ""),
         (0o755, 0o775, (0, 0), ""),
-        (0o755, 0o775, (0, 7), "group 7 may write"),
+        (0o755, 0o775, (0, 7), "is writable by group 7"),
         (0o755, 0o755, (9, 0), "belongs to user 9"),
     ],
 )
@@ -191,7 +191,7 @@ def test_script_security_looks_behind_symbolic_links(tmp_path: pathlib.Path) -> 
     target.chmod(0o757)
     link = tmp_path / "link"
     link.symlink_to(target)
-    assert "everybody may write" in (insecure(str(link)) or "")
+    assert "is writable by all users" in (insecure(str(link)) or "")
     assert insecure("/bin/true") is None, "a merged /usr is no reason to refuse (keepalived 2.3.0 does)"
     assert "No such file" in (insecure(str(tmp_path / "gone")) or "")
 

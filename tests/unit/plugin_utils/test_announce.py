@@ -31,7 +31,7 @@ def text(description=ANNOUNCE, addresses=("192.0.2.11",)):
         ({**ANNOUNCE, "as": 0}, "announce.as", "0 does not belong here"),
         ({**ANNOUNCE, "as": True}, "announce.as", "True does not belong here"),
         ({**ANNOUNCE, "hold_time": 2}, "announce.hold_time", "2 does not belong here"),
-        ({**ANNOUNCE, "router": []}, "announce.router", "there is no 'router' here"),
+        ({**ANNOUNCE, "router": []}, "announce.router", "'router' is not a valid key here"),
         ({**ANNOUNCE, "routers": [{"as": 1}]}, "announce.routers[0]", "address is missing"),
         ({**ANNOUNCE, "routers": ["192.0.2.1"]}, "announce.routers[0]", "a router is a mapping"),
         (
@@ -135,9 +135,13 @@ def test_the_file_of_somebody_else_stays(data, free, monkeypatch) -> None:
     [
         ({"as": None}, "the value is missing", "an AS number"),
         ({"password": None}, "the value is missing", "printable"),
-        ({"holdtime": 5}, "there is no 'holdtime' here", "did you mean 'hold_time'?"),
+        ({"holdtime": 5}, "'holdtime' is not a valid key here", "did you mean 'hold_time'?"),
         ({"routers": ROUTERS[0]}, "a mapping does not belong here", "a list"),
-        ({"routers": [{"adress": "192.0.2.2", "as": 1}]}, "there is no 'adress' here", "did you mean 'address'?"),
+        (
+            {"routers": [{"adress": "192.0.2.2", "as": 1}]},
+            "'adress' is not a valid key here",
+            "did you mean 'address'?",
+        ),
         ({"routers": [{"address": None, "as": 1}]}, "the value is missing", "the address of the router"),
         ({"routers": [{"address": "192.0.2.2/24", "as": 1}]}, "does not belong here", "write 192.0.2.2, without"),
         ({"routers": [{"address": "fe80::1%eth0", "as": 1}]}, "does not belong here", "not link-local"),

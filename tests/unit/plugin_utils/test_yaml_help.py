@@ -119,7 +119,7 @@ def test_the_key_that_is_proposed_for_an_old_or_mistyped_one_is_the_right_one() 
 )
 def test_blocks_by_name_get_one_error_that_shows_the_list(keys: dict, help_text: str) -> None:
     (error,) = run(**keys).errors
-    assert error.endswith(f"a list belongs here, not a mapping by name\n  help: write {help_text}")
+    assert error.endswith(f"a list is expected here, not a mapping with names as keys\n  help: write {help_text}")
 
 
 def test_a_member_of_a_group_is_proposed_with_its_port() -> None:

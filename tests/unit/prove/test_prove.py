@@ -124,7 +124,7 @@ def test_each_url_is_proven_by_itself_and_once(proofs):
             {"script_user": model.UserGroup("root"), "enable_script_security": True},
             0o777,
             "asks",
-            "everybody may write",
+            "is writable by all users",
         ),
         ({"script_user": model.UserGroup("root")}, 0o755, "absent", "does not exist"),
     ],

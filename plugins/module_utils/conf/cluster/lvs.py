@@ -84,25 +84,25 @@ def services_agree(cluster: Cluster) -> None:
 def _missing(cluster: Cluster, director: Director, at: int, title: str, other: Director) -> None:
     message = f"{other.name} has no virtual_server {title}: it is not served after a takeover"
     path = ("virtual_servers", at)
-    cluster.error("service-missing", director, path, message, f"write it for {other.name} too")
+    cluster.error("service-missing", director, path, message, f"add it to {other.name} too")
 
 
 def _compare(cluster: Cluster, director: Director, at: int, server: VirtualServer, other: VirtualServer) -> None:
     reference = cluster.directors[0].name
-    help_text = f"the same as on {reference}: connections would break or move at a takeover"
+    help_text = f"use the same settings as on {reference}; otherwise connections would break or move at a takeover"
     title, reference_shape = f"virtual_server {_title(server)}", _shape(other)
     for attribute, value in _shape(server).items():
         if value != reference_shape[attribute]:
             path: tuple[str | int, ...] = ("virtual_servers", at)
             if getattr(server, attribute) not in (None, ()):
                 path = (*path, attribute)
-            message = f"{title}: {attribute} is not that of {reference}"
+            message = f"{title}: {attribute} differs from that on {reference}"
             cluster.warning("service-differs", director, path, message, help_text)
     own_reals, others = _reals(server), _reals(other)
     for key in sorted(own_reals.keys() ^ others.keys()):
         address, port = key
         path = ("virtual_servers", at, "real_servers", own_reals[key]) if key in own_reals else ("virtual_servers", at)
-        difference = f"{'has in excess' if key in own_reals else 'lacks'} real_server {address} {port}"
+        difference = f"{'has an extra' if key in own_reals else 'lacks'} real_server {address} {port}"
         cluster.warning("service-differs", director, path, f"{title}: {difference}", help_text)
     for key in sorted(own_reals.keys() & others.keys()):
         _compare_reals(cluster, director, (at, own_reals[key]), server, (other, other.real_servers[others[key]]))
@@ -131,7 +131,7 @@ def _compare_reals(
                 path = (*path, attribute)
             own_text, other_text = ("not set" if one is None else one for one in (own_value, other_value))
             message = f"real_server {real.address}: {attribute} is {own_text} here, {other_text} on {reference}"
-            cluster.warning("service-differs", director, path, message, f"the same as on {reference}")
+            cluster.warning("service-differs", director, path, message, f"use the same value as on {reference}")
 
 
 def sync_daemons_agree(cluster: Cluster) -> None:
@@ -147,14 +147,18 @@ def sync_daemons_agree(cluster: Cluster) -> None:
             path = ("global_defs",) if director.document.global_defs else ()
         if daemon is None:
             message = (
-                f"{first.name} has lvs_sync_daemon, this director has none: it knows no connections after a takeover"
+                f"{first.name} has lvs_sync_daemon, but this director does not, so it will not "
+                "know the connections after a takeover"
             )
             cluster.warning("sync-daemon-missing", director, path, message, "write lvs_sync_daemon here too")
             continue
         for word in ("id", "group", "port"):
             value, expected = _sync(director, daemon, word), _sync(first, reference, word)
             if value != expected:
-                message = f"the {word} of lvs_sync_daemon is {value} here and {expected} on {first.name}: both are deaf"
+                message = (
+                    f"the {word} of lvs_sync_daemon is {value} here and {expected} on {first.name}: the "
+                    "sync daemons do not receive each other's messages"
+                )
                 cluster.error("sync-daemon-differs", director, path, message, f"write {word} {expected}")
 
 
@@ -191,7 +195,10 @@ def check_gateways(cluster: Cluster) -> None:
                 f"virtual_server {_title(server)} is NAT, but no other address moves with {address}: after a "
                 f"takeover {real.address} still answers through the old director"
             )
-            help_text = "an instance with the gateway address of the real servers, in one sync group with this one"
+            help_text = (
+                "add an instance with the gateway address of the real servers, and put "
+                "both instances into one sync group"
+            )
             cluster.warning("nat-without-gateway", director, ("virtual_servers", at), message, help_text)
 
 

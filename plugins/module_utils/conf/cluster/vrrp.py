@@ -38,8 +38,8 @@ def routers_have_a_backup(cluster: Cluster) -> None:
     for members in routers(cluster):
         if len(members) == 1:
             only = members[0]
-            message = f"no other director has vrrp_instance {only.instance.name}: nobody takes over from it"
-            help_text = "write it, with another priority, for " + ", ".join(
+            message = f"no other director has vrrp_instance {only.instance.name}, so none can take over from this one"
+            help_text = "add it, with a different priority, for " + ", ".join(
                 director.name for director in cluster.directors if director is not only.director
             )
             cluster.warning("router-alone", only.director, only.path(), message, help_text)
@@ -51,8 +51,8 @@ def ids_agree(cluster: Cluster) -> None:
         own_value, other_value = other.instance.virtual_router_id, first.instance.virtual_router_id
         if own_value != other_value:
             message = (
-                f"{other.instance.name} has VRID {own_value} here "
-                f"and {other_value} on {first.director.name}: both are master"
+                f"{other.instance.name} has VRID {own_value} here and {other_value} on "
+                f"{first.director.name}, so both become master"
             )
             path = other.path("virtual_router_id")
             cluster.error("vrid-differs", other.director, path, message, f"write virtual_router_id {other_value}")
@@ -69,8 +69,8 @@ def ids_are_not_shared(cluster: Cluster) -> None:
             strangers = before.instance.name != member.instance.name and before.director is not member.director
             if strangers and before not in members:
                 message = (
-                    f"VRID {where[0]} on {where[2]} is {before.instance.name} on {before.director.name}: "
-                    f"{member.instance.name} takes its adverts for its own"
+                    f"VRID {where[0]} on {where[2]} is also used by {before.instance.name} on "
+                    f"{before.director.name}: {member.instance.name} would mistake those adverts for its own"
                 )
                 path = member.path("virtual_router_id")
                 cluster.error("shared-vrid", member.director, path, message, "each virtual router needs its own VRID")
@@ -83,8 +83,8 @@ def versions_agree(cluster: Cluster) -> None:
         other_value = effective.version(first.document, first.instance)
         if own_value != other_value:
             message = (
-                f"{other.instance.name} speaks VRRPv{own_value} here "
-                f"and v{other_value} on {first.director.name}: both are master"
+                f"{other.instance.name} uses VRRPv{own_value} here and v{other_value} on "
+                f"{first.director.name}, so both become master"
             )
             path = other.path("version")
             cluster.error(
@@ -104,7 +104,9 @@ def intervals_agree(cluster: Cluster) -> None:
             continue
         old = effective.version(other.document, other.instance) == 2
         effect = (
-            "VRRPv2 drops such adverts and both are master" if old else "the time of a takeover depends on the master"
+            "VRRPv2 drops such adverts, so both become master"
+            if old
+            else "how long a takeover takes depends on which director is master"
         )
         message = (
             f"advert_int of {other.instance.name} is {own_value:g} here "
@@ -121,9 +123,12 @@ def passwords_agree(cluster: Cluster) -> None:
     for first, other in _pairs(cluster):
         attribute = _different_authentication(first.instance, other.instance)
         if attribute:
-            message = f"{attribute} of {other.instance.name} is not that of {first.director.name}: both are master"
+            message = (
+                f"{attribute} of {other.instance.name} differs from that on "
+                f"{first.director.name}, so both become master"
+            )
             path = other.path(attribute) if getattr(other.instance, attribute) else other.path()
-            help_text = "the same type, password and keys on all directors"
+            help_text = "use the same type, password and keys on all directors"
             cluster.error("auth-differs", other.director, path, message, help_text)
 
 
@@ -166,9 +171,9 @@ def addresses_agree(cluster: Cluster) -> None:
             )
             missing, extra = sorted(other_value - own_value), sorted(own_value - other_value)
             if missing or extra:
-                difference = f"lacks {', '.join(missing)}" if missing else f"has {', '.join(extra)} in excess"
+                difference = f"lacks {', '.join(missing)}" if missing else f"also has {', '.join(extra)}"
                 message = f"{attribute} of {other.instance.name} {difference}, compared with {first.director.name}"
-                help_text = "the same addresses on all directors: a takeover would lose or double some"
+                help_text = "use the same addresses on all directors; otherwise a takeover would lose or duplicate some"
                 cluster.error("addresses-differ", other.director, other.path(attribute), message, help_text)
 
 
@@ -182,7 +187,10 @@ def priorities_differ(cluster: Cluster) -> None:
             path = lower.path("priority")
             if high == low:
                 message = f"{lower.instance.name} has priority {low} on {upper.director.name} too"
-                help_text = "each director needs its own; among equals the higher address wins, after both were master"
+                help_text = (
+                    "give each director a different priority; otherwise both become "
+                    "master until the higher address wins"
+                )
                 cluster.error("priority-equal", lower.director, path, message, help_text)
                 continue
             apart = (high - low) / 256 * _skew_unit(lower)
@@ -191,7 +199,7 @@ def priorities_differ(cluster: Cluster) -> None:
                     f"priority {low} is {high - low} below that of {upper.director.name}: without a master this one "
                     f"waits only {apart * 1000:.1f} ms longer (skew time), and both may become master"
                 )
-                help_text = f"leave {_ENOUGH_PRIORITY} or more between backups"
+                help_text = f"keep the priorities of backups at least {_ENOUGH_PRIORITY} apart"
                 cluster.warning("priority-close", lower.director, path, message, help_text)
 
 
@@ -211,14 +219,15 @@ def one_master_is_configured(cluster: Cluster) -> None:
         best = max(members, key=lambda one: effective.priority(one.instance))
         for member in masters[1:]:
             message = f"{member.instance.name} starts as MASTER on {masters[0].director.name} too"
-            help_text = "state MASTER on one director, state BACKUP on the others"
+            help_text = "write state MASTER on one director, and state BACKUP on the others"
             cluster.warning("two-masters", member.director, member.path("state"), message, help_text)
         if len(masters) == 1 and effective.priority(masters[0].instance) < effective.priority(best.instance):
             high, low = effective.priority(best.instance), effective.priority(masters[0].instance)
             message = (
-                f"{masters[0].instance.name} starts as MASTER, but {best.director.name} has priority {high} above {low}"
+                f"{masters[0].instance.name} starts as MASTER, but {best.director.name} has a "
+                f"higher priority ({high} against {low})"
             )
-            help_text = "write state BACKUP; MASTER belongs to the highest priority"
+            help_text = "write state BACKUP; only the director with the highest priority should start as MASTER"
             cluster.warning("master-not-highest", masters[0].director, masters[0].path("state"), message, help_text)
 
 
@@ -231,9 +240,10 @@ def preemption_agrees(cluster: Cluster) -> None:
         for member in members:
             if member not in with_it:
                 message = (
-                    f"nopreempt is on {with_it[0].director.name}, not here: this director takes over when it is back"
+                    f"nopreempt is set on {with_it[0].director.name} but not here, so this "
+                    "director takes over when it returns"
                 )
-                help_text = "nopreempt on all directors, or on none"
+                help_text = "write nopreempt on all directors, or on none"
                 cluster.warning("nopreempt-differs", member.director, member.path(), message, help_text)
 
 
@@ -251,11 +261,11 @@ def tracked_scripts_weigh_enough(cluster: Cluster) -> None:
             weight = track.weight if track.weight is not None else default.weight if default else 0
             if weight and abs(weight) <= gap and gap:
                 message = (
-                    f"{track.name} changes the priority by {abs(weight)}, but {second.director.name} is {gap} below: "
-                    "it never takes over"
+                    f"{track.name} changes the priority by {abs(weight)}, but that of "
+                    f"{second.director.name} is {gap} lower, so it never takes over"
                 )
                 path = first.path("track_script", at)
-                cluster.warning("track-too-weak", first.director, path, message, f"a weight of more than {gap}")
+                cluster.warning("track-too-weak", first.director, path, message, f"use a weight of more than {gap}")
 
 
 def peers_name_each_other(cluster: Cluster) -> None:
@@ -264,8 +274,11 @@ def peers_name_each_other(cluster: Cluster) -> None:
         plain = [member for member in members if not member.instance.unicast_peer]
         if plain and len(plain) < len(members):
             other = next(member for member in members if member.instance.unicast_peer)
-            message = f"{plain[0].instance.name} sends multicast, {other.director.name} unicast: both are master"
-            help_text = "unicast_peer with the addresses of the other directors"
+            message = (
+                f"{plain[0].instance.name} uses multicast here but unicast on "
+                f"{other.director.name}, so both become master"
+            )
+            help_text = "add unicast_peer with the addresses of the other directors"
             cluster.error("unicast-mixed", plain[0].director, plain[0].path(), message, help_text)
         if plain:
             continue
@@ -284,7 +297,10 @@ def _report_missing_peers(cluster: Cluster, member: Member, members: tuple[Membe
         if other is member or not sources or sources & set(peers):
             continue
         source = min(sources)
-        message = f"unicast_peer of {member.instance.name} lacks {source} of {other.director.name}: it hears no adverts"
+        message = (
+            f"unicast_peer of {member.instance.name} lacks {source} of "
+            f"{other.director.name}, which therefore receives no adverts"
+        )
         path = member.path("unicast_peer")
         cluster.error("peer-missing", member.director, path, message, f"add {source}")
     for address, at in peers.items():
@@ -321,7 +337,7 @@ def addresses_are_in_a_subnet(cluster: Cluster) -> None:
                 if where is None or not nets or any(where in net for net in nets if net.version == where.version):
                     continue
                 networks = ", ".join(str(net) for net in nets)
-                message = f"{item.address} is in no subnet of {device} on {member.director.name}"
+                message = f"{item.address} is not in any subnet of {device} on {member.director.name}"
                 path = member.path("virtual_ipaddress", at)
                 cluster.warning("address-off-subnet", member.director, path, message, f"{device} has {networks}")
 
@@ -352,13 +368,16 @@ def groups_agree(cluster: Cluster) -> None:
         for at, group in enumerate(groups):
             if own_groups[at] not in first:
                 message = f"{reference} has no sync group of the same virtual routers as {group.name}"
-                help_text = "a takeover would leave half of the group behind: the same members on all directors"
+                help_text = (
+                    "give the group the same members on all directors; otherwise a "
+                    "takeover would move only some of them"
+                )
                 cluster.error("sync-group-differs", director, ("vrrp_sync_groups", at, "group"), message, help_text)
         for members, name in first.items():
             if not any(members & own for own in own_groups) and members:
                 message = f"sync group {name} of {reference} is missing here"
                 path: tuple[str | int, ...] = ("vrrp_instances", 0) if director.document.vrrp_instances else ()
-                help_text = "a takeover would leave half of the group behind: write the group here too"
+                help_text = "add the group here too; otherwise a takeover would move only some of its members"
                 cluster.error("sync-group-differs", director, path, message, help_text)
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 CATALOGUE = r"""
 @ default-interval
 Without delay_loop, health checks run every 60 seconds, as in keepalived. A real server that has died gets its share of
-new connections until its next check and the retries have failed. Set delay_loop, also if you want 60.
+new connections until its next check and the retries have failed. Set delay_loop, even if you want 60.
 - virtual_server 10.0.0.1 80 {
 -     lvs_sched wlc
 -     lvs_method NAT
@@ -87,9 +87,9 @@ connections. With the agent, fail_open also keeps such a service up.
 + }
 
 @ hash-ignores-hang
-A server that hangs collects open connections, so wlc soon avoids it. A hash keeps sending it clients until its check
-has timed out and been retried. With mh and sloppy_tcp, the agent avoids a server whose check is overdue; keepalived
-does not.
+A server that hangs collects open connections, so wlc soon avoids it. A hashing scheduler keeps sending it clients
+until its check has timed out and been retried. With mh and sloppy_tcp, the agent avoids a server whose check is
+overdue; keepalived does not.
 - virtual_server 10.0.0.1 80 {
 -     lvs_sched mh
 -     lvs_method DR
@@ -195,8 +195,8 @@ inhibit_on_failure, a former primary keeps its connections. In both cases writes
 
 @ not-compared
 Linked directors move a VIP to the one that serves more, together with every instance that its services may need. They
-do not where that could lose clients: with the address owner, with instances that would not fail back together or differ
-in active_active, or while a service works whose servers no backup checks. VRRP still fails over.
+do not move it if that could lose clients: with the address owner, with instances that would not fail back together or
+differ in active_active, or while a service works whose servers no backup checks. VRRP still fails over.
 - global_defs {
 -     @lvs_agent peer 10.0.0.12
 -     @lvs_agent peer_key 0123456789abcdef0123456789abcdef

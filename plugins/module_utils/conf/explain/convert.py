@@ -14,15 +14,15 @@ line, or convert the file that was in use.
 + quiescent=yes
 
 @ old-meaning
-The tool interprets this line differently than one would expect. The result does the same as the tool did. If you
-want the other meaning, write the line as the help shows.
+The tool interprets this line differently than one would expect. The converted file does the same as the tool did. If
+you want the other meaning, write the line as the help shows.
 - virtual=10.0.0.1
 -         real=10.0.0.2:80 gate
 + virtual=10.0.0.1:80
 +         real=10.0.0.2:80 gate
 
 @ carried-differently
-The result does almost the same as the tool did. The message describes the difference.
+The converted file does almost the same as the tool did. The message describes the difference.
 - virtual=10.0.0.1:80
 -         real=10.0.0.2:80 gate
 -         httpmethod=HEAD
@@ -36,7 +36,7 @@ Neither keepalived nor lvs-agent has this function. The help names the closest a
 + checkinterval=10
 
 @ needs-an-answer
-The result needs a value that the file does not contain. A value was chosen; check that it is right.
+The converted file needs a value that the original does not contain. A value was chosen; check that it is right.
 - -A -t 10.0.0.1:80 -s rr
 - -a -t 10.0.0.1:80 -r 10.0.0.2:80 -g -w 1
 + virtual=10.0.0.1:80

@@ -182,9 +182,9 @@ line, in keepalived and in lvs-agent.
 + }
 
 @ wrong-encoding
-Every second byte of the file is NUL. The file was saved as UTF-16, which some Windows editors call Unicode.
-keepalived cannot read it. Save it as UTF-8. Or its lines end with CR only, which keepalived reads as one line.
-Or the file is binary data, and another file was meant.
+keepalived cannot read the file, for one of three reasons. If every second byte is NUL, the file was saved as UTF-16,
+which some Windows editors call Unicode; save it as UTF-8. If its lines end with CR only, keepalived reads them as one
+line. If it is binary data, you probably meant another file.
 - g<NUL>l<NUL>o<NUL>b<NUL>a<NUL>l<NUL>_<NUL>d<NUL>e<NUL>f<NUL>s<NUL> <NUL>{<NUL>
 - }<NUL>
 + global_defs {

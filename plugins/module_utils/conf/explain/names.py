@@ -250,7 +250,7 @@ A password for the mail server is only sent over TLS.
 + }
 
 @ peer-without-key
-The peer link is authenticated with a key that all of them share. Without a key, the link is not used.
+The peer link is authenticated with a key that all directors share. Without a key, the link is not used.
 - global_defs {
 -     @lvs_agent peer 192.0.2.3
 - }

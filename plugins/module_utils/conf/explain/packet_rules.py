@@ -69,8 +69,8 @@ no clients there.
 + }
 
 @ ports-announced
-The agent announces the addresses of services to routers, and the kernel knows no address of a firewall mark. List the
-ports in a virtual_server_group, or as services of their own.
+The agent announces the addresses of services to routers, but a service with a firewall mark has no address in the
+kernel. List the ports in a virtual_server_group, or as services of their own.
 - global_defs {
 -     @lvs_agent announce_table 9651
 - }

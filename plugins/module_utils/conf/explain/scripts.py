@@ -34,7 +34,7 @@ address of an instance that tracks it. Scripts, files and BFD sessions have thei
 
 @ script-without-shell
 keepalived and the agent start a script directly, not through a shell. A |, && or > is passed to the first program as
-an argument, so the later commands do not run and the result is not theirs.
+an argument, so the later commands do not run and do not affect the result.
 - vrrp_script web {
 -     script "/usr/bin/curl -s http://localhost/ | grep -q ok"
 - }

@@ -221,7 +221,8 @@ A service with a firewall mark accepts packets to any port, and DR and TUN canno
 + }
 
 @ floor-out-of-reach
-The floor is larger than the number of servers, so dead ones keep their clients. A percentage needs its sign.
+The floor is larger than the number of servers, so dead ones keep their clients. If you mean a percentage, add the %
+sign.
 - virtual_server 10.0.0.1 80 {
 -     lvs_sched rr
 -     lvs_method NAT

@@ -182,7 +182,7 @@ it from the server's own address and discards it, while all checks pass. Only tr
 
 @ requests-stay
 IPVS sends a repeated SYN to the same server as the first, even if that has failed since. With
-net.ipv4.vs.expire_nodest_conn=1 it chooses a live one. The role director sets that for redispatch. On other hosts, put
+net.ipv4.vs.expire_nodest_conn=1 it chooses a live one. The director role sets that for redispatch. On other hosts, put
 it into /etc/sysctl.d and ip_vs into /etc/modules-load.d; the keyword alone does nothing.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP
@@ -203,7 +203,7 @@ it into /etc/sysctl.d and ip_vs into /etc/modules-load.d; the keyword alone does
 + }
 
 @ redispatch-obstacle
-redispatch needs net.ipv4.vs.expire_nodest_conn=1, which holds for all services, and resets the connections of each
+redispatch needs net.ipv4.vs.expire_nodest_conn=1, which applies to all services, and resets the connections of each
 server that leaves the table. So the role sets it only if each service has inhibit_on_failure or reset_connections, no
 dns_pool has to be sorted for sh or mh, and the director is not behind routers. UDP has no SYN that could be repeated.
 - virtual_server 10.0.0.1 80 {
@@ -225,8 +225,8 @@ dns_pool has to be sorted for sh or mh, and the director is not behind routers. 
 + }
 
 @ keep-or-reset
-A service says what happens to the open connections of a failed server. inhibit_on_failure keeps them, so a false alarm
-does no harm. reset_connections ends them, so the clients of a database connect to the new primary.
+A service must choose what happens to the open connections of a failed server. inhibit_on_failure keeps them, so a
+false alarm does no harm. reset_connections ends them, so the clients of a database connect to the new primary.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP
 -     inhibit_on_failure
@@ -246,8 +246,8 @@ does no harm. reset_connections ends them, so the clients of a database connect 
 + }
 
 @ sloppy-tcp-off
-sloppy_tcp needs net.ipv4.vs.sloppy_tcp=1. The role director sets that. On other hosts, put it into /etc/sysctl.d and
-ip_vs into /etc/modules-load.d, or take the keyword away.
+sloppy_tcp needs net.ipv4.vs.sloppy_tcp=1. The director role sets that. On other hosts, put it into /etc/sysctl.d and
+ip_vs into /etc/modules-load.d, or remove the keyword.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP
 -     @lvs_agent sloppy_tcp
@@ -263,7 +263,7 @@ ip_vs into /etc/modules-load.d, or take the keyword away.
 @ sloppy-tcp-obstacle
 The sync daemon tells a backup of a new connection after up to three seconds. With net.ipv4.vs.sloppy_tcp=1, a new
 master schedules a connection that it does not know, and with mh or fo it chooses the same server again. The sysctl
-holds for all services, so the role director sets it only if every TCP service has one of these schedulers.
+applies to all services, so the director role sets it only if every TCP service has one of these schedulers.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP
 -     lvs_sched wlc
@@ -286,7 +286,7 @@ holds for all services, so the role director sets it only if every TCP service h
 @ quiet-connections
 By default the sync daemon repeats a connection every 50 packets. A database pool or a websocket can need hours for
 those, and the backup forgets it after 15 minutes. With net.ipv4.vs.sync_threshold="0 0" and sync_refresh_period=1, any
-packet renews the backup's copy, at most once a second. The role director sets both. On other hosts, put them into
+packet renews the backup's copy, at most once a second. The director role sets both. On other hosts, put them into
 /etc/sysctl.d and ip_vs into /etc/modules-load.d.
 - global_defs {
 -     lvs_sync_daemon eth0

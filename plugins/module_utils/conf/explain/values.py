@@ -114,8 +114,8 @@ Durations have a precision of one microsecond. Further decimal places are rounde
 + }
 
 @ zero-ignored
-The file that distributions install contains vrrp_garp_interval 0 and vrrp_gna_interval 0. keepalived refuses the 0
-and uses its default, which is no delay at all. You can delete the line without any change.
+The file that distributions install contains vrrp_garp_interval 0 and vrrp_gna_interval 0. keepalived refuses the 0 and
+uses its default, which is no delay at all. Deleting the line changes nothing.
 - global_defs {
 -     vrrp_garp_interval 0
 - }

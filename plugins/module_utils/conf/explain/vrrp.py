@@ -417,8 +417,8 @@ Two keys have the same ID.
 + }
 
 @ weight-of-owner
-Priority 255 is that of the owner of the addresses, and no tracked object changes it. Write a lower priority, then the
-weight counts.
+Priority 255 is that of the owner of the addresses, and no tracked object changes it. The weight applies only with a
+lower priority.
 - track_file load {
 -     file /run/load
 - }

@@ -32,8 +32,10 @@ class Block(Kind):
         if self.head == ("name",):
             name = _name(words)
             if len(words) > 1:
-                message = f"'{words[1]}' stands after the name: keepalived skips the block"
-                raise InvalidValue(message, f'one word, or "{" ".join(words)}" in quotes', code="extra-name", word=2)
+                message = f"unexpected '{words[1]}' after the name: keepalived skips the block"
+                raise InvalidValue(
+                    message, f'use one word, or "{" ".join(words)}" in quotes', code="extra-name", word=2
+                )
             return {"name": name}
         if self.head == ("address", "port"):
             address, port = read_address_port(words)

@@ -37,16 +37,19 @@ class ExpressionWord(Kind):
             raise InvalidValue(f"{wrong}", code="open-quote") from None
         if len(cut) > 1:
             raise InvalidValue(
-                "keepalived takes no expression of several words", "put it in quotes", code="extra-words", word=2
+                "keepalived does not accept an expression of several words",
+                "put it in quotes",
+                code="extra-words",
+                word=2,
             )
         value = first_word(cut, "a value")
         if not value:
-            raise SuspectValue(None, "the value is empty", "take the line away", code="empty-value")
+            raise SuspectValue(None, "the value is empty", "remove the line", code="empty-value")
         lost = [match.group() for match in _ESCAPED.finditer(text) if match.group(1) is None]
         if lost:
             raise SuspectValue(
                 value,
-                f"the expression is {value!a}: the file keeps '{lost[0]}' for itself",
+                f"the expression is read as {value!a}, because '{lost[0]}' is an escape sequence in this file",
                 f"write \\{lost[0]}",
                 code="lost-backslash",
             )
@@ -54,7 +57,7 @@ class ExpressionWord(Kind):
 
     def write(self, value: str) -> str:
         if not value or "\0" in value:
-            raise ValueError(f"{value!a} is empty or has a NUL")
+            raise ValueError(f"{value!a} is empty or contains a NUL character")
         if _SAFE.match(value) and not value.startswith("include"):
             return str(value)
         return f'"{"".join(map(_escape_character, value, value[1:] + " "))}"'

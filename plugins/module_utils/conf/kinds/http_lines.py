@@ -40,7 +40,7 @@ class EscapedText(ExpressionWord):
         if len(cut) > 1:
             raise InvalidValue("the text has several words", "put it in quotes", code="extra-words", word=2)
         if not first_word(cut, "a value"):
-            raise InvalidValue("the value is empty", "take the line away", code="empty-value")
+            raise InvalidValue("the value is empty", "remove the line", code="empty-value")
         return cut[0]
 
 
@@ -76,9 +76,9 @@ class HeaderLine(Kind):
 
 def _checked(header: HttpHeader) -> HttpHeader:
     if not _NAME.match(header.name):
-        raise InvalidValue("this is not the name of a header", "a name has letters, digits and - _ .")
+        raise InvalidValue("this is not a valid header name", "a name consists of letters, digits and - _ .")
     if not header.value.strip(" \t"):
-        raise InvalidValue("the value is empty", "give the header a value, or take it away", code="empty-value", word=2)
+        raise InvalidValue("the value is empty", "give the header a value, or remove it", code="empty-value", word=2)
     if _CONTROL.search(header.value):
-        raise InvalidValue("the value has a line break or another control character", "take it away", word=2)
+        raise InvalidValue("the value has a line break or another control character", "remove it", word=2)
     return header

@@ -109,7 +109,10 @@ class RuleLines(Lines):
         word = words[at] if at < len(words) else ""
         if word not in _ACTIONS:
             raise InvalidValue(
-                f"'{word}' is no action of a rule", f"one of {', '.join(_ACTIONS)}", code="unknown-value", word=at
+                f"'{word}' is not a valid action for a rule",
+                f"one of {', '.join(_ACTIONS)}",
+                code="unknown-value",
+                word=at,
             )
         if word == "goto":
             parts["goto"] = read_value(_GOTO, words, at + 1)
@@ -124,7 +127,7 @@ class RuleLines(Lines):
         actions = [rule.table is not None, rule.goto is not None, rule.nop, rule.type is not None, rule.l3mdev]
         if sum(actions) > 1:
             raise InvalidValue(
-                "a rule has one action only", "one of table, goto, nop, type, l3mdev", code="two-actions", word=0
+                "a rule can have only one action", "one of table, goto, nop, type, l3mdev", code="two-actions", word=0
             )
         if not any(actions):
             raise InvalidValue(
@@ -132,10 +135,13 @@ class RuleLines(Lines):
             )
         if rule.goto is not None and rule.preference is None:
             raise InvalidValue(
-                "goto needs a preference", "write preference N, below its target", code="missing-value", word=0
+                "goto needs a preference",
+                "write preference N, with a number lower than the target of goto",
+                code="missing-value",
+                word=0,
             )
         if rule.preference is None:
-            message = "the rule has no preference: one is made up from 16384 on"
+            message = "the rule has no preference, so it gets one automatically, starting at 16384"
             raise SuspectValue(rule, message, "write preference N", code="no-preference", word=0)
         return rule
 

@@ -63,7 +63,7 @@ class SyncDaemonLine(Kind):
             elif at == 2 and word.isdigit():
                 parts["id"] = self._value("id", word, at + 1)
                 old = SuspectValue(
-                    None, "a sync id without 'id' before it", f"write id {word}", code="legacy-value", word=3
+                    None, "the sync id lacks the word 'id' before it", f"write id {word}", code="legacy-value", word=3
                 )
                 old.level = NOTE
                 at += 1
@@ -116,13 +116,14 @@ class Scheduler(Choice):
             return super().read(words)
         raise SuspectValue(
             word,
-            f"'{word}' is no scheduler of Linux: keepalived takes wlc, lvs-agent the kernel's module ip_vs_{word}",
-            f"one of {', '.join(self.choices)}; or have the module on every director",
+            f"'{word}' is not a standard Linux scheduler: keepalived uses wlc, and "
+            f"lvs-agent uses the kernel module ip_vs_{word}",
+            f"one of {', '.join(self.choices)}; or install the module on every director",
             code=UNKNOWN_SCHEDULER,
         )
 
     def write(self, value: object) -> str:
         """Write any name that `read` accepts."""
         if _NAME.fullmatch(str(value)) is None:
-            raise ValueError(f"{value!r} is no name of a scheduler")
+            raise ValueError(f"{value!r} is not a valid scheduler name")
         return str(value)

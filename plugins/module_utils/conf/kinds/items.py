@@ -24,7 +24,7 @@ class Lines(Kind):
     """A block with one item in each line. Its value is a tuple. read and write handle a single item."""
 
     listed = True
-    shape = "{ one a line }"
+    shape = "{ one per line }"
 
 
 class NameList(Kind):
@@ -48,7 +48,7 @@ def _length(where: str, length: str) -> int:
     except InvalidValue:
         max_length = 128 if ":" in where else 32
         raise InvalidValue(
-            f"/{length} is no prefix length", _as_length(length, max_length), code="bad-prefix", word=0
+            f"/{length} is not a valid prefix length", _as_length(length, max_length), code="bad-prefix", word=0
         ) from None
 
 
@@ -120,7 +120,7 @@ class AddressLines(Lines):
             if bad.code == "unknown-option" and words[bad.word] in ("netmask", "mask", "prefix", "prefixlen"):
                 raise _other_help(bad, _as_prefix(where, "".join(words[bad.word + 1 : bad.word + 2]))) from None
             if bad.code == "unknown-option" and _valid(words[bad.word].partition("/")[0]):
-                raise _other_help(bad, "one address a line") from None
+                raise _other_help(bad, "one address per line") from None
             raise
         if "brd" in parts:
             if ":" in where:
@@ -136,7 +136,7 @@ class AddressLines(Lines):
             parts["scope"] = None
             value = VirtualAddress(where, length, **parts)
             message, help_text = (
-                f"'{scope}' is no scope: keepalived ignores it",
+                f"'{scope}' is not a valid scope: keepalived ignores it",
                 f"one of {', '.join(_SCOPES)}, or a number",
             )
             raise SuspectValue(value, message, help_text, code="unknown-value", word=words.index("scope") + 1)
@@ -149,9 +149,9 @@ class AddressLines(Lines):
     def write(self, value: VirtualAddress) -> str:
         where = value.address
         if where not in _ANY and not _valid(where):
-            raise ValueError(f"{value.address!r} is no address")
+            raise ValueError(f"{value.address!r} is not a valid address")
         if value.scope is not None and value.scope not in _SCOPES and not value.scope.isdigit():
-            raise ValueError(f"{value.scope!r} is no scope")
+            raise ValueError(f"{value.scope!r} is not a valid scope")
         first = where if value.prefixlen is None else f"{where}/{_length(where, str(value.prefixlen))}"
         return " ".join([first, *write_options(value, self.options)])
 
@@ -243,7 +243,7 @@ class TrackLines(Lines):
                 raise ValueError("reverse needs a weight")
             return quoted(value.name)
         if abs(value.weight) > self.max_weight:
-            raise ValueError(f"{value.weight!r} is not from {-self.max_weight} to {self.max_weight}")
+            raise ValueError(f"{value.weight!r} is not between {-self.max_weight} and {self.max_weight}")
         suffix = {None: "", True: " reverse", False: " noreverse"}[value.reverse]
         return f"{quoted(value.name)} weight {value.weight}{suffix}"
 
@@ -350,7 +350,7 @@ def _whole_network(where: str, length: int) -> None:
     network = ip_network(f"{where}/{length}", strict=False)
     if ip_address(where) != network.network_address:
         raise InvalidValue(
-            f"{where}/{length} is no network", f"write {network}, or the address alone", code="bad-range"
+            f"{where}/{length} is not a network address", f"write {network}, or the address alone", code="bad-range"
         )
 
 

@@ -52,7 +52,7 @@ class ScriptLine(Kind):
         quotes = f'write "{" ".join(cut)}"'
         if not self.owner and len(cut) > 1:
             raise SuspectValue(
-                script, f"'{cut[1]}' is not given to the script", quotes, code="unquoted-arguments", word=2
+                script, f"'{cut[1]}' is not passed to the script", quotes, code="unquoted-arguments", word=2
             )
         if len(cut) > 1 and cut[1].lstrip(":").startswith(("-", "/", ".")):
             raise InvalidValue(
@@ -114,18 +114,22 @@ class HostPortLine(Kind):
         host, colon, port = where.partition(":")
         if colon and port.isdigit():
             raise InvalidValue(
-                f"'{where}' is no host", f"write {host} {port}, the port is a word of its own", code="bad-address"
+                f"'{where}' is not a valid host name or address",
+                f"write {host} {port}, with a space before the port",
+                code="bad-address",
             )
         if where.startswith("["):
             plain = where.replace("]:", " ").strip("[]")
-            raise InvalidValue(f"'{where}' is no host", f"write {plain}, without brackets", code="bad-address")
+            raise InvalidValue(
+                f"'{where}' is not a valid host name or address", f"write {plain}, without brackets", code="bad-address"
+            )
         for port in words[1:2]:
             _port(port)
         return check_extra(words, 2, HostPort(where, *words[1:2]))
 
     def write(self, value: HostPort) -> str:
         if value.host.count(":") == 1:
-            raise ValueError(f"{value.host!r} is no host")
+            raise ValueError(f"{value.host!r} is not a valid host name or address")
         if value.port is not None:
             try:
                 _port(value.port)
@@ -180,7 +184,9 @@ class NetworkLine(Kind):
         word = first_word(words, "a network")
         where, slash, length = word.partition("/")
         if "%" in address(where):
-            raise InvalidValue(f"'{where}' names an interface", "take away % and the name", code="bad-address")
+            raise InvalidValue(
+                f"'{where}' names an interface", "remove the % and the interface name", code="bad-address"
+            )
         if slash:
             host = ip_interface(f"{where}/{integer(length, 0, 128 if ':' in where else 32)}")
             if host.ip != host.network.network_address:
@@ -246,7 +252,9 @@ def name(word: str, description: str, longest: int) -> str:
         raise InvalidValue(f"{description} is empty", code="empty-value")
     if len(word) > longest:
         raise InvalidValue(
-            f"'{word}' is longer than {longest} characters", f"{description} has at most {longest}", code="too-long"
+            f"'{word}' is longer than {longest} characters",
+            f"{description} can have at most {longest} characters",
+            code="too-long",
         )
     return word
 
@@ -294,7 +302,7 @@ class ForwardingLine(Kind):
         if method not in self._methods:
             upper_case = method.upper()
             help_text = f"write {upper_case}" if upper_case in self._methods else "one of NAT, DR, TUN"
-            message = f"'{method}' is no forwarding method: keepalived would use NAT"
+            message = f"'{method}' is not a valid forwarding method: keepalived would use NAT"
             raise InvalidValue(message, help_text, code="unknown-forwarding")
         if len(words) == 1:
             return Forwarding(method)
@@ -307,7 +315,9 @@ class ForwardingLine(Kind):
             following = words[at + 1] if at + 1 < len(words) else ""
             if word == "type":
                 if following not in self._types:
-                    raise InvalidValue(f"'{following}' is no tunnel type", "one of ipip, gue, gre", word=at + 2)
+                    raise InvalidValue(
+                        f"'{following}' is not a valid tunnel type", "one of ipip, gue, gre", word=at + 2
+                    )
                 kind, at = following, at + 2
             elif word == "port":
                 try:
@@ -319,15 +329,22 @@ class ForwardingLine(Kind):
                 checksum, at = word, at + 1
             else:
                 help_text = "one of type, port, nocsum, csum, remcsum"
-                raise InvalidValue(f"'{word}' is no tunnel option", help_text, code="unknown-option", word=at + 1)
+                raise InvalidValue(
+                    f"'{word}' is not a valid tunnel option", help_text, code="unknown-option", word=at + 1
+                )
         if (kind == "gue") != (port is not None):
-            raise InvalidValue("a gue tunnel needs a port, others have none", code="tunnel-port", word=1)
+            raise InvalidValue(
+                "a gue tunnel needs a port, and other tunnel types do not accept one", code="tunnel-port", word=1
+            )
         if (kind in (None, "ipip") and checksum in ("csum", "remcsum")) or (kind == "gre" and checksum == "remcsum"):
-            raise InvalidValue(f"{kind or 'ipip'} tunnels have no {checksum}", code="tunnel-checksum", word=1)
+            raise InvalidValue(f"{kind or 'ipip'} tunnels do not support {checksum}", code="tunnel-checksum", word=1)
         value = Forwarding(method, kind, port, checksum)
         if method != "TUN":
             raise SuspectValue(
-                value, f"{method} has no tunnel: the options mean nothing", code="useless-option", word=2
+                value,
+                f"{method} does not use a tunnel, so the tunnel options have no effect",
+                code="useless-option",
+                word=2,
             )
         return value
 
@@ -359,7 +376,7 @@ class WeightLine(Kind):
 
     def write(self, value: TrackWeight) -> str:
         if not -self.maximum <= value.weight <= self.maximum:
-            raise ValueError(f"{value.weight!r} is not from {-self.maximum} to {self.maximum}")
+            raise ValueError(f"{value.weight!r} is not between {-self.maximum} and {self.maximum}")
         return f"{value.weight} reverse" if value.reverse else str(value.weight)
 
 

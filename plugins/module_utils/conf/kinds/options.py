@@ -63,7 +63,7 @@ def read_options(words: Sequence[str], start: int, table: Mapping[str, Option]) 
             raise bad
         if option.attribute in parts:
             bad = InvalidValue(
-                f"{option.word} is there already", "the last one counts", code="duplicate-option", word=at
+                f"{option.word} is given twice", "the last one is used", code="duplicate-option", word=at
             )
             first = next(place for place, word in enumerate(words) if place >= start and word in option.words)
             bad.instead = [*words[:first], *words[first + (1 if option.flag else 2) :]]

@@ -47,7 +47,7 @@ def network(word: str) -> str:
 
 def _feature(word: str) -> str:
     if word != "ecn":
-        raise InvalidValue(f"'{word}' is no feature of routes", "ecn", code="unknown-value")
+        raise InvalidValue(f"'{word}' is not a valid route feature", "ecn", code="unknown-value")
     return word
 
 
@@ -65,7 +65,7 @@ def _pref(word: str) -> str:
 
 def realms(word: str) -> str:
     if not word.strip("/"):
-        raise InvalidValue(f"'{word}' names no realm", "[SOURCE/]DESTINATION")
+        raise InvalidValue(f"'{word}' is not a valid realm", "[SOURCE/]DESTINATION")
     return word
 
 
@@ -152,9 +152,11 @@ def _check_families(route: Route, words: Sequence[str]) -> None:
     addresses = [text for text in texts if text and (":" in text or text[0].isdigit())]
     for other in addresses:
         if (":" in other) != (":" in addresses[0]):
-            message = f"{other} is of another family than {addresses[0]}"
+            message = f"{other} is not in the same address family as {addresses[0]}"
             word = words.index(other) if other in words else 0
-            raise InvalidValue(message, "IPv4 or IPv6 for the whole route", code="family-mismatch", word=word)
+            raise InvalidValue(
+                message, "use either IPv4 or IPv6 for the whole route", code="family-mismatch", word=word
+            )
 
 
 class RouteLines(Lines):
@@ -177,7 +179,7 @@ class RouteLines(Lines):
                 at = self._plain(words, at, parts)
                 continue
             if option.attribute in parts:
-                raise InvalidValue(f"{option.word} is there already", code="duplicate-option", word=at)
+                raise InvalidValue(f"{option.word} is given twice", code="duplicate-option", word=at)
             if word in ("gw", "or"):
                 old = _legacy(word, "via" if word == "gw" else "nexthop", at)
             at = self._option(option, words, at, parts)
@@ -254,7 +256,7 @@ _TO = Option("to", "to", read=network)
 
 def _legacy(word: str, better: str, at: int) -> SuspectValue:
     suspect = SuspectValue(
-        None, f"'{word}' is an old word for {better}", f"write {better}", code="legacy-value", word=at
+        None, f"'{word}' is an old name for {better}", f"write {better}", code="legacy-value", word=at
     )
     suspect.level = NOTE
     return suspect
@@ -267,7 +269,9 @@ def _read_encap(words: Sequence[str], at: int) -> tuple[Encap, int]:
             raise InvalidValue(f"encap {kind} needs a value", code="missing-value", word=at)
         return Encap(kind, labels=words[at + 1]), at + 2
     if kind not in _ENCAP:
-        raise InvalidValue(f"'{kind}' is no encapsulation", "one of ip, ip6, mpls, ila", code="unknown-value", word=at)
+        raise InvalidValue(
+            f"'{kind}' is not a valid encapsulation", "one of ip, ip6, mpls, ila", code="unknown-value", word=at
+        )
     table = {option.word: option for option in _ENCAP[kind]}
     parts: dict[str, Any] = {}
     at += 1

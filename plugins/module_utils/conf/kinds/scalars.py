@@ -68,9 +68,9 @@ def check_extra(words: Sequence[str], max_words: int, value: _T) -> _T:
         raise SuspectValue(
             value,
             f"'{words[max_words]}' is ignored",
-            "take it away, or put all in quotes if it belongs to the text"
+            "remove it, or put the whole text in quotes if this word is part of it"
             if isinstance(value, str)
-            else "take it away",
+            else "remove it",
             code="extra-words",
             word=max_words + 1,
         )
@@ -171,7 +171,7 @@ class Int(Kind):
         if value == self.bare and not self.low <= value <= self.high:
             return ""
         if not self.low <= value <= self.high:
-            raise ValueError(f"{value!r} is not from {self.low} to {self.high}")
+            raise ValueError(f"{value!r} is not between {self.low} and {self.high}")
         return str(value)
 
 
@@ -185,7 +185,9 @@ class IntOrPercent(Int):
     def read(self, words: Sequence[str]) -> Any:
         word = first_word(words, "a number or a percentage")
         if (words[1:2] and words[1] == "%") or word.endswith(" %"):
-            raise InvalidValue("a percentage is one word", f"write {word.rstrip(' %')}%", code="not-a-number")
+            raise InvalidValue(
+                "a percentage must not contain a space", f"write {word.rstrip(' %')}%", code="not-a-number"
+            )
         if not word.endswith("%"):
             return super().read(words)
         percent = integer(word[:-1], 0, 100)
@@ -195,7 +197,7 @@ class IntOrPercent(Int):
         if not isinstance(value, str):
             return super().write(value)
         if not re.fullmatch("([1-9][0-9]?|100)%", value):
-            raise ValueError(f"{value!r} is not from 1% to 100%")
+            raise ValueError(f"{value!r} is not between 1% and 100%")
         return value
 
 
@@ -219,7 +221,7 @@ class Seconds(Kind):
         if self.zero_is_default and not number:
             # The file that distributions install contains this 0. keepalived refuses it, and its default is no delay.
             suspect = SuspectValue(
-                None, "keepalived does not take 0", "take the line away: none is the default", code="zero-ignored"
+                None, "keepalived does not accept 0", "remove the line: the default is no delay", code="zero-ignored"
             )
             suspect.level = "note"
             raise suspect
@@ -233,7 +235,7 @@ class Seconds(Kind):
 
     def write(self, value: float) -> str:
         if not self.low <= value <= self.high:
-            raise ValueError(f"{value!r} is not from {self.low} to {self.high}")
+            raise ValueError(f"{value!r} is not between {self.low} and {self.high}")
         return plain_number(value * self.scale)
 
 
@@ -263,7 +265,7 @@ class Word(Kind):
     def read(self, words: Sequence[str]) -> str:
         word = first_word(words, "a value")
         if not word:
-            raise SuspectValue(None, "the value is empty", "take the line away", code="empty-value")
+            raise SuspectValue(None, "the value is empty", "remove the line", code="empty-value")
         if self.longest and len(word) > self.longest:
             raise InvalidValue(f"'{word}' is longer than {self.longest} characters", code="too-long")
         return check_extra(words, 1, word)
@@ -306,7 +308,7 @@ class Words(Kind):
 
     def write(self, value: tuple[str, ...]) -> str:
         if not self.min_count <= len(value) <= self.max_count:
-            raise ValueError(f"{value!r}: from {self.min_count} to {self.max_count} words")
+            raise ValueError(f"{value!r} must have {self.min_count} to {self.max_count} words")
         return " ".join(quoted(word) for word in value)
 
 
@@ -361,7 +363,7 @@ class Choice(Kind):
         if word in self.other:
             suggestion = self.other[word]
             suspect = SuspectValue(
-                suggestion, f"'{word}' is an old word for {suggestion}", f"write {suggestion}", code="legacy-value"
+                suggestion, f"'{word}' is an old name for {suggestion}", f"write {suggestion}", code="legacy-value"
             )
             suspect.level = "note"
             raise suspect
@@ -373,7 +375,7 @@ class Choice(Kind):
         if value == self.bare:
             return ""
         if value not in self.choices:
-            raise ValueError(f"{value!r} is none of {', '.join(self.choices)}")
+            raise ValueError(f"{value!r} is not one of {', '.join(self.choices)}")
         return str(value)
 
 
@@ -456,7 +458,7 @@ class HexBytes(Kind):
         if not value and self.bare:
             return ""
         if len(value) % 2 or not value or any(char not in self.digits for char in value):
-            raise ValueError(f"{value!r} is not pairs of lower-case hexadecimal digits")
+            raise ValueError(f"{value!r} does not consist of pairs of lower-case hexadecimal digits")
         return str(value)
 
 
@@ -474,7 +476,7 @@ class Ranges(Kind):
                 is_list = all(map(self._read_range, word.removesuffix(",").split(",")))
                 valid = f"{self.low} to {self.high}, {self.example}"
                 help_text = f"write {word.replace(',', ' ').strip()}" if is_list else valid
-                raise InvalidValue(f"'{word}' is no {self.noun} or range of them", help_text, word=number + 1)
+                raise InvalidValue(f"'{word}' is not a valid {self.noun} or range", help_text, word=number + 1)
             if bounds[0] > bounds[1]:
                 raise InvalidValue(f"the range {word} is backwards", f"{bounds[1]}-{bounds[0]}", word=number + 1)
             ranges.append(bounds)

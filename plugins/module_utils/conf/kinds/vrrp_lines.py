@@ -75,7 +75,9 @@ def _format_name(name: str | None, words: tuple[str, ...]) -> list[str]:
 def _mac(word: str, position: int) -> str:
     octets = word.rstrip(":").split(":")
     if len(octets) not in (5, 6) or any(not 1 <= len(o) <= 2 or o.strip("0123456789abcdefABCDEF") for o in octets):
-        raise InvalidValue(f"'{word}' is no MAC address", "six octets, or five and the VRID is the last", word=position)
+        raise InvalidValue(
+            f"'{word}' is not a valid MAC address", "six octets, or five to use the VRID as the last one", word=position
+        )
     if int(octets[0], 16) & 1:
         raise InvalidValue(f"{word} is a multicast MAC address", code="bad-mac", word=position)
     return word

@@ -100,7 +100,7 @@ def from_json(text: str) -> tuple[model.Document | None, tuple[PathFinding, ...]
     try:
         mapping = json.loads(text)
     except (ValueError, RecursionError) as wrong:
-        return None, (PathFinding(ERROR, "bad-value", f"this is no JSON: {wrong}", "", ""),)
+        return None, (PathFinding(ERROR, "bad-value", f"this is not valid JSON: {wrong}", "", ""),)
     return from_mapping(mapping)
 
 

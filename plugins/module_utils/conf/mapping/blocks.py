@@ -80,7 +80,7 @@ class MappingReader:
         for keyword in spec(block).required:
             if keyword.attribute not in keys_used:
                 self._report_invalid(
-                    InvalidValue("it is missing", keyword.help, code="missing-keyword"),
+                    InvalidValue("this required key is missing", keyword.help, code="missing-keyword"),
                     join(path, key_of(keyword.attribute)),
                 )
         if head is None:
@@ -109,7 +109,7 @@ class MappingReader:
             required = [name for name in names if name not in ("port", "members")]
             help_text = f"write {' or '.join(required)}"
             self._report_invalid(
-                InvalidValue("it is missing", help_text, code="missing-keyword"), join(path, required[0])
+                InvalidValue("this required key is missing", help_text, code="missing-keyword"), join(path, required[0])
             )
             return None
         for name in empty:
@@ -117,11 +117,13 @@ class MappingReader:
         if first in ("group", "name") and habits.is_number(heads[first]):
             self._report_invalid(habits.number_for_text(), join(path, first))
         if first == "address" and habits.split_endpoint(str(heads[first]))[1] is not None:
-            bad = InvalidValue("the address has another port", "keep one of them", code="duplicate-keyword")
+            bad = InvalidValue(
+                "the address already includes a different port", "keep one of them", code="duplicate-keyword"
+            )
             self._report_invalid(bad, join(path, "port"))
             return None
         for extra in set(heads) & {"group", "fwmark", "address"} - {first}:
-            bad = InvalidValue(f"there is {first} already", "one of address, fwmark, group", code="duplicate-keyword")
+            bad = InvalidValue(f"{first} is already set", "one of address, fwmark, group", code="duplicate-keyword")
             self._report_invalid(bad, join(path, extra))
         words: list[str] = [first] if first in ("group", "fwmark") else []
         fault = first
@@ -161,13 +163,13 @@ class MappingReader:
             return
         if attribute in keys_used and not isinstance(keyword.kind, Checks):
             duplicate = InvalidValue(
-                f"there is {keys_used[attribute]} already", "keep one of them", code="duplicate-keyword"
+                f"{keys_used[attribute]} is already set", "keep one of them", code="duplicate-keyword"
             )
             self._report_invalid(duplicate, path)
             return
         if legacy:
             note = InvalidValue(
-                f"'{name}' is an old word for {keyword.word}", f"write {keyword.word}", code="legacy-keyword"
+                f"'{name}' is an old name for {keyword.word}", f"write {keyword.word}", code="legacy-keyword"
             )
             note.level = NOTE
             self._report_invalid(note, path)
@@ -262,7 +264,9 @@ class MappingReader:
         size = max(len(octets(line)) for line in text.split("\n"))
         if self.longest and size > self.longest:
             raise InvalidValue(
-                f"the value has {size} bytes", f"keepalived takes {self.longest} in a line", code="too-long"
+                f"the value has {size} bytes",
+                f"keepalived accepts at most {self.longest} bytes in a line",
+                code="too-long",
             )
 
     def _named_check(self, item: object, path: str) -> list[object]:
@@ -271,7 +275,8 @@ class MappingReader:
             item = {item: None}
         if not isinstance(item, dict) or len(item) != 1:
             self._report_invalid(
-                InvalidValue(f"{shape_of(item)} does not belong here", "a mapping with one key, as TCP_CHECK"), path
+                InvalidValue(f"{shape_of(item)} does not belong here", "a mapping with one key, such as TCP_CHECK"),
+                path,
             )
             return []
         ((name, inner),) = item.items()
@@ -308,7 +313,7 @@ class MappingReader:
             return
         if name in homes():
             title = home(name, block).replace(" of the file", "")
-            bad = InvalidValue(f"'{name}' does not belong here", f"it stands {title}", code="misplaced-keyword")
+            bad = InvalidValue(f"'{name}' does not belong here", f"it belongs {title}", code="misplaced-keyword")
             self._report_invalid(bad, path)
             return
         bad = unknown_key(name, find_keys(block).display_names)
@@ -340,7 +345,7 @@ def _writable(name: str) -> str:
     try:
         return quoted(name)
     except ValueError as wrong:
-        raise InvalidValue(str(wrong), "keepalived.conf has no way to say this") from None
+        raise InvalidValue(str(wrong), "this cannot be expressed in keepalived.conf") from None
 
 
 @cache

@@ -97,6 +97,6 @@ class _Selection:
         """A mistyped name would give its director the value of the others."""
         valid_names = {OTHERS, *self.directors, *(name.partition(".")[0] for name in self.directors)}
         for name in (name for name in names if name not in valid_names):
-            message = f"{name} is no director of this cluster, so its value is not used"
+            message = f"{name} is not a director of this cluster, so its value is not used"
             help_text = f"one of {', '.join(self.directors)}"
             self.findings.append(PathFinding(WARNING, "unknown-director", message, help_text, join(path, name)))

@@ -92,12 +92,14 @@ def empty_value(kind: scalars.Kind | None, *, guard: bool = False) -> InvalidVal
 
 def blank_switch() -> InvalidValue:
     """The warning for an empty text that switches a keyword on."""
-    return _warning("an empty text switches it on", "write true or false", "empty-value")
+    return _warning("an empty string turns this option on", "write true or false", "empty-value")
 
 
 def empty_checks() -> InvalidValue:
     """The warning for an empty list as the value of a check."""
-    return _warning("an empty list is no check", "write {} for a check without options, or false", "empty-value")
+    return _warning(
+        "an empty list does not define a check", "write {} for a check without options, or false", "empty-value"
+    )
 
 
 def false_default(word: str, opposite: str) -> InvalidValue:
@@ -117,9 +119,9 @@ def misleading(kind: scalars.Kind, item: object, accepts: Callable[[object], boo
         parts = [part for part in _SEPARATOR.split(item.strip()) if part]
         if len(parts) > 1 and not item.startswith("["):
             help_text = f"write {json.dumps(parts)}" if accepts(parts) else "a list has one item for each value"
-            return _warning("this is one text, not a list", help_text)
+            return _warning("this is a single string, not a list", help_text)
     elif item.strip().lower() in _LIKE_TRUTH and stands_alone(kind) and _is_valid(kind, item.strip()):
-        return _warning(f"'{item.strip()}' is taken as a name, which switches it on", "write true or false")
+        return _warning(f"'{item.strip()}' is taken as a name, which turns this option on", "write true or false")
     return None
 
 
@@ -188,7 +190,9 @@ def by_name(block: type, item: dict[object, object]) -> InvalidValue:
         key = _key_for_name(head_names(block), name)
         examples.append(f"{{{key}: {json.dumps(name)}, ...}}" if key else "{...}")
     more = ", ..." if len(item) > len(examples) else ""
-    return InvalidValue("a list belongs here, not a mapping by name", f"write [{', '.join(examples)}{more}]")
+    return InvalidValue(
+        "a list is expected here, not a mapping with names as keys", f"write [{', '.join(examples)}{more}]"
+    )
 
 
 def _key_for_name(heads: tuple[str, ...], name: str) -> str:

@@ -31,9 +31,9 @@ _WORD_PROPOSAL = re.compile(r"write (?!preference N)([^\[].*?)((?:,| for the) .*
 _QUOTED = re.compile(r"'([^']+)'")
 _PLAIN = re.compile(r"[\w/][\w/. -]*")
 _DESCRIPTION_WORDING = {
-    NO_SUCH_VARIABLE: "lvs_cluster has the variables of Ansible, not those of keepalived.conf",
-    "one address a line": "one address in each item of the list",
-    "take the line away": "remove the key",
+    NO_SUCH_VARIABLE: "lvs_cluster uses Ansible variables, not the variables of keepalived.conf",
+    "one address per line": "one address in each item of the list",
+    "remove the line": "remove the key",
 }
 
 

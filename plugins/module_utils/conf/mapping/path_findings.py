@@ -23,7 +23,7 @@ class PathFinding:
 
     def render(self) -> str:
         """`path: level[code]: message` and a line with help. No newline at the end."""
-        text = printable(f"{self.path or 'the whole'}: {self.level}[{self.code}]: {self.message}")
+        text = printable(f"{self.path or 'top level'}: {self.level}[{self.code}]: {self.message}")
         return f"{text}\n  help: {printable_lines(self.help)}" if self.help else text
 
 

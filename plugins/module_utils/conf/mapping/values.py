@@ -67,7 +67,7 @@ def value_of(kind: scalars.Kind, item: Any) -> Any:
         raise InvalidValue(f"{shape_of(item)} is neither true nor false", "true or false", code="not-a-truth-value")
     if isinstance(item, dict):
         if value_class is None:
-            each = "values for each director stand under by_director"
+            each = "put values that differ between directors under by_director"
             raise InvalidValue("a mapping does not belong here", "; ".join(filter(None, [_shape_help(kind), each])))
         return _of_parts(kind, value_class, item)
     if isinstance(item, value_class or ()):
@@ -128,11 +128,11 @@ def unknown_key(key: str, valid_keys: Iterable[str]) -> InvalidValue:
     key = mask_key(key)
     word = re.split(r"[\s:=]", key)[0]
     if word != key and word in valid_keys:
-        help_text = f"write a colon and a blank between key and value: '{word}: VALUE'"
-        return InvalidValue(f"there is no '{key}' here", help_text, code="unknown-option")
+        help_text = f"write a colon and a space between key and value: '{word}: VALUE'"
+        return InvalidValue(f"'{key}' is not a valid key here", help_text, code="unknown-option")
     suggestion = nearest(key, tuple(valid_keys))
     help_text = f"did you mean '{suggestion}'?" if suggestion else f"one of {', '.join(valid_keys)}"
-    return InvalidValue(f"there is no '{key}' here", help_text, code="unknown-option")
+    return InvalidValue(f"'{key}' is not a valid key here", help_text, code="unknown-option")
 
 
 def _shape_help(kind: scalars.Kind) -> str:
@@ -143,8 +143,8 @@ def _words(kind: scalars.Kind, item: Any) -> list[str]:
     """The words that the file would have after the keyword."""
     if isinstance(item, bool):
         help_text = "write a number" if isinstance(kind, (scalars.Int, scalars.Seconds)) else _shape_help(kind)
-        quotes = "put the word in quotes, if a word is meant" if isinstance(kind, scalars.Word) else ""
-        raise InvalidValue("a truth value does not belong here", quotes or help_text)
+        quotes = "put the word in quotes if you mean a string" if isinstance(kind, scalars.Word) else ""
+        raise InvalidValue("a boolean does not belong here", quotes or help_text)
     if isinstance(item, (list, tuple)):
         if not (kind.names or isinstance(kind, _SEVERAL)):
             raise InvalidValue("a list does not belong here", _shape_help(kind))
@@ -170,13 +170,13 @@ def text_of(item: Any) -> str:
     if isinstance(item, int) and not isinstance(item, bool):
         return str(item)
     if isinstance(item, bool):
-        raise InvalidValue("a truth value does not belong here", "put the word in quotes, if a word is meant")
+        raise InvalidValue("a boolean does not belong here", "put the word in quotes if you mean a string")
     raise InvalidValue(f"{shape_of(item)} does not belong here", "a string or a number")
 
 
 def shape_of(item: Any) -> str:
     """The type of a YAML value, in words."""
-    names = {bool: "a truth value", dict: "a mapping", list: "a list", type(None): "nothing", str: "a string"}
+    names = {bool: "a boolean", dict: "a mapping", list: "a list", type(None): "nothing", str: "a string"}
     return names.get(type(item), "a number" if isinstance(item, (int, float)) else f"a {type(item).__name__}")
 
 
@@ -227,7 +227,7 @@ def _writable(kind: scalars.Kind, value: Any) -> Any:
     except InvalidValue:
         raise
     except (ValueError, TypeError, AttributeError) as wrong:
-        raise InvalidValue(str(wrong), "keepalived.conf has no way to say this") from None
+        raise InvalidValue(str(wrong), "this cannot be expressed in keepalived.conf") from None
     return value
 
 
@@ -247,7 +247,7 @@ def _of_parts(kind: scalars.Kind, value_class: type, item: dict[Any, Any]) -> An
     changed = next((name for name in sure if getattr(reparsed, name) != getattr(value, name)), None)
     if changed is not None:
         original = getattr(value, changed)
-        raise InvalidPart(f".{key_of(changed)}", InvalidValue(f"{original!r} cannot stand here", _shape_help(kind)))
+        raise InvalidPart(f".{key_of(changed)}", InvalidValue(f"{original!r} is not allowed here", _shape_help(kind)))
     if suspect is not None:
         raise InvalidPart(_find_faulty_part(kind, value_class, item, suspect.code), suspect)
     return reparsed
@@ -308,7 +308,7 @@ def _build_value(value_class: type, item: dict[Any, Any]) -> tuple[Any, list[str
             sure.append(field.name)
     for key, field in fields.items():
         if field.name not in arguments and field.default is MISSING and field.default_factory is MISSING:
-            raise InvalidPart(f".{key}", InvalidValue("it is missing", code="missing-value"))
+            raise InvalidPart(f".{key}", InvalidValue("this required key is missing", code="missing-value"))
     return value_class(**arguments), sure
 
 

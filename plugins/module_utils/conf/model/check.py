@@ -31,9 +31,9 @@ class Check(Declared):
 
     retry: int | None = key(Int(0, _U32), "retries before the server is down (DNS_CHECK: 3, MISC_CHECK: 0)", default=1)
     delay_before_retry: float | None = key(Seconds(0), "seconds before a failed check is tried again")
-    warmup: float | None = key(Seconds(0), "largest random delay of the first check (default: delay_loop)")
+    warmup: float | None = key(Seconds(0), "maximum random delay of the first check (default: delay_loop)")
     delay_loop: float | None = key(Seconds(0.000001), "seconds between checks")
-    alpha: bool | None = key(OnOff(), "down until the first check succeeds")
+    alpha: bool | None = key(OnOff(), "treat the server as down until the first check succeeds")
     log_all_failures: bool | None = key(OnOff(), "log every failure")
     rise: int | None = key(Int(1, 1000), "successes in a row until a failed server is up again", default=1, agent=True)
 
@@ -89,8 +89,8 @@ class UdpCheck(NetworkCheck):
     require_reply: str | None = key(
         HexBytes(bare=True, wild=True), "require a reply; its first bytes in hexadecimal, x matches any digit"
     )
-    min_reply_length: int | None = key(Int(0, 65535), "least length of the reply", default=0)
-    max_reply_length: int | None = key(Int(0, 65535), "largest length of the reply", default=255)
+    min_reply_length: int | None = key(Int(0, 65535), "minimum length of the reply", default=0)
+    max_reply_length: int | None = key(Int(0, 65535), "maximum length of the reply", default=255)
 
 
 @declared
@@ -105,7 +105,7 @@ class DnsCheck(NetworkCheck):
         "record type",
         default="SOA",
     )
-    name: str | None = key(Word(), "name to ask for", default=".", first=True)
+    name: str | None = key(Word(), "DNS name to query", default=".", first=True)
 
 
 @declared
@@ -123,7 +123,7 @@ class SmtpCheck(NetworkCheck):
     ip_protocol: ClassVar[str] = "tcp"
 
     helo_name: str | None = key(Word(), "name given in HELO", default="smtpchecker.keepalived.org")
-    hosts: tuple[SmtpHost, ...] = key(Blocks(SmtpHost), "places to check", word="host", many=True)
+    hosts: tuple[SmtpHost, ...] = key(Blocks(SmtpHost), "hosts to check", word="host", many=True)
 
 
 @declared
@@ -188,7 +188,7 @@ class HttpGet(NetworkCheck):
         default=1,
         legacy=("nb_get_retry",),
     )
-    virtualhost: str | None = key(Word(), "Host header of urls without one")
+    virtualhost: str | None = key(Word(), "Host header for each url that does not set its own")
     http_protocol: str | None = key(
         Choice(("1.0", "1.0C", "1.1", "1.0K", "1.1K", "1.0c", "1.0k", "1.1k")), "HTTP version", default="1.0"
     )
@@ -197,7 +197,7 @@ class HttpGet(NetworkCheck):
     fast_recovery: bool | None = key(Flag(), "after a failure, one successful url is enough")
     http2: bool | None = key(Flag(), "use HTTP/2: without an upgrade in HTTP_GET, by ALPN in SSL_GET", agent=True)
     proxy_protocol: str | None = key(PROXY_VERSION, "begin with the header of the PROXY protocol", agent=True)
-    urls: tuple[HttpUrl, ...] = key(Blocks(HttpUrl), "pages to ask for", word="url", many=True, required=True)
+    urls: tuple[HttpUrl, ...] = key(Blocks(HttpUrl), "pages to request", word="url", many=True, required=True)
 
 
 @declared
@@ -206,7 +206,7 @@ class SslGet(HttpGet):
 
     keyword: ClassVar[str] = "SSL_GET"
 
-    urls: tuple[SslUrl, ...] = key(Blocks(SslUrl), "pages to ask for", word="url", many=True, required=True)
+    urls: tuple[SslUrl, ...] = key(Blocks(SslUrl), "pages to request", word="url", many=True, required=True)
     tls_compliant: bool | None = key(OnOff(), "the server closes TLS connections according to the RFC", since="2.2.8")
     tls_verify: bool | None = key(
         OnOff(),
@@ -215,7 +215,7 @@ class SslGet(HttpGet):
     )
     tls_expiry: int | None = key(
         Int(0, 3650),
-        "days before a verified certificate expires from which a warning is logged",
+        "log a warning this many days before a verified certificate expires",
         default=14,
         agent=True,
     )
@@ -229,7 +229,9 @@ class FileCheck(Declared):
     agent: ClassVar[bool] = False
 
     track_file: str | None = key(Word(), "name of the track_file", required=True)
-    weight: TrackWeight | None = key(WeightLine(_U31), "factor of the number in the file", default=1)
+    weight: TrackWeight | None = key(
+        WeightLine(_U31), "factor by which the number in the file is multiplied", default=1
+    )
 
 
 @declared
@@ -240,7 +242,7 @@ class BfdCheck(Declared):
     agent: ClassVar[bool] = False
 
     name: str | None = key(Word(), "name of the bfd_instance", required=True, first=True)
-    alpha: bool | None = key(OnOff(), "down until the session is up")
+    alpha: bool | None = key(OnOff(), "treat the server as down until the BFD session is up")
 
 
 KEEPALIVED_CHECKS = (

@@ -34,17 +34,17 @@ class Document(Declared):
     )
     net_namespace_ipvs: str | None = key(
         OptionalWord(),
-        "network namespace of IPVS (bare: the default one)",
+        "network namespace of IPVS (without a value: the default one)",
         first=True,
     )
     namespace_with_ipsets: bool | None = key(
         Flag(), "use ipsets even in a network namespace", ignored="nftables is used, which works in every namespace"
     )
-    use_pid_dir: bool | None = key(Flag(), "process ID files in /run/keepalived")
+    use_pid_dir: bool | None = key(Flag(), "keep the process ID files in /run/keepalived")
     instance: str | None = key(Word(), "name of this keepalived, if several run on the host", first=True)
     child_wait_time: int | None = key(
         Int(0, 0xFFFFFFFF),
-        "seconds to wait for children at stop",
+        "seconds to wait for the child processes when stopping",
         default=5,
     )
     global_defs: GlobalDefs | None = key(Block(GlobalDefs), "global settings")
@@ -71,7 +71,11 @@ class Document(Declared):
     )
     bfd_instances: tuple[BfdInstance, ...] = key(Blocks(BfdInstance), "BFD sessions", word="bfd_instance", many=True)
     track_files: tuple[TrackFile, ...] = key(
-        Blocks(TrackFile), "files whose number counts", word="track_file", legacy=("vrrp_track_file",), many=True
+        Blocks(TrackFile),
+        "files containing a number that instances and checks can track",
+        word="track_file",
+        legacy=("vrrp_track_file",),
+        many=True,
     )
     vrrp_track_processes: tuple[VrrpTrackProcess, ...] = key(
         Blocks(VrrpTrackProcess), "processes that must run", word="vrrp_track_process", many=True

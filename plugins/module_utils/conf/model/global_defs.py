@@ -45,9 +45,11 @@ class GlobalDefs(Declared):
         Flag(), "name the child processes keepalived_vrrp, keepalived_lvs and keepalived_bfd"
     )
     process_name: str | None = key(Word(), "name of the parent process")
-    vrrp_process_name: str | None = key(Word(), "name of that process")
-    checker_process_name: str | None = key(Word(), "name of that process", legacy=("lvs_process_name",))
-    bfd_process_name: str | None = key(Word(), "name of that process")
+    vrrp_process_name: str | None = key(Word(), "name of the VRRP, checker or BFD process")
+    checker_process_name: str | None = key(
+        Word(), "name of the VRRP, checker or BFD process", legacy=("lvs_process_name",)
+    )
+    bfd_process_name: str | None = key(Word(), "name of the VRRP, checker or BFD process")
     use_symlink_paths: bool | None = key(
         OnOff(),
         "run scripts by their configured path, without resolving symbolic links",
@@ -84,7 +86,9 @@ class GlobalDefs(Declared):
         agent=True,
     )
     ipvs_optional: bool | None = key(
-        Flag(), "keep the VRRP priorities without IPVS, where virtual servers only run checks and scripts", agent=True
+        Flag(),
+        "keep the VRRP priorities even if IPVS is unavailable, for virtual servers that only run checks and scripts",
+        agent=True,
     )
     socket_group: str | None = key(
         Word(), "group whose members may use the control socket (default: only root)", agent=True
@@ -118,8 +122,8 @@ class GlobalDefs(Declared):
     )
     ping_nodes: tuple[tuple[str, ...], ...] = key(
         AddressesLine(),
-        "a node outside, as the gateway, or several that count as one: of two directors the one that reaches fewer of"
-        " these lines yields",
+        "an outside host such as the gateway, or several that count as one; the director "
+        "that reaches fewer ping nodes yields to the other",
         word="ping_node",
         many=True,
         agent=True,
@@ -131,7 +135,7 @@ class GlobalDefs(Declared):
     )
     announce_delay: float | None = key(
         Seconds(0, 15),
-        "longest time that a stopping agent serves on after withdrawing its VIPs",
+        "longest time that a stopping agent keeps serving after withdrawing its VIPs",
         default=10.0,
         agent=True,
     )
@@ -152,14 +156,18 @@ class GlobalDefs(Declared):
     smtp_alert: bool | None = key(OnOff(), "default of every smtp_alert")
     startup_script: Script | None = key(
         ScriptLine(),
-        "script run before the children start",
+        "script run before the child processes start",
     )
-    startup_script_timeout: int | None = key(Int(1, 1000), "seconds that script may take", default=10)
+    startup_script_timeout: int | None = key(
+        Int(1, 1000), "timeout of the startup or shutdown script in seconds", default=10
+    )
     shutdown_script: Script | None = key(
         ScriptLine(),
-        "script run after the children have stopped",
+        "script run after the child processes have stopped",
     )
-    shutdown_script_timeout: int | None = key(Int(1, 1000), "seconds that script may take", default=10)
+    shutdown_script_timeout: int | None = key(
+        Int(1, 1000), "timeout of the startup or shutdown script in seconds", default=10
+    )
     max_auto_priority: int | None = key(
         Int(-1, 99, bare=99),
         "highest real-time priority that a delayed process can set for itself (-1: never)",
@@ -177,7 +185,7 @@ class GlobalDefs(Declared):
     checker_log_all_failures: bool | None = key(OnOff(), "log every failed check, not only changes")
     dynamic_interfaces: str | None = key(
         Choice(("allow_if_changes",), bare="allow_new"),
-        "interfaces may appear later, and with the word change type",
+        "interfaces may appear later; with allow_if_changes, they may also change their type",
         ignored="interfaces may always appear later",
     )
     no_email_faults: bool | None = key(Flag(), "no mail when an instance enters FAULT")
@@ -203,7 +211,8 @@ class GlobalDefs(Declared):
     )
     vrrp_garp_master_refresh_repeat: int | None = key(_COUNT, "gratuitous ARPs in a refresh", default=1)
     vrrp_garp_lower_prio_delay: int | None = key(
-        _GARP_SECONDS, "seconds until the second set after a lower-priority advert (default: garp_master_delay)"
+        _GARP_SECONDS,
+        "seconds until the second set of gratuitous ARPs after a lower-priority advert (default: garp_master_delay)",
     )
     vrrp_garp_lower_prio_repeat: int | None = key(
         Int(0, 0x7FFFFFFF), "gratuitous ARPs after a lower-priority advert (default: garp_master_repeat)"
@@ -247,46 +256,58 @@ class GlobalDefs(Declared):
     vrrp_check_unicast_src: bool | None = key(Flag(), "adverts must come from a configured unicast peer", guard=True)
     vrrp_skip_check_adv_addr: bool | None = key(OnOff(), "check the addresses in adverts only once for each master")
     vrrp_strict: bool | None = key(OnOff(), "refuse what the RFCs do not define")
-    vrrp_priority: int | None = key(_NICE, "nice value of that process", default=0)
+    vrrp_priority: int | None = key(_NICE, "nice value of the VRRP, checker or BFD process", default=0)
     vrrp_no_swap: bool | None = key(
         Flag(), "lock the VRRP process in memory", ignored="the VRRP process is always locked in memory"
     )
-    vrrp_rt_priority: int | None = key(_REAL_TIME, "real-time priority of that process")
-    vrrp_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of that process")
+    vrrp_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the VRRP, checker or BFD process")
+    vrrp_cpu_affinity: tuple[int, ...] | None = key(
+        Numbers(0, 8191), "CPUs on which the VRRP, checker or BFD process may run"
+    )
     vrrp_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", default=10000, legacy=("vrrp_rlimit_rtime",)
     )
     nftables_ipvs: str | None = key(
         OptionalWord(31),
-        "mark packets of virtual server groups in this nftables table (bare: keepalived_ipvs)",
+        "mark packets of virtual server groups in this nftables table (without a value: keepalived_ipvs)",
         first=True,
     )
-    nftables_ipvs_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "priority of that table")
-    nftables_ipvs_start_fwmark: int | None = key(Int(1, _U32), "lowest firewall mark of that table", default=1000)
+    nftables_ipvs_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "priority of the nftables_ipvs table")
+    nftables_ipvs_start_fwmark: int | None = key(
+        Int(1, _U32), "lowest firewall mark of the nftables_ipvs table", default=1000
+    )
     nftables_counters: bool | None = key(Flag(), "counters in the nftables rules")
     notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets all state changes")
-    notify_fifo_script: Script | None = key(ScriptLine(), "script that reads that pipe, which is its last argument")
+    notify_fifo_script: Script | None = key(
+        ScriptLine(), "script that reads the named pipe; it gets the pipe's path as its last argument"
+    )
     vrrp_notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets VRRP state changes")
     vrrp_notify_fifo_script: Script | None = key(
-        ScriptLine(), "script that reads that pipe, which is its last argument"
+        ScriptLine(), "script that reads the named pipe; it gets the pipe's path as its last argument"
     )
     vrrp_notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
     fifo_write_vrrp_states_on_reload: bool | None = key(Flag(), "write all VRRP states to the pipes on reload")
     lvs_notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets virtual and real server changes")
-    lvs_notify_fifo_script: Script | None = key(ScriptLine(), "script that reads that pipe, which is its last argument")
-    checker_priority: int | None = key(_NICE, "nice value of that process", default=0)
+    lvs_notify_fifo_script: Script | None = key(
+        ScriptLine(), "script that reads the named pipe; it gets the pipe's path as its last argument"
+    )
+    checker_priority: int | None = key(_NICE, "nice value of the VRRP, checker or BFD process", default=0)
     checker_no_swap: bool | None = key(Flag(), "lock the checker process in memory")
-    checker_rt_priority: int | None = key(_REAL_TIME, "real-time priority of that process")
-    checker_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of that process")
+    checker_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the VRRP, checker or BFD process")
+    checker_cpu_affinity: tuple[int, ...] | None = key(
+        Numbers(0, 8191), "CPUs on which the VRRP, checker or BFD process may run"
+    )
     checker_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("checker_rlimit_rtime",)
     )
-    bfd_priority: int | None = key(_NICE, "nice value of that process", default=0)
+    bfd_priority: int | None = key(_NICE, "nice value of the VRRP, checker or BFD process", default=0)
     bfd_no_swap: bool | None = key(
         Flag(), "lock the BFD process in memory", ignored="BFD runs where VRRP runs, which is locked in memory"
     )
-    bfd_rt_priority: int | None = key(_REAL_TIME, "real-time priority of that process")
-    bfd_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "CPUs of that process")
+    bfd_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the VRRP, checker or BFD process")
+    bfd_cpu_affinity: tuple[int, ...] | None = key(
+        Numbers(0, 8191), "CPUs on which the VRRP, checker or BFD process may run"
+    )
     bfd_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("bfd_rlimit_rtime",)
     )
@@ -299,12 +320,12 @@ class GlobalDefs(Declared):
     enable_snmp_checker: bool | None = key(Flag(), "checker part of the KEEPALIVED-MIB")
     snmp_vs_stats_update_interval: float | None = key(
         Seconds(0.001, 30),
-        "largest age of the virtual or real servers' statistics in SNMP",
+        "maximum age of the virtual or real servers' statistics in SNMP",
         default=5.0,
         since="2.3.0",
     )
     snmp_rs_stats_update_interval: float | None = key(
-        Seconds(0.001, 30), "largest age of the virtual or real servers' statistics in SNMP", default=5.0, since="2.3.0"
+        Seconds(0.001, 30), "maximum age of the virtual or real servers' statistics in SNMP", default=5.0, since="2.3.0"
     )
     enable_dbus: bool | None = key(Flag(), "DBus interface")
     dbus_service_name: str | None = key(Word(), "name on D-Bus", default="org.keepalived.Vrrp1")
@@ -321,34 +342,34 @@ class GlobalDefs(Declared):
         Flag(), "do not run a script as root if other users can write to any part of its path", guard=True
     )
     vrrp_netlink_cmd_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "size of the netlink socket's receive buffer in bytes", ignored=_READS_AGAIN
     )
     vrrp_netlink_cmd_rcv_bufs_force: bool | None = key(
-        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+        OnOff(), "set the size of the netlink receive buffer even if it exceeds rmem_max", ignored=_READS_AGAIN
     )
     vrrp_netlink_monitor_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "size of the netlink socket's receive buffer in bytes", ignored=_READS_AGAIN
     )
     vrrp_netlink_monitor_rcv_bufs_force: bool | None = key(
-        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+        OnOff(), "set the size of the netlink receive buffer even if it exceeds rmem_max", ignored=_READS_AGAIN
     )
     process_monitor_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "size of the netlink socket's receive buffer in bytes", ignored=_READS_AGAIN
     )
     process_monitor_rcv_bufs_force: bool | None = key(
-        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+        OnOff(), "set the size of the netlink receive buffer even if it exceeds rmem_max", ignored=_READS_AGAIN
     )
     lvs_netlink_cmd_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "size of the netlink socket's receive buffer in bytes", ignored=_READS_AGAIN
     )
     lvs_netlink_cmd_rcv_bufs_force: bool | None = key(
-        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+        OnOff(), "set the size of the netlink receive buffer even if it exceeds rmem_max", ignored=_READS_AGAIN
     )
     lvs_netlink_monitor_rcv_bufs: int | None = key(
-        _BYTES, "receive buffer of that netlink socket, bytes", ignored=_READS_AGAIN
+        _BYTES, "size of the netlink socket's receive buffer in bytes", ignored=_READS_AGAIN
     )
     lvs_netlink_monitor_rcv_bufs_force: bool | None = key(
-        OnOff(), "set that buffer even above rmem_max", ignored=_READS_AGAIN
+        OnOff(), "set the size of the netlink receive buffer even if it exceeds rmem_max", ignored=_READS_AGAIN
     )
     rs_init_notifies: bool | None = key(OnOff(), "run notify_up for real servers that start up")
     no_checker_emails: bool | None = key(OnOff(), "no mails about checkers, only about quorum and servers")
@@ -358,7 +379,7 @@ class GlobalDefs(Declared):
     vrrp_rx_bufs_multiplier: int | None = key(
         Int(1, _U32), "number of adverts that the receive buffers can hold", default=3
     )
-    vrrp_startup_delay: float | None = key(Seconds(0.001, 4294), "wait before VRRP starts")
+    vrrp_startup_delay: float | None = key(Seconds(0.001, 4294), "delay before VRRP starts")
     vrrp_delay_after_boot: float | None = key(
         Seconds(0.001, 4294), "shortest time after boot before VRRP starts", since="2.4.0"
     )
@@ -366,8 +387,10 @@ class GlobalDefs(Declared):
     vrrp_owner_ignore_adverts: bool | None = key(
         OnOff(), "an address owner ignores adverts, as in the RFC", since="2.3.3"
     )
-    vmac_prefix: str | None = key(Word(), "start of the names of VMAC interfaces", default="vrrp", first=True)
-    vmac_addr_prefix: str | None = key(Word(), "start of the names of VMAC interfaces of single addresses", first=True)
+    vmac_prefix: str | None = key(Word(), "prefix for the names of VMAC interfaces", default="vrrp", first=True)
+    vmac_addr_prefix: str | None = key(
+        Word(), "prefix for the names of VMAC interfaces of single addresses", first=True
+    )
     umask: tuple[str, ...] | None = key(Words(1, 16), "umask of new files: octal, or S_IRUSR | S_IWUSR ...")
     random_seed: int | None = key(
         _COUNT,
@@ -381,18 +404,18 @@ class GlobalDefs(Declared):
     reload_time_file: str | None = key(Word(), "file that holds the time of the next reload")
     reload_repeat: bool | None = key(Flag(), "keep the file that holds the reload time")
     reload_file: str | None = key(
-        OptionalWord(), "file that exists while the configuration is read (bare: keepalived.reload in /run)"
+        OptionalWord(), "file that exists while the configuration is read (without a value: keepalived.reload in /run)"
     )
     include_check: tuple[str, ...] | None = key(
-        Words(0, 8), "what later include lines require: read, match, wildcard_match, brace_match (bare: all)"
+        Words(0, 8), "what later include lines require: read, match, wildcard_match, brace_match (without a value: all)"
     )
     config_save_dir: str | None = key(Word(), "directory that gets a copy of every configuration loaded")
     tmp_config_directory: str | None = key(
         Word(),
-        "directory of the copy the children read",
+        "directory for the copy of the configuration that the child processes read",
         ignored="the processes get the configuration from their parent",
     )
-    data_use_instance: bool | None = key(OnOff(), "instance name in the names of the data files")
+    data_use_instance: bool | None = key(OnOff(), "include the instance name in the names of the data files")
     json_version: int | None = key(Int(1, 2), "layout of the JSON dump", default=1, since="2.2.8")
     iproute_usr_dir: str | None = key(
         Word(),
@@ -406,6 +429,6 @@ class GlobalDefs(Declared):
         since="2.3.2",
         ignored="names are looked up in /etc/iproute2 and where distributions have them",
     )
-    state_dump_file: str | None = key(Word(), "file of that dump", since="2.3.3")
-    stats_dump_file: str | None = key(Word(), "file of that dump", since="2.3.3")
-    json_dump_file: str | None = key(Word(), "file of that dump", since="2.3.3")
+    state_dump_file: str | None = key(Word(), "file for the state, statistics or JSON dump", since="2.3.3")
+    stats_dump_file: str | None = key(Word(), "file for the state, statistics or JSON dump", since="2.3.3")
+    json_dump_file: str | None = key(Word(), "file for the state, statistics or JSON dump", since="2.3.3")

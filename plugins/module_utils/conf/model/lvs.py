@@ -44,19 +44,23 @@ class RealServer(Declared):
     port: int | None
     weight: int | None = key(Int(0, _U31), "weight in the IPVS table", default=1)
     lvs_method: Forwarding | None = key(ForwardingLine(), "forwarding method", legacy=("lb_kind",))
-    uthreshold: int | None = key(Int(0, _U32), "largest number of connections (0: no limit)", default=0)
-    lthreshold: int | None = key(Int(0, _U32), "connections below which it gets new ones again", default=0)
-    inhibit_on_failure: bool | None = key(OnOff(), "weight 0 instead of removal when down")
+    uthreshold: int | None = key(Int(0, _U32), "maximum number of connections (0: no limit)", default=0)
+    lthreshold: int | None = key(
+        Int(0, _U32), "number of connections below which the server gets new ones again", default=0
+    )
+    inhibit_on_failure: bool | None = key(
+        OnOff(), "when the server is down, set its weight to 0 instead of removing it"
+    )
     notify_up: Script | None = key(ScriptLine(), "script run when the server comes up or goes down")
     notify_down: Script | None = key(ScriptLine(), "script run when the server comes up or goes down")
-    alpha: bool | None = key(OnOff(), "down until the checks succeed")
-    retry: int | None = key(Int(1, _U32), "default of its checks")
-    delay_before_retry: float | None = key(Seconds(0), "default of its checks")
-    rise: int | None = key(Int(1, 1000), "default of its checks", agent=True)
-    warmup: float | None = key(Seconds(0), "default of its checks")
-    connect_timeout: float | None = key(Seconds(0.000001, 4294), "default of its checks")
-    delay_loop: float | None = key(Seconds(0.000001), "default of its checks")
-    smtp_alert: bool | None = key(OnOff(), "mail when it goes up or down")
+    alpha: bool | None = key(OnOff(), "treat the server as down until its checks succeed")
+    retry: int | None = key(Int(1, _U32), "default for the checks of this server")
+    delay_before_retry: float | None = key(Seconds(0), "default for the checks of this server")
+    rise: int | None = key(Int(1, 1000), "default for the checks of this server", agent=True)
+    warmup: float | None = key(Seconds(0), "default for the checks of this server")
+    connect_timeout: float | None = key(Seconds(0.000001, 4294), "default for the checks of this server")
+    delay_loop: float | None = key(Seconds(0.000001), "default for the checks of this server")
+    smtp_alert: bool | None = key(OnOff(), "send mail when the server goes up or down")
     virtualhost: str | None = key(Word(), "Host header of its HTTP checks")
     snmp_name: str | None = key(Word(), "its name in the status, logs, metrics, commands and SNMP", short="name")
     agent_check: int | None = key(
@@ -82,7 +86,7 @@ class DnsPool(RealServer):
     )
     type: str | None = key(
         Choice(("A", "AAAA", "SRV"), fold=True),
-        "record type; SRV if the name begins with an underscore, else that of the networks",
+        "record type (default: SRV if the name begins with an underscore, otherwise A or AAAA to match the networks)",
     )
     port: int | None = key(Int(1, 65535), "port of the servers of A and AAAA records; that of the service if not set")
     nameservers: tuple[AddressPort, ...] = key(
@@ -92,8 +96,9 @@ class DnsPool(RealServer):
     max_servers: int | None = key(Int(1, 2000), "a response with more servers is refused", default=256)
     hold_time: float | None = key(
         Seconds(0, 86400),
-        "time for which responses must lack a server before it is removed; if not set, 0 until responses have"
-        " differed, then 12 intervals and at least 30 s, and 20 times that while responses are partial",
+        "how long a server must be missing from DNS responses before it is removed. The default is 0 "
+        "until responses have differed; after that it is 12 intervals but at least 30 s, and 20 times "
+        "as long while responses are partial",
     )
     drain_timeout: float | None = key(
         Seconds(0, 86400), "longest time for which a removed server keeps its connections", default=300.0
@@ -133,8 +138,8 @@ class Probe(Declared):
         StatusCodes(), "accepted codes or ranges (default: 200-299)", short="status"
     )
     tls: bool | None = key(OnOff(), "use HTTPS (default: on port 443)")
-    port: int | None = key(Int(1, 65535), "the one port to ask, of a service that has several")
-    timeout: float | None = key(Seconds(4, 15), "time for the whole response", default=4.0)
+    port: int | None = key(Int(1, 65535), "port to test, if the service has several")
+    timeout: float | None = key(Seconds(4, 15), "timeout for the whole response", default=4.0)
 
 
 @declared
@@ -146,22 +151,25 @@ class VirtualServer(Declared):
     fwmark: int | None = None
     group: str | None = None
     ip_family: str | None = key(Choice(("inet", "inet6")), "family of a firewall mark service")
-    retry: int | None = key(Int(1, _U32), "default of the checks")
-    delay_before_retry: float | None = key(Seconds(0), "default of the checks")
-    rise: int | None = key(Int(1, 1000), "default of the checks", agent=True)
-    warmup: float | None = key(Seconds(0), "default of the checks")
-    connect_timeout: float | None = key(Seconds(0.000001, 4294), "default of the checks", default=5.0)
-    delay_loop: float | None = key(Seconds(0.000001), "default of the checks", default=60.0)
-    inhibit_on_failure: bool | None = key(Flag(), "default of its real servers")
+    retry: int | None = key(Int(1, _U32), "default for the checks of this service")
+    delay_before_retry: float | None = key(Seconds(0), "default for the checks of this service")
+    rise: int | None = key(Int(1, 1000), "default for the checks of this service", agent=True)
+    warmup: float | None = key(Seconds(0), "default for the checks of this service")
+    connect_timeout: float | None = key(Seconds(0.000001, 4294), "default for the checks of this service", default=5.0)
+    delay_loop: float | None = key(Seconds(0.000001), "default for the checks of this service", default=60.0)
+    inhibit_on_failure: bool | None = key(Flag(), "default for the real servers of this service")
     redispatch: bool | None = key(
-        Flag(), "a repeated SYN leaves a failed server; the role director sets the sysctl, for both engines", agent=True
+        Flag(),
+        "send a repeated SYN to another server if the first one has failed; the "
+        "director role sets the sysctl, for both engines",
+        agent=True,
     )
     reset_connections: bool | None = key(
         Flag(), "end the open TCP connections of a server that fails or is removed, as a database needs", agent=True
     )
     sloppy_tcp: bool | None = key(
         Flag(),
-        "a new master continues connections that it does not know; the role director sets the sysctl, for both engines",
+        "a new master continues connections that it does not know; the director role sets the sysctl, for both engines",
         agent=True,
     )
     lvs_sched: str | None = key(Scheduler(SCHEDULERS), "scheduler", default="wlc", legacy=("lb_algo",))
@@ -170,13 +178,13 @@ class VirtualServer(Declared):
     flag_1: bool | None = key(Flag(), "flag for the scheduler", word="flag-1")
     flag_2: bool | None = key(Flag(), "flag for the scheduler", word="flag-2")
     flag_3: bool | None = key(Flag(), "flag for the scheduler", word="flag-3")
-    sh_port: bool | None = key(Flag(), "that scheduler hashes the source port too", word="sh-port")
+    sh_port: bool | None = key(Flag(), "the sh or mh scheduler hashes the source port too", word="sh-port")
     sh_fallback: bool | None = key(
-        Flag(), "that scheduler picks another server if the hashed one is down", word="sh-fallback"
+        Flag(), "the sh or mh scheduler picks another server if the hashed one is down", word="sh-fallback"
     )
-    mh_port: bool | None = key(Flag(), "that scheduler hashes the source port too", word="mh-port")
+    mh_port: bool | None = key(Flag(), "the sh or mh scheduler hashes the source port too", word="mh-port")
     mh_fallback: bool | None = key(
-        Flag(), "that scheduler picks another server if the hashed one is down", word="mh-fallback"
+        Flag(), "the sh or mh scheduler picks another server if the hashed one is down", word="mh-fallback"
     )
     lvs_method: Forwarding | None = key(ForwardingLine(), "forwarding method of its real servers", legacy=("lb_kind",))
     persistence_engine: str | None = key(Word(15), "persistence engine (sip)")
@@ -185,29 +193,33 @@ class VirtualServer(Declared):
     )
     persistence_granularity: str | None = key(GranularityLine(), "netmask (IPv4) or prefix length (IPv6) of a client")
     protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "transport protocol", default="UDP")
-    ha_suspend: bool | None = key(Flag(), "no checks while the host does not have the address")
+    ha_suspend: bool | None = key(Flag(), "suspend the checks while this host does not have the VIP")
     smtp_alert: bool | None = key(OnOff(), "mail when servers go up or down or the quorum changes")
     virtualhost: str | None = key(Word(), "Host header of HTTP checks")
     snmp_name: str | None = key(Word(), "its name in the status, logs, metrics, commands and SNMP", short="name")
-    alpha: bool | None = key(Flag(), "all servers down until their checks succeed")
+    alpha: bool | None = key(Flag(), "treat all servers as down until their checks succeed")
     omega: bool | None = key(Flag(), "also run the down and quorum scripts when stopping")
     quorum_up: Script | None = key(ScriptLine(), "script run when the quorum is gained or lost")
     quorum_down: Script | None = key(ScriptLine(), "script run when the quorum is gained or lost")
     quorum: int | None = key(Int(1, _U32), "smallest sum of the weights of servers that are up", default=1)
-    hysteresis: int | None = key(Int(0, _U32), "quorum is lost below quorum - this, gained at quorum + this", default=0)
-    weight: int | None = key(Int(0, _U31), "default of its real servers", default=1)
+    hysteresis: int | None = key(
+        Int(0, _U32), "the quorum is lost below quorum - hysteresis, and gained at quorum + hysteresis", default=0
+    )
+    weight: int | None = key(Int(0, _U31), "default for the real servers of this service", default=1)
     sorry_server: AddressPort | None = key(AddressPortLine(), "server to use when the quorum is lost")
-    sorry_server_inhibit: bool | None = key(Flag(), "weight 0 instead of removal when it is not needed")
+    sorry_server_inhibit: bool | None = key(
+        Flag(), "when the sorry server is not needed, set its weight to 0 instead of removing it"
+    )
     sorry_server_lvs_method: Forwarding | None = key(ForwardingLine(), "forwarding method of the sorry server")
     snat: bool | None = key(
-        Flag(), "NAT replaces the client's address too; the role director writes the rule, for both engines", agent=True
+        Flag(), "NAT replaces the client's address too; the director role writes the rule, for both engines", agent=True
     )
     snat_address: str | None = key(Address(), "VIP that snat uses instead of the director's own", agent=True)
     ports: tuple[tuple[int, int], ...] | None = key(
-        Ports(), "ports that get the firewall mark; the role director writes the rule, for both engines", agent=True
+        Ports(), "ports that get the firewall mark; the director role writes the rule, for both engines", agent=True
     )
-    ports_address: str | None = key(Address(), "address of these ports", agent=True)
-    ports_protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "protocol of these ports", agent=True)
+    ports_address: str | None = key(Address(), "destination address for `ports`", agent=True)
+    ports_protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "protocol for `ports`", agent=True)
     probe: Probe | None = key(Block(Probe), "request with which plays test the service, for both engines", agent=True)
     slow_start: float | None = key(
         Seconds(0, 86400),
@@ -225,7 +237,9 @@ class VirtualServer(Declared):
         Flag(), "a database whose query gives no row is a standby: it gets no clients, and raises no alarm", agent=True
     )
     standby_status: int | None = key(
-        Int(100, 599), "the same for a server that responds with this HTTP status", agent=True
+        Int(100, 599),
+        "a server that responds with this HTTP status is a standby: it gets no clients, and raises no alarm",
+        agent=True,
     )
     fail_open: bool | None = key(
         Flag(), "while no server passes its checks, all that can be reached get clients; not for a database", agent=True
@@ -233,7 +247,9 @@ class VirtualServer(Declared):
     agent_check: int | None = key(
         Int(1, 65535), "port of the load agents on the real servers, whose reports change the weights", agent=True
     )
-    agent_interval: float | None = key(Seconds(0.1, 3600), "time between two requests", default=2.0, agent=True)
+    agent_interval: float | None = key(
+        Seconds(0.1, 3600), "time between two requests to a load agent", default=2.0, agent=True
+    )
     agent_send: str | None = key(Word(), r"text to send to an agent first; \n ends a line", agent=True)
     agent_damping: int | None = key(
         Int(0, 95),
@@ -260,7 +276,8 @@ class VirtualServer(Declared):
     failover_down: Script | None = key(ScriptLine(), "script run when the backup servers yield", agent=True)
     backup_real_servers: tuple[RealServer, ...] = key(
         Blocks(RealServer),
-        "servers with the keywords of real_server that take the place of those, before the sorry server",
+        "servers that take over from failed real servers, before the sorry server does; "
+        "they accept the keywords of real_server",
         word="backup_real_server",
         many=True,
         agent=True,

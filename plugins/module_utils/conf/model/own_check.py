@@ -33,7 +33,7 @@ class StreamCheck(OwnCheck):
 
     ip_protocol: ClassVar[str] = "tcp"
 
-    connects: int | None = key(Int(0, 1000), "number of checks that only connect between two complete ones", default=0)
+    connects: int | None = key(Int(0, 1000), "number of connect-only checks between two complete checks", default=0)
 
 
 @declared
@@ -46,9 +46,7 @@ class TlsCheck(StreamCheck):
         OnOff(), "the certificate must be trusted, and valid for tls_name or else the address"
     )
     tls_ca: str | None = key(Word(), "file with trusted certificates (default: the system's)")
-    tls_expiry: int | None = key(
-        Int(0, 3650), "days before a certificate expires from which a warning is logged", default=14
-    )
+    tls_expiry: int | None = key(Int(0, 3650), "log a warning this many days before a certificate expires", default=14)
 
 
 @declared
@@ -69,7 +67,7 @@ class FtpCheck(TlsCheck):
 
     login: str | None = key(Word(_MAX_NAME_LENGTH), "user", default="anonymous")
     passwd: str | None = key(Word(_MAX_NAME_LENGTH), "password", secret=True)
-    request: str | None = key(Word(), "file that must be there")
+    request: str | None = key(Word(), "file that must exist")
 
 
 @declared

@@ -21,10 +21,10 @@ MEMBERS = "members"  # one member in each line, in braces after a name
 
 # keywords that old releases of keepalived had, or that are often put into the wrong check
 GONE = {
-    "nat_mask": "keepalived dropped it: real servers of NAT need no mask",
+    "nat_mask": "keepalived has removed this keyword; NAT real servers do not need a mask",
     "lvs_id": "write router_id",
     "lvs_sync_daemon_inteface": "write lvs_sync_daemon in global_defs",
-    "nb_get_retry": "write retry; nb_get_retry was only ever a word of HTTP_GET and SSL_GET",
+    "nb_get_retry": "write retry; nb_get_retry was only ever a keyword of HTTP_GET and SSL_GET",
 }
 
 

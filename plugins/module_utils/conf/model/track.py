@@ -30,7 +30,7 @@ class VrrpScript(Declared):
     rise: int | None = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
     fall: int | None = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
     user: UserGroup | None = key(UserLine(), "user and group that it runs as")
-    init_fail: bool | None = key(Flag(), "failed until it has succeeded once")
+    init_fail: bool | None = key(Flag(), "treat the script as failed until it has succeeded once")
     yield_on_failure: bool | None = key(
         Flag(), "a failure gives priority 1 instead of FAULT, and moves the VIP also with nopreempt", agent=True
     )
@@ -54,14 +54,17 @@ class VrrpTrackCheck(Declared):
     )
     rise: int | None = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
     fall: int | None = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
-    init_fail: bool | None = key(Flag(), "failed until it has succeeded `rise` times")
+    init_fail: bool | None = key(Flag(), "treat the check as failed until it has succeeded `rise` times")
     yield_on_failure: bool | None = key(
         Flag(), "a failure gives priority 1 instead of FAULT, and moves the VIP also with nopreempt"
     )
     no_row_is_standby: bool | None = key(
         Flag(), "a database whose query gives no row is a standby: its FAULT is no problem while there is a master"
     )
-    standby_status: int | None = key(Int(100, 599), "the same for a server that responds with this HTTP status")
+    standby_status: int | None = key(
+        Int(100, 599),
+        "a server that responds with this HTTP status is a standby: it gets no clients, and raises no alarm",
+    )
     checks: tuple[Declared, ...] = key(Checks(), "health checks, by default of 127.0.0.1", many=True)
 
 
@@ -71,7 +74,9 @@ class TrackFile(Declared):
 
     name: str
     file: str | None = key(Word(), "path of the file", required=True, first=True)
-    weight: TrackWeight | None = key(WeightLine(254), "factor of the number", default=1, first=True)
+    weight: TrackWeight | None = key(
+        WeightLine(254), "factor by which the number in the file is multiplied", default=1, first=True
+    )
     init_file: tuple[str, ...] | None = key(InitFileLine(), "create the file at start: [VALUE] [overwrite]")
 
 
@@ -83,8 +88,8 @@ class VrrpTrackProcess(Declared):
     process: tuple[str, ...] | None = key(Words(1, 64), "program and arguments to look for", required=True, first=True)
     param_match: str | None = key(Choice(("initial", "partial"), bare="exact"), "how the arguments must match")
     weight: TrackWeight | None = key(WeightLine(254), "added to the priority while it runs", first=True)
-    quorum: int | None = key(Int(1, 65535), "least number of processes", default=1)
-    quorum_max: int | None = key(Int(0, 65535), "greatest number of processes")
+    quorum: int | None = key(Int(1, 65535), "minimum number of processes", default=1)
+    quorum_max: int | None = key(Int(0, 65535), "maximum number of processes")
     delay: float | None = key(Seconds(0.000001, 3600), "seconds before a change counts")
     terminate_delay: float | None = key(Seconds(0.000001, 3600), "seconds before the end of a process counts")
     fork_delay: float | None = key(Seconds(0.000001, 3600), "seconds before the start of a process counts")
@@ -101,7 +106,7 @@ class BfdInstance(Declared):
     min_rx: float | None = key(Milliseconds(1, 4294967), "shortest receive interval in milliseconds", default=0.01)
     min_tx: float | None = key(Milliseconds(1, 4294967), "shortest transmit interval in milliseconds", default=0.01)
     idle_tx: float | None = key(Milliseconds(1000, 4294967), "milliseconds between packets while down", default=1.0)
-    multiplier: int | None = key(Int(1, 255), "missed packets before down", default=5)
+    multiplier: int | None = key(Int(1, 255), "number of missed packets after which the session is down", default=5)
     passive: bool | None = key(Flag(), "wait for the other side")
     ttl: int | None = key(Int(1, 255), "TTL of the packets", default=255, legacy=("hoplimit",))
     max_hops: int | None = key(Int(-1, 255), "largest number of routers in between (-1: do not check)", default=0)

@@ -61,9 +61,11 @@ class AuthHmac(Declared):
         guard=True,
     )
     active_key: int | None = key(Int(1, 255), "id of the key that signs", since="2.4.0", guard=True)
-    time_window: int | None = key(Int(1, 300), "seconds clocks may differ", since="2.4.0", guard=True)
+    time_window: int | None = key(
+        Int(1, 300), "seconds by which the directors' clocks may differ", since="2.4.0", guard=True
+    )
     anti_replay: str | None = key(
-        Choice(("time", "monotonic")), "how replays are found", default="time", since="2.4.0", guard=True
+        Choice(("time", "monotonic")), "how replayed adverts are detected", default="time", since="2.4.0", guard=True
     )
     mode: str | None = key(
         Choice(("enforce", "permissive", "receive-only")),
@@ -91,7 +93,7 @@ class VrrpSyncGroup(Declared):
     notify_fault: Script | None = key(ScriptLine(), "script run when the group enters FAULT")
     notify_stop: Script | None = key(ScriptLine(), "script run when VRRP stops")
     notify: Script | None = key(ScriptLine(), "script run at every change, with GROUP NAME STATE PRIORITY")
-    smtp_alert: bool | None = key(OnOff(), "mail at every change")
+    smtp_alert: bool | None = key(OnOff(), "send mail at every state change")
     sync_group_tracking_weight: bool | None = key(
         Flag(), "weights of tracked objects also apply in this group", legacy=("global_tracking",)
     )
@@ -117,7 +119,7 @@ class VrrpInstance(Declared):
     )
     native_ipv6: bool | None = key(Flag(), "IPv6 instance (also clear from the addresses)", joint=True)
     state: str | None = key(
-        Choice(("MASTER", "BACKUP"), other=(("SLAVE", "BACKUP"),)), "state wanted at start", default="BACKUP"
+        Choice(("MASTER", "BACKUP"), other=(("SLAVE", "BACKUP"),)), "initial state", default="BACKUP"
     )
     interface: str | None = key(Word(15), "interface for VRRP", joint=True)
     vrf: str | None = key(Word(15), "VRF instead of an interface (unicast only)", first=True, joint=True)
@@ -172,12 +174,19 @@ class VrrpInstance(Declared):
     nopreempt: bool | None = key(Flag(), "do not take over from a lower priority")
     preempt_delay: float | None = key(Seconds(0, 1000), "seconds to wait before taking over", default=0.0)
     debug: int | None = key(Int(0, 4), "debug level, not used")
-    notify_backup: Script | None = key(ScriptLine(), "script run on entering that state")
-    notify_master: Script | None = key(ScriptLine(), "script run on entering that state")
-    notify_fault: Script | None = key(ScriptLine(), "script run on entering that state")
+    notify_backup: Script | None = key(
+        ScriptLine(), "script run when the instance enters the state in the keyword's name"
+    )
+    notify_master: Script | None = key(
+        ScriptLine(), "script run when the instance enters the state in the keyword's name"
+    )
+    notify_fault: Script | None = key(
+        ScriptLine(), "script run when the instance enters the state in the keyword's name"
+    )
     notify_stop: Script | None = key(ScriptLine(), "script run when VRRP stops")
     notify_deleted: Script | None = key(
-        ScriptLine(bare=True), "script run when a reload removes the instance; bare: the notify script gets DELETED"
+        ScriptLine(bare=True),
+        "script run when a reload removes the instance; without a value, the notify script gets DELETED",
     )
     notify: Script | None = key(ScriptLine(), "script run at every change, with INSTANCE NAME STATE PRIORITY")
     notify_master_rx_lower_pri: Script | None = key(
@@ -199,7 +208,7 @@ class VrrpInstance(Declared):
     reset_connections: bool | None = key(
         Flag(), "reset the TCP connections to this host's own programs when the VIPs leave it", agent=True
     )
-    smtp_alert: bool | None = key(OnOff(), "mail at every change")
+    smtp_alert: bool | None = key(OnOff(), "send mail at every state change")
     notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
     lvs_sync_daemon_interface: str | None = key(
         Word(15),
@@ -212,12 +221,15 @@ class VrrpInstance(Declared):
     garp_master_refresh: int | None = key(_COUNT, "seconds between refreshing gratuitous ARPs (0: none)")
     garp_master_repeat: int | None = key(_COUNT, "gratuitous ARPs in a set")
     garp_master_refresh_repeat: int | None = key(_COUNT, "gratuitous ARPs in a refresh")
-    garp_lower_prio_delay: int | None = key(_GARP_SECONDS, "seconds until the second set after a lower advert")
-    garp_lower_prio_repeat: int | None = key(Int(0, 0x7FFFFFFF), "gratuitous ARPs after a lower advert")
+    garp_lower_prio_delay: int | None = key(
+        _GARP_SECONDS, "seconds until the second set of gratuitous ARPs after a lower-priority advert"
+    )
+    garp_lower_prio_repeat: int | None = key(Int(0, 0x7FFFFFFF), "gratuitous ARPs after a lower-priority advert")
     down_timer_adverts: int | None = key(Int(1, 100), "missed adverts before a takeover")
     timer_expired_backup: int | None = key(
         Int(1, 254, bare=0),
-        "a late MASTER with nopreempt steps down (number: the others' highest priority)",
+        "a MASTER with nopreempt steps down if its advert timer expires too late (number: "
+        "the highest priority of the other directors)",
         since="2.2.8",
         legacy=("thread_timer_expired",),
     )

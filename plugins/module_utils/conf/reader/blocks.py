@@ -104,7 +104,7 @@ class Reader:
             self._find(
                 NOTE,
                 "legacy-keyword",
-                f"'{words[0]}' is an old word for {entry.legacy}",
+                f"'{words[0]}' is an old name for {entry.legacy}",
                 node,
                 0,
                 f"write {entry.legacy}",
@@ -138,14 +138,14 @@ class Reader:
         if entry.mode == LINE:
             shape = f"{words[0]} {entry.kind.shape}".strip()
             if any(word in of.words for word in words[1:]):
-                shape = "one keyword a line"
+                shape = "one keyword per line"
             self._find(ERROR, "no-block", f"'{words[0]}' takes no block", node, 0, shape)
             return
         if entry.legacy:
             self._find(
                 NOTE,
                 "legacy-keyword",
-                f"'{words[0]}' is an old word for {entry.legacy}",
+                f"'{words[0]}' is an old name for {entry.legacy}",
                 node,
                 0,
                 f"write {entry.legacy}",
@@ -164,7 +164,7 @@ class Reader:
             self._no_words(node, words)
             names = tuple(word for child in children for word in self._names(child))
             if already is not None:
-                self._find(WARNING, "duplicate-keyword", f"'{words[0]}' is set twice: the first counts", node)
+                self._find(WARNING, "duplicate-keyword", f"'{words[0]}' is set twice: the first one is used", node)
             else:
                 values[attribute] = names
         else:
@@ -175,14 +175,14 @@ class Reader:
         """Report a keyword of the agent that lacks the prefix by which keepalived skips it."""
         if not self._unseen and node[1] not in self.places.agent:
             lines = "each line of the block" if node[2] is not None else "the line"
-            message = f"'{word}' is lvs-agent's own word: keepalived would not know it"
+            message = f"'{word}' is a keyword of lvs-agent only: keepalived would not recognise it"
             self._find(ERROR, "agent-word", message, node, 0, f"write @lvs_agent before {lines}")
 
     def _unseen_lines(self, children: list[Node]) -> bool:
         """Whether keepalived sees none of these lines; the first that it sees is an error."""
         for child in children:
             if child[1] not in self.places.agent:
-                message = f"keepalived sees '{child[0]}', but not the block that it stands in"
+                message = f"keepalived sees '{child[0]}', but not the block that contains it"
                 self._find(ERROR, "agent-block", message, child, 0, "write @lvs_agent before each line of the block")
                 return False
             if child[2] and not self._unseen_lines(child[2]):
@@ -197,7 +197,7 @@ class Reader:
         if entry.many:
             values.setdefault(attribute, []).append(value)
         elif attribute in values:
-            self._find(WARNING, "duplicate-block", f"a second {words[0]} block", node, 0, "make one block of them")
+            self._find(WARNING, "duplicate-block", f"duplicate {words[0]} block", node, 0, "merge the two blocks")
             merged = {**vars(values[attribute]), **vars(value)}
             self.kept.append(values[attribute])
             values[attribute] = build(type(value), merged)
@@ -248,7 +248,7 @@ class Reader:
             return children
         if bare and not self.broken:
             names = " ".join(one[0] for one in bare)
-            message = f"'{bare[0][0]}' is no keyword of vrrp_sync_group"
+            message = f"'{bare[0][0]}' is not a keyword of vrrp_sync_group"
             self._find(TOLERATED, "unknown-keyword", message, bare[0], 0, f"write group {{ {names} }}")
             values["group"] = None  # it is missing, and that is reported
         return [one for one in children if one not in bare]
@@ -297,10 +297,10 @@ class Reader:
             other = next(one for one in nodes if one[2] is None and sets(of, one[0], attribute, mistyped=False))
             earlier = self._first[id(nodes), attribute] = self.places.line(other[1])[1]
         if entry.first:
-            effect = "the first counts"
+            effect = "the first one is used"
         else:
-            values[attribute], effect = value, "the last counts"
-        help_text = f"it is set in line {earlier} already"
+            values[attribute], effect = value, "the last one is used"
+        help_text = f"it is already set in line {earlier}"
         self._find(WARNING, "duplicate-keyword", f"'{entry.word}' is set twice: {effect}", node, 0, help_text)
 
     def _without_brace(self, of: Spec, node: Node, words: list[str]) -> None:
@@ -328,7 +328,7 @@ class Reader:
             return
         belongs = homes().get(word)
         if belongs:
-            help_text = f"it stands {home(word, of.block)}"
+            help_text = f"it belongs {home(word, of.block)}"
             level = self._unknown_level(of, node, None)
             self._find(level, "misplaced-keyword", f"'{word}' does not belong here", node, 0, help_text)
             return
@@ -347,7 +347,7 @@ class Reader:
             help_text = f"write {suggestion}, without '{word[len(plain)]}'"
         level = self._unknown_level(of, node, of.words.get(plain if plain in of.words else suggestion or ""))
         reader = "the agent" if node[1] in self.places.agent else "keepalived"
-        self._find(level, "unknown-keyword", f"{reader} knows no '{word}'", node, 0, help_text)
+        self._find(level, "unknown-keyword", f"{reader} does not know the keyword '{word}'", node, 0, help_text)
 
     def _level(self, node: Node, entry: Entry | None) -> str:
         """The level of a mistake: tolerated as in keepalived, unless the keyword is a guard or the agent's own."""

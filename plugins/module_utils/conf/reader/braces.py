@@ -44,7 +44,7 @@ def harmless(builder: Builder, places: Positions) -> bool:
             TOLERATED, "unclosed-block", f"the block '{text}' is not closed", place, text=text, help_text=help_text
         )
     if stray is not None:
-        places.find(TOLERATED, "extra-brace", "this '}' closes nothing", stray[1], help_text="take it away")
+        places.find(TOLERATED, "extra-brace", "this '}' has no opening brace", stray[1], help_text="remove it")
         builder.top[:] = nodes
     return True
 
@@ -94,7 +94,7 @@ def extra(builder: Builder, places: Positions) -> None:
         for finding in places.findings
         if finding.code not in _FOLLOWS or (finding.file, finding.line) < (file, line)
     ]
-    places.find("error", "extra-brace", "this '}' closes nothing", place, help_text="take it away")
+    places.find("error", "extra-brace", "this '}' has no opening brace", place, help_text="remove it")
 
 
 def _too_far_right(places: Positions) -> int | None:

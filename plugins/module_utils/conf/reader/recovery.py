@@ -30,7 +30,7 @@ def on_its_own_line(original: SuspectValue, words: list[str], of: Spec) -> Suspe
     )
     if other is None or other.mode != LINE:
         return original
-    help_text = f"write {' '.join(words[original.word :])} in a line of its own"
+    help_text = f"write {' '.join(words[original.word :])} on a line of its own"
     suspect = SuspectValue(original.value, original.message, help_text, code=original.code, word=original.word)
     needed = other.attribute == "interface" or any(other.attribute == one.attribute for one in of.required)
     suspect.level = ERROR if needed else WARNING

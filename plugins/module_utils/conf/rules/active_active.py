@@ -22,7 +22,9 @@ def shared_addresses_can_be_served(context: RuleContext) -> None:
         if not instance.active_active:
             continue
         if not (glob.peers and glob.peer_key):
-            message = "the directors divide the clients over the peer link, and this file has none"
+            message = (
+                "active_active needs the peer link to divide the clients among the directors, but this file has none"
+            )
             help_text = "in global_defs: @lvs_agent peer ADDRESS for each other director, and @lvs_agent peer_key KEY"
             context.error("shared-without-link", message, instance, "active_active", help_text=help_text)
         reason = _obstacle(instance)

@@ -27,12 +27,14 @@ def directors_choose_alike(context: RuleContext) -> None:
         return
     for server in context.document.virtual_servers:
         if server.lvs_sched not in HASH_SCHEDULERS:
-            message = f"{name(server)}: connections that a router moves to another director end with this scheduler"
-            help_text = "lvs_sched mh with mh-port, so that every director chooses the same real server"
+            message = (
+                f"{name(server)}: with this scheduler, connections break when a router moves them to another director"
+            )
+            help_text = "use lvs_sched mh with mh-port, so that every director chooses the same real server"
             context.warning("announced-scheduler", message, server, "lvs_sched", help_text=help_text)
         if any(effective.forwarding(server, real).method == "NAT" for real in server.server_blocks):
             message = f"{name(server)}: with NAT, responses must pass the director that the router has chosen"
-            help_text = "lvs_method DR or TUN, so that real servers respond to clients directly"
+            help_text = "use lvs_method DR or TUN, so that real servers respond to clients directly"
             context.warning("announced-nat", message, server, "lvs_method", help_text=help_text)
 
 

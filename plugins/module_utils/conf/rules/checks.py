@@ -30,12 +30,12 @@ def timeouts_fit(context: RuleContext, server: model.VirtualServer, real: model.
         if isinstance(check, model.ConnectOptions) and isinstance(check, model.Check):
             loop = effective.delay_loop(server, real, effective.with_host_timing(check))
             if check.connect_timeout is not None and check.connect_timeout > loop:
-                message = f"connect_timeout {check.connect_timeout:g} s is above the delay_loop of {loop:g} s"
+                message = f"connect_timeout {check.connect_timeout:g} s is longer than the delay_loop of {loop:g} s"
                 context.note("timeout-above-interval", message, check, "connect_timeout")
         elif isinstance(check, model.MiscCheck) and check.misc_timeout is not None:
             loop = effective.timing(server, real, check).delay_loop
             if check.misc_timeout > loop:
-                message = f"misc_timeout {check.misc_timeout:g} s is above the delay_loop of {loop:g} s"
+                message = f"misc_timeout {check.misc_timeout:g} s is longer than the delay_loop of {loop:g} s"
                 context.note("timeout-above-interval", message, check, "misc_timeout")
 
 
@@ -52,14 +52,17 @@ def data_paths_lead_somewhere(context: RuleContext, server: model.VirtualServer,
 def _no_data_path(server: model.VirtualServer, real: model.RealServer, check: model.ConnectOptions) -> str:
     target, port = effective.check_target(server, real, check)
     if effective.forwarding(server, real).method == "NAT":
-        return "a server of NAT has not the virtual server's address: data_path is for DR and TUN"
+        return "data_path is for DR and TUN only, because a NAT server does not have the virtual server's address"
     if isinstance(check, model.PingCheck):
-        return "a ping is not forwarded: data_path is for services"
+        return "data_path does not work with a ping, because IPVS does not forward pings"
     if not target or not port:
         missing = "connect_port" if target else "connect_ip"
-        return f"this virtual server has no one address and port to connect to: data_path needs {missing}"
+        return f"this virtual server has no single address and port to connect to: data_path needs {missing}"
     if (":" in target) != (":" in real.address) and check.bindto is None:
-        return f"the way to {target} is through {real.address}: data_path needs bindto, an address of ours"
+        return (
+            f"{target} is reached through {real.address}, which is in another address family: "
+            "data_path needs bindto with an address of this director"
+        )
     return ""
 
 
@@ -100,11 +103,11 @@ def _expression(context: RuleContext, expression: Expression, block: Declared, w
     try:
         expression.check()
     except Missing as missing:
-        message = f"nobody knows whether this is a regular expression: {missing}"
+        message = f"the regular expression cannot be validated: {missing}"
         context.warning(BAD_REGEX, message, block, word, help_text=INSTALL)
     except ValueError as wrong:
         unknown = set(expression.options) - set(OPTIONS)
-        context.error(BAD_REGEX, f"no regular expression: {wrong}", block, "regex_options" if unknown else word)
+        context.error(BAD_REGEX, f"invalid regular expression: {wrong}", block, "regex_options" if unknown else word)
 
 
 def own_words_have_a_use(context: RuleContext, _server: model.VirtualServer, real: model.RealServer) -> None:
@@ -133,14 +136,14 @@ def http_expects_something_possible(context: RuleContext, _server: model.Virtual
         if check.keyword == "HTTP_GET":
             for word in ("enable_sni", "sni_name"):
                 if getattr(check, word) is not None:
-                    context.warning("useless-option", f"{word} is for SSL_GET", check, word, word=0)
+                    context.warning("useless-option", f"{word} applies only to SSL_GET", check, word, word=0)
         for url in check.urls:
             _url(context, url)
 
 
 def _url(context: RuleContext, url: model.HttpUrl) -> None:
     if url.digest is not None and not _DIGEST.match(url.digest):
-        message = f"'{url.digest}' is no MD5 digest: the page would never match"
+        message = f"'{url.digest}' is not a valid MD5 digest: the page would never match"
         context.error("bad-digest", message, url, "digest", help_text="32 hexadecimal digits, as genhash prints them")
     if url.path is not None and not url.path.startswith("/") and "://" not in url.path:
         context.warning("relative-path", f"'{url.path}' does not start with /", url, "path", help_text=f"/{url.path}")
@@ -175,7 +178,7 @@ def alpha_has_a_check(context: RuleContext, server: model.VirtualServer, real: m
     if isinstance(real, model.DnsPool):
         return  # it has a finding of its own
     if not real.checks and (real.alpha or (real.alpha is None and server.alpha)):
-        message = f"alpha keeps {real.address} down until a check succeeds, and it has none"
+        message = f"alpha keeps {real.address} down until a check succeeds, but the server has no check"
         context.warning("alpha-without-check", message, real)
 
 
@@ -198,7 +201,7 @@ def host_times_are_the_checks(context: RuleContext, _server: model.VirtualServer
             for item in fields(model.Check):
                 value = getattr(block, item.name)
                 if value is not None and settings.setdefault(item.name, value) != value:
-                    message = f"{item.name} is of the whole SMTP_CHECK, in a host too, and is set twice"
+                    message = f"{item.name} is set twice; it applies to the whole SMTP_CHECK, even inside a host block"
                     context.warning("contradiction", message, block, item.name)
 
 
@@ -212,13 +215,13 @@ def handshakes_have_an_end(context: RuleContext, server: model.VirtualServer, re
     for check in real.checks:
         if isinstance(check, (model.TcpCheck, model.SimpletcpCheck)):
             if effective.check_target(server, real, check)[1] == _MYSQL_PORT:
-                _interrupts(context, "a check that hangs up on a database", check)
+                _interrupts(context, "this check disconnects from a database during the handshake", check)
         elif isinstance(check, model.MysqlCheck) and check.connects:
-            _interrupts(context, "connects without a login between them", check, "connects")
+            _interrupts(context, "these checks connect without a login in between", check, "connects")
 
 
 def _interrupts(context: RuleContext, subject: str, check: model.Check, word: str = "") -> None:
-    message = f"{subject}: max_connect_errors of them, and MySQL or MariaDB turns this director away"
+    message = f"{subject}: after max_connect_errors such connections, MySQL or MariaDB blocks this director"
     context.warning("interrupted-handshake", message, check, word, help_text="@lvs_agent MYSQL_CHECK, with a login")
 
 

@@ -26,7 +26,7 @@ def names_are_valid(context: RuleContext, server: model.VirtualServer) -> None:
     pool = server.dns_pool
     if pool is not None and (not _NAME.fullmatch(pool.name) or len(pool.name.rstrip(".")) > _MAX_NAME_LENGTH):
         help_text = "write a full name without a port, such as web.example.com; an address belongs in real_server"
-        context.error("dns-pool-name", f"'{pool.name}' is no DNS name", pool, help_text=help_text, word=1)
+        context.error("dns-pool-name", f"'{pool.name}' is not a valid DNS name", pool, help_text=help_text, word=1)
 
 
 def records_fit(context: RuleContext, server: model.VirtualServer) -> None:
@@ -37,17 +37,19 @@ def records_fit(context: RuleContext, server: model.VirtualServer) -> None:
     is_ipv6 = ":" in pool.address
     for position, network in enumerate(pool.networks):
         if (":" in network) != is_ipv6:
-            message = f"{network} is of another family than {pool.networks[0]}"
-            help_text = "a dns_pool has servers of one family"
+            message = f"{network} is not in the same address family as {pool.networks[0]}"
+            help_text = "all servers of a dns_pool must be in the same address family"
             context.error("family-mismatch", message, pool, "networks", help_text=help_text, item=position)
     if effective.is_ipv6(server) is (not is_ipv6) and effective.forwarding(server, pool).method != "TUN":
-        message = f"{pool.networks[0]} is of another family than its virtual server"
+        message = f"{pool.networks[0]} is not in the same address family as its virtual server"
         context.error("family-mismatch", message, pool, "networks", help_text="only TUN may mix IPv4 and IPv6", item=0)
     if pool.record_type == ("A" if is_ipv6 else "AAAA"):
         message = f"no record of type {pool.type} has an address in {pool.networks[0]}"
         context.error("family-mismatch", message, pool, "type", help_text="leave type out")
     if pool.record_type == "SRV" and pool.port is not None:
-        context.warning("useless-option", "SRV records have their own ports: it is ignored", pool, "port", word=0)
+        context.warning(
+            "useless-option", "the port is ignored, because SRV records have their own ports", pool, "port", word=0
+        )
 
 
 def servers_are_checked(context: RuleContext, server: model.VirtualServer) -> None:

@@ -39,7 +39,7 @@ def find_obstacle(document: model.Document) -> Obstacle | None:
             return Obstacle(harm, "write lvs_sched mh and mh-fallback there, or turn sloppy_tcp off in all services")
         if effective.persistence_timeout(server, document.virtual_server_groups) and (server.mh_port or server.flag_2):
             harm = f"with mh-port, a new master would send persistent clients of {name} to other servers"
-            return Obstacle(harm, "take mh-port away there")
+            return Obstacle(harm, "remove mh-port there")
     return None
 
 

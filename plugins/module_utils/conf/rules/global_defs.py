@@ -31,10 +31,10 @@ def mail_has_a_server(context: RuleContext) -> None:
     """Mail needs a server and recipients."""
     glob = effective.global_defs(context.document)
     if glob.notification_email and glob.smtp_server is None:
-        message = "mails have no smtp_server to go through"
+        message = "mail cannot be sent, because no smtp_server is set"
         context.warning("mail-without-server", message, glob, "notification_email", help_text="smtp_server 127.0.0.1")
     if glob.smtp_auth_pass and not glob.smtp_starttls:
-        message = "the password of the mail server would travel in the clear"
+        message = "the password of the mail server would be sent unencrypted"
         context.error("mail-password-in-clear", message, glob, "smtp_auth_pass", help_text="@lvs_agent smtp_starttls")
     if glob.notification_email:
         return
@@ -45,7 +45,7 @@ def mail_has_a_server(context: RuleContext) -> None:
     alert_settings += [(block, "smtp_alert") for block in context.document.vrrp_sync_groups]
     for block, word in alert_settings:
         if getattr(block, word):
-            message = f"{word} is on, but notification_email names nobody"
+            message = f"{word} is on, but notification_email has no addresses"
             context.warning("mail-to-nobody", message, block, word, help_text="notification_email { you@example.org }")
             return
 
@@ -54,10 +54,10 @@ def peers_have_a_key(context: RuleContext) -> None:
     """The link between directors needs a key."""
     glob = effective.global_defs(context.document)
     if glob.peers and not glob.peer_key:
-        message = "the peer link has no key: whoever reaches its port could speak for it"
+        message = "the peer link has no key, so anyone who can reach its port could pose as a director"
         context.error("peer-without-key", message, glob, "peers", help_text="@lvs_agent peer_key 32 to 64 characters")
     if glob.ping_nodes and not glob.peers:
-        message = "ping nodes are compared with another director's, and there is none"
+        message = "ping nodes are compared between directors, but no peer is configured"
         context.warning(
             "ping-node-alone",
             message,
@@ -103,7 +103,7 @@ def scripts_exist(context: RuleContext) -> None:
         return
     for block, word, script in scripts(context.document):
         if script is not None and script.argv and script.argv[0].startswith("/") and not context.exists(script.argv[0]):
-            effect = "each run fails" if word in ("acquire", "verify") else "the engine goes on without it"
+            effect = "each run fails" if word in ("acquire", "verify") else "the engine continues without it"
             message = f"{script.argv[0]} does not exist: {effect}"
             context.warning("missing-script", message, block, word, help_text="install the script, or correct its path")
 
@@ -137,7 +137,7 @@ def processes_have_room(context: RuleContext) -> None:
     for process in context.document.vrrp_track_processes:
         minimum = process.quorum or 1
         if process.quorum_max is not None and process.quorum is not None and process.quorum_max < minimum:
-            message = f"quorum_max {process.quorum_max} is below quorum {minimum}: it is never up"
+            message = f"quorum_max {process.quorum_max} is below quorum {minimum}: the process never counts as up"
             context.error("quorum-range", message, process, "quorum_max")
 
 
@@ -147,17 +147,25 @@ def sessions_fit(context: RuleContext) -> None:
     for session in context.document.bfd_instances:
         source, neighbour = session.source_ip, session.neighbor_ip
         if source and neighbour and (":" in source) != (":" in neighbour):
-            context.error("family-mismatch", f"{source} and {neighbour} are of two families", session, "source_ip")
+            context.error(
+                "family-mismatch", f"{source} and {neighbour} are in different address families", session, "source_ip"
+            )
         if neighbour and neighbour in seen:
             line = context.line(seen[neighbour])
-            message = f"{neighbour} has a session already"
-            help_text = f"it is in line {line}"
+            message = f"there is already a BFD session with {neighbour}"
+            help_text = f"the first session is in line {line}"
             context.tolerated("duplicate-neighbor", message, session, "neighbor_ip", help_text=help_text, whole=True)
             _leave_out_session(context, session.name)
         elif neighbour:
             seen[neighbour] = session
         if session.vrrp and session.checker:
-            context.warning("contradiction", "vrrp and checker: each means `only for`", session, "checker", word=0)
+            context.warning(
+                "contradiction",
+                "vrrp and checker contradict each other: each restricts the session to that one use",
+                session,
+                "checker",
+                word=0,
+            )
 
 
 def _leave_out_session(context: RuleContext, name: str) -> None:

@@ -31,7 +31,7 @@ def interfaces_exist(context: RuleContext) -> None:
             if name not in reported and has_interface(name) is False:
                 reported.add(name)
                 message = f"this host has no interface {name}: the instance waits for it in FAULT"
-                help_text = "`ip link` lists them; dynamic_interfaces says that it comes later"
+                help_text = "`ip link` lists the interfaces; set dynamic_interfaces if this one appears later"
                 context.warning("no-such-interface", message, instance, attribute, help_text=help_text, item=position)
     for block, name, attribute, position in _settings(context.document):
         if name not in reported and has_interface(name) is False:
@@ -106,7 +106,7 @@ def sources_exist(context: RuleContext) -> None:
         if where and where not in virtual and where not in reported and has_address(where) is False:
             reported.add(where)
             context.warning(
-                "no-such-address", f"this host has no address {where}: nothing can come from it", block, word
+                "no-such-address", f"this host has no address {where}, so it cannot be used as a source", block, word
             )
 
 
@@ -118,7 +118,7 @@ def scripts_stand_at_their_real_path(context: RuleContext) -> None:
     for block, word, script in scripts(context.document):
         real = behind_link(script.argv[0]) if script is not None and script.argv else None
         if script is not None and real:
-            message = f"{script.argv[0]} is below a link: keepalived from 2.3.0 on does not run it"
+            message = f"{script.argv[0]} has a symbolic link in its path: keepalived 2.3.0 and later do not run it"
             context.warning("script-below-link", message, block, word, help_text=f"write {real}")
             return
 

@@ -23,8 +23,8 @@ def ignored(document: Document, path: str) -> list[Finding]:
     """One warning for each ignored keyword and reason, even if several blocks have it."""
     findings: dict[str, Finding] = {}
     for where, keyword in _set_keywords(document, ""):
-        text = f"{where}{keyword.word} is not done by lvs-agent: {keyword.ignored}"
-        help_text = "engine keepalived does it; or leave it out"
+        text = f"{where}{keyword.word} is ignored by lvs-agent: {keyword.ignored}"
+        help_text = "remove it, or use keepalived as the engine if you need it"
         findings.setdefault(
             f"{keyword.word} {keyword.ignored}", Finding(WARNING, "unsupported", text, help_text, path, 1, 0, "")
         )

@@ -42,7 +42,9 @@ def servers_are_explicit(context: RuleContext, server: model.VirtualServer) -> N
     if server.fwmark is None and server.protocol is None and context.lacks(server, "protocol"):
         _protocol(context, server)
     if server.protocol is not None and server.fwmark is not None:
-        context.warning("useless-option", "a firewall mark has no protocol: it is ignored", server, "protocol")
+        context.warning(
+            "useless-option", "the protocol is ignored for a service with a firewall mark", server, "protocol"
+        )
     if server.lvs_sched is None and context.lacks(server, "lvs_sched"):
         message = f"virtual_server {name(server)} names no scheduler: wlc is used"
         context.warning("missing-scheduler", message, server, help_text="lvs_sched rr, wrr, lc, wlc, ...", word=0)
@@ -59,7 +61,10 @@ def _protocol(context: RuleContext, server: model.VirtualServer) -> None:
     checks = [check for real in server.server_blocks for check in real.checks]
     for check in checks:
         if isinstance(check, model.NetworkCheck) and check.ip_protocol == "tcp":
-            message = f"virtual_server {name(server)} names no protocol: keepalived makes it UDP, under {check.keyword}"
+            message = (
+                f"virtual_server {name(server)} names no protocol: keepalived makes it UDP, "
+                f"although it is checked with {check.keyword}"
+            )
             context.tolerated("missing-protocol", message, server, help_text="protocol TCP", word=0, kept=True)
             return
     message = f"virtual_server {name(server)} names no protocol: keepalived makes it UDP"
@@ -80,8 +85,8 @@ def servers_have_servers(context: RuleContext, server: model.VirtualServer) -> N
     for real in server.real_servers:
         identity = (real.address, effective.real_server_port(server, real))
         if identity in seen:
-            message = f"real_server {real.address} {real.port or ''}".rstrip() + " is there already"
-            help_text = f"line {context.line(seen[identity])}; keepalived removes the second"
+            message = f"real_server {real.address} {real.port or ''}".rstrip() + " is defined twice"
+            help_text = f"the first is in line {context.line(seen[identity])}; keepalived removes the second"
             context.warning("duplicate-server", message, real, help_text=help_text)
         seen.setdefault(identity, real)
     return _check_weights(context, server)
@@ -89,10 +94,10 @@ def servers_have_servers(context: RuleContext, server: model.VirtualServer) -> N
 
 def _check_weights(context: RuleContext, server: model.VirtualServer) -> None:
     if server.weight == 0:
-        context.warning("useless-option", "keepalived takes no weight 0 here: it is 1", server, "weight")
+        context.warning("useless-option", "keepalived does not accept weight 0 here and uses 1", server, "weight")
     primaries = (*server.real_servers, server.dns_pool) if server.dns_pool else server.real_servers
     if primaries and all(effective.weight(server, real) == 0 for real in primaries):
-        context.warning("all-weights-zero", f"no real server of {name(server)} has a weight", server)
+        context.warning("all-weights-zero", f"all real servers of {name(server)} have weight 0", server)
     weights = {effective.weight(server, real) for real in server.real_servers} - {0}
     if server.lvs_sched in _UNWEIGHTED and len(weights) > 1 and server.quorum is None:
         message = f"{server.lvs_sched} ignores weights: every server with a weight above 0 gets the same share"
@@ -112,7 +117,7 @@ def services_are_distinct(context: RuleContext) -> None:
     for server in context.document.virtual_servers:
         identity = (server.address, server.port or 0, server.fwmark, server.group, server.protocol, server.ip_family)
         if identity in seen:
-            message = f"virtual_server {name(server)} is there already"
+            message = f"virtual_server {name(server)} is defined twice"
             help_text = f"line {context.line(seen[identity])}"
             report = context.error if server.dns_pool else context.warning  # only the first block can have one
             report("duplicate-service", message, server, help_text=help_text)
@@ -124,7 +129,9 @@ def services_are_distinct(context: RuleContext) -> None:
             context.tolerated("empty-group", message, group)
         for member in group.members:
             if member in members:
-                context.warning("duplicate-service", f"a member is in group {members[member]} too", group)
+                context.warning(
+                    "duplicate-service", f"a member of this group is also in group {members[member]}", group
+                )
                 break
             members[member] = group.name
 
@@ -138,7 +145,7 @@ def ports_can_be_reached(context: RuleContext, server: model.VirtualServer, real
     if method == "NAT":
         return
     if server.fwmark is not None:
-        message = f"{method} of a firewall mark changes no port: {real.port} is ignored"
+        message = f"{method} cannot change the port of a firewall mark service: {real.port} is ignored"
         context.warning("port-ignored", message, real, word=2)
     else:
         message = f"{method} cannot change the port: {server.port or 0} is used, not {real.port}"
@@ -175,7 +182,7 @@ def families_of_servers_match(context: RuleContext, server: model.VirtualServer,
     if version6 is None or (":" in real.address) == version6 or isinstance(real, model.DnsPool):
         return
     if effective.forwarding(server, real).method != "TUN":
-        message = f"{real.address} is of another family than its virtual server: keepalived skips it"
+        message = f"{real.address} is not in the same address family as its virtual server: keepalived skips it"
         context.tolerated("family-mismatch", message, real, help_text="only TUN may mix IPv4 and IPv6")
 
 
@@ -186,7 +193,7 @@ def families_match(context: RuleContext, server: model.VirtualServer) -> None:
         return
     sorry = server.sorry_server
     if sorry and (":" in sorry.address) != version6 and effective.sorry_forwarding(server).method != "TUN":
-        message = f"{sorry.address} is of another family than its virtual server: keepalived skips it"
+        message = f"{sorry.address} is not in the same address family as its virtual server: keepalived skips it"
         context.tolerated("family-mismatch", message, server, "sorry_server")
     granularity = server.persistence_granularity
     if granularity is not None and ("." in granularity) == version6:
@@ -205,7 +212,7 @@ def quorum_can_be_reached(context: RuleContext, server: model.VirtualServer) -> 
     if server.quorum is not None:
         total = sum(effective.weight(server, real) for real in server.real_servers)
     if server.quorum is not None and server.real_servers and server.dns_pool is None and quorum > total:
-        message = f"all weights together are {total}: a quorum of {quorum} is never reached"
+        message = f"the weights add up to only {total}, so a quorum of {quorum} is never reached"
         context.warning("quorum-out-of-reach", message, server, "quorum", help_text=f"at most {total}")
     elif server.hysteresis is not None and server.hysteresis >= quorum:
         message = f"hysteresis {server.hysteresis} is not below the quorum of {quorum}"
@@ -223,9 +230,9 @@ def failing_open_is_safe(context: RuleContext, server: model.VirtualServer) -> N
     has_standbys = server.standby_status or server.no_row_is_standby
     if (server.floor or server.fail_open) and has_standbys and not keeps_last_primary:
         message = f"with {word}, replicas would get the writes while there is no primary"
-        context.error("contradiction", message, server, word, help_text=f"take {word} away")
+        context.error("contradiction", message, server, word, help_text=f"remove {word}")
     elif server.floor and server.fail_open:
-        message = "fail_open has no effect beside floor, which always keeps some servers"
+        message = "fail_open has no effect together with floor, which always keeps some servers"
         context.warning("useless-option", message, server, "fail_open", help_text="keep one of the two")
 
 
@@ -233,7 +240,9 @@ def floor_can_be_reached(context: RuleContext, server: model.VirtualServer) -> N
     """A floor above the number of servers is probably a percentage without its sign."""
     floor, count = server.floor, len(server.real_servers)
     if isinstance(floor, int) and floor > count > 0 and server.dns_pool is None:
-        message = f"a floor of {floor} servers is more than the {count} here: no check can ever remove one"
+        message = (
+            f"a floor of {floor} servers exceeds the {count} that this service has, so no check can ever remove one"
+        )
         help_text = f"for a percentage write {min(floor, 100)}%; to keep every server, 100%"
         context.warning("floor-out-of-reach", message, server, "floor", help_text=help_text)
 
@@ -247,11 +256,14 @@ def _sorry(context: RuleContext, server: model.VirtualServer) -> None:
         message = f"{method} cannot change the port: {server.port or 0} is used, not {sorry.port}"
         context.warning("port-mismatch", message, server, "sorry_server", word=2)
     if method != "NAT" and sorry.port and server.fwmark is not None:
-        message = f"{method} of a firewall mark changes no port: {sorry.port} is ignored"
+        message = f"{method} cannot change the port of a firewall mark service: {sorry.port} is ignored"
         context.warning("port-ignored", message, server, "sorry_server", word=2)
     same = next((real for real in server.all_servers if (real.address, real.port) == (sorry.address, sorry.port)), None)
     if same is not None and effective.inhibit_on_failure(server, same) != bool(server.sorry_server_inhibit):
-        message = f"{sorry.address} is a real server too: keepalived inhibits the sorry server only if it does that one"
+        message = (
+            f"{sorry.address} is a real server too: keepalived inhibits the sorry server "
+            "only if it also inhibits that real server"
+        )
         help_text = "write both inhibit_on_failure and sorry_server_inhibit, or neither"
         context.warning("contradiction", message, server, "sorry_server", help_text=help_text)
 
@@ -264,8 +276,8 @@ def sorry_words_need_a_sorry_server(context: RuleContext, server: model.VirtualS
         if server.sorry_server is None:
             context.warning("no-sorry-server", f"{word} without sorry_server is ignored", server, word, word=0)
         elif context.line(server, word) < context.line(server, "sorry_server"):
-            message = f"{word} stands before sorry_server: keepalived ignores it"
-            context.warning("wrong-order", message, server, word, help_text="move it behind sorry_server", word=0)
+            message = f"{word} comes before sorry_server: keepalived ignores it"
+            context.warning("wrong-order", message, server, word, help_text="move it after sorry_server", word=0)
 
 
 def backup_servers_fit(context: RuleContext, server: model.VirtualServer) -> None:
@@ -279,7 +291,7 @@ def backup_servers_fit(context: RuleContext, server: model.VirtualServer) -> Non
     for real in server.backup_real_servers:
         identity = (real.address, effective.real_server_port(server, real))
         if identity in seen:
-            message = f"backup_real_server {real.address} {real.port or ''}".rstrip() + " is there already"
+            message = f"backup_real_server {real.address} {real.port or ''}".rstrip() + " is defined twice"
             help_text = "a server is either a real server or a backup server, and only once"
             context.error("duplicate-server", message, real, help_text=help_text, word=0)
         seen.add(identity)
@@ -288,21 +300,23 @@ def backup_servers_fit(context: RuleContext, server: model.VirtualServer) -> Non
 def persistence_makes_sense(context: RuleContext, server: model.VirtualServer) -> None:
     """A service without a port accepts all ports, and requires persistence."""
     if server.address is not None and not server.port and server.persistence_timeout is None:
-        message = f"virtual_server {server.address} has no port: it takes all, with a persistence of 360 s"
+        message = f"virtual_server {server.address} has no port: it accepts all ports, with a persistence of 360 s"
         context.warning("any-port", message, server, help_text="write a port, or persistence_timeout")
     if server.group is not None and server.persistence_timeout is None:
         members = next((one.members for one in context.document.virtual_server_groups if one.name == server.group), ())
         if any(member.address is not None and not member.port for member in members):
-            message = f"a member of {server.group} has no port: the group takes all, with a persistence of 360 s"
+            message = (
+                f"a member of {server.group} has no port: the group accepts all ports, with a persistence of 360 s"
+            )
             context.warning("any-port", message, server, help_text="write a port for each, or persistence_timeout")
     if server.persistence_engine is not None and server.protocol in ("TCP", "SCTP"):
-        message = f"the persistence engine {server.persistence_engine} is for UDP"
+        message = f"the persistence engine {server.persistence_engine} works only with UDP"
         context.warning("useless-option", message, server, "persistence_engine")
     granularity = server.persistence_granularity
     if granularity and "." in granularity:
         bits = "".join(f"{int(part):08b}" for part in granularity.split("."))
         if "01" in bits:
-            message = f"{granularity} is no netmask: ones follow zeros"
+            message = f"{granularity} is not a valid netmask: its one bits are not contiguous"
             context.warning("odd-netmask", message, server, "persistence_granularity")
 
 
@@ -316,12 +330,14 @@ def scheduler_words_fit(context: RuleContext, server: model.VirtualServer) -> No
         if sched != owner:
             context.warning("useless-option", f"{keyword} is for scheduler {owner}, not {sched}", server, word, word=0)
         elif context.line(server, word) < context.line(server, "lvs_sched"):
-            message = f"{keyword} stands before lvs_sched: keepalived ignores it"
-            context.warning("wrong-order", message, server, word, help_text="move it behind lvs_sched", word=0)
+            message = f"{keyword} comes before lvs_sched: keepalived ignores it"
+            context.warning("wrong-order", message, server, word, help_text="move it after lvs_sched", word=0)
     if server.ops and server.fwmark is None and server.protocol in ("TCP", "SCTP"):
-        context.warning("useless-option", "one packet scheduling is for UDP: it is ignored", server, "ops", word=0)
+        context.warning(
+            "useless-option", "one-packet scheduling is ignored, because it applies only to UDP", server, "ops", word=0
+        )
     if server.hashed:
-        context.warning("useless-option", "hashed means nothing any more", server, "hashed", word=0)
+        context.warning("useless-option", "hashed is obsolete and has no effect", server, "hashed", word=0)
     if server.ha_suspend and server.fwmark is not None:
         message = "ha_suspend needs an address: it is ignored for a firewall mark"
         context.warning("useless-option", message, server, "ha_suspend", word=0)
@@ -341,7 +357,7 @@ def thresholds_fit(context: RuleContext, _server: model.VirtualServer, real: mod
 def servers_are_not_the_service(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
     """A real server must not have the address of the virtual server."""
     if real.address == server.address and not isinstance(real, model.DnsPool):
-        message = f"{real.address} is the virtual server itself: packets would go round"
+        message = f"{real.address} is the virtual server itself: packets would loop"
         context.warning("server-is-service", message, real)
 
 
@@ -410,8 +426,11 @@ def addresses_are_no_sources(context: RuleContext) -> None:
         for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):
             for position, item in enumerate(getattr(instance, attribute)):
                 if item.address in on_servers and item.prefixlen not in (None, 128) and item.preferred_lft != 0:
-                    message = f"the director may be {item.address} to its real servers, which have that address too"
-                    help_text = "write it with /128, or preferred_lft 0: checks fail where it is the source"
+                    message = (
+                        f"the director may use {item.address} as its source address towards its real "
+                        "servers, which have that address too"
+                    )
+                    help_text = "write it with /128, or preferred_lft 0: checks fail if it is their source address"
                     context.warning(
                         "address-is-source", message, instance, attribute, help_text=help_text, item=position
                     )

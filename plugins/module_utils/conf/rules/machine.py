@@ -106,9 +106,9 @@ def insecure(path: str) -> str | None:
                 return f"{element} belongs to user {status.st_uid}"
             sticky = stat.S_ISDIR(status.st_mode) and status.st_mode & stat.S_ISVTX
             if status.st_mode & stat.S_IWOTH and not sticky:
-                return f"everybody may write {element}"
+                return f"{element} is writable by all users"
             if status.st_mode & stat.S_IWGRP and status.st_gid != 0 and not sticky:
-                return f"group {status.st_gid} may write {element}"
+                return f"{element} is writable by group {status.st_gid}"
     return None
 
 
@@ -161,7 +161,7 @@ def _refusal(path: str, user: _User, *, secure: bool) -> Refusal | None:
     except OSError as error:
         return Refusal(f"{path}: {error.strerror}")
     if not stat.S_ISREG(status.st_mode):
-        return Refusal(f"{path} is no file")
+        return Refusal(f"{path} is not a regular file")
     if not _may_run(path, user):
         return Refusal(f"user {user.name} may not run {path}")
     as_root = not user.uid or not user.gid or (status.st_mode & stat.S_ISUID and not status.st_uid)
@@ -207,7 +207,7 @@ def _no_program(path: str) -> Refusal | None:
     if beginning[:2] == b"#!":
         words = beginning[2:].split(b"\n")[0].split()
         if words and not os.path.exists(words[0]):
-            return Refusal(f"{path} asks for {os.fsdecode(words[0])}, which does not exist")
+            return Refusal(f"{path} needs the interpreter {os.fsdecode(words[0])}, which does not exist")
         return None
     return None if b"\0" in beginning else Refusal(f"{path} has no #! line")
 

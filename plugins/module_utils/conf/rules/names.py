@@ -48,7 +48,7 @@ def names_are_defined_once(context: RuleContext) -> None:
         for block in getattr(context.document, attribute):
             if block.name in seen:
                 help_text = f"the first is in line {context.line(seen[block.name])}"
-                message = f"a second {keyword} {block.name}: keepalived skips it"
+                message = f"{keyword} {block.name} is defined twice: keepalived skips the second one"
                 # for other blocks, keepalived uses the first one and does not report the second
                 find = context.tolerated if keyword in _SKIPPED else context.warning
                 find("duplicate-name", message, block, help_text=help_text)
@@ -72,7 +72,7 @@ def unknown(
     if suggestion:
         help_text = f"did you mean '{suggestion}'?"
     else:
-        help_text = f"there is {', '.join(defined[:5])}" if defined else f"there is no {kind} in this file"
+        help_text = f"this file defines {', '.join(defined[:5])}" if defined else f"there is no {kind} in this file"
     report = context.error if kind == "vrrp_track_check" else context.tolerated  # keepalived never sees that line
     report("unknown-name", f"there is no {kind} '{name}'", block, attribute, help_text=help_text, item=item)
 
@@ -143,7 +143,7 @@ def groups_have_their_instances(context: RuleContext) -> None:
                 context.warning("duplicate-member", message, group, "group", item=position)
             elif sync and name in group_by_instance:
                 message = f"{name} is in sync group {group_by_instance[name]} already"
-                help_text = "an instance is in one sync group only"
+                help_text = "an instance can be in only one sync group"
                 context.tolerated("two-groups", message, group, "group", help_text=help_text, item=position)
             members.add(name)
             if sync:
@@ -171,13 +171,13 @@ def definitions_are_used(context: RuleContext) -> None:
         used |= {nearest(name, defined) for name in used if name not in defined}
         for block in getattr(document, home):
             if block.name not in used and not (keyword == "track_file" and block.name in files):
-                context.warning("unused", f"{keyword} {block.name} is tracked by nothing", block)
+                context.warning("unused", f"{keyword} {block.name} is defined but never tracked", block)
     groups = {server.group for server in document.virtual_servers}
     defined = [group.name for group in document.virtual_server_groups]
     groups |= {nearest(name, defined) for name in groups if name is not None and name not in defined}
     for group in document.virtual_server_groups:
         if group.name not in groups:
-            context.warning("unused", f"virtual_server_group {group.name} is used by nothing", group)
+            context.warning("unused", f"virtual_server_group {group.name} is defined but never used", group)
 
 
 def servers_have_their_groups(context: RuleContext) -> None:
@@ -193,7 +193,7 @@ def servers_have_their_groups(context: RuleContext) -> None:
             context.leave_out(server)
         else:
             suggestion = nearest(server.group, groups)
-            help_text = f"did you mean '{suggestion}'?" if suggestion else "there is none of that name in this file"
+            help_text = f"did you mean '{suggestion}'?" if suggestion else "this file defines no group of that name"
             message = f"there is no virtual_server_group '{server.group}'"
             context.tolerated("unknown-name", message, server, help_text=help_text, word=2)
     for check in context.named_checks():

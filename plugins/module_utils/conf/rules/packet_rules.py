@@ -30,10 +30,10 @@ def ports_are_complete(context: RuleContext) -> None:
         missing = [one for one in _PORTS_WORDS if not getattr(server, one) and context.lacks(server, one)]
         family = "inet6" if ":" in (server.ports_address or "") else "inet"
         if server.fwmark is None:
-            help_text = "these words belong to a service with a firewall mark instead of an address and a port"
+            help_text = "these keywords belong to a service with a firewall mark instead of an address and a port"
             context.error("ports-incomplete", f"{word} needs a firewall mark", server, word, help_text=help_text)
         elif missing:
-            help_text = f"a mark's rule needs {', '.join(_PORTS_WORDS)}"
+            help_text = f"the rule that sets the firewall mark needs {', '.join(_PORTS_WORDS)}"
             context.error("ports-incomplete", f"{missing[0]} is missing", server, word, help_text=help_text)
         elif server.ports_address and server.ip_family != family:
             message = f"{server.ports_address} needs ip_family {family}"
@@ -59,7 +59,7 @@ def ports_have_one_service(context: RuleContext) -> None:
                 context.error("mark-shared", message, server, "ports", help_text=help_text)
             for port in find_common_ports(own, theirs)[:1]:
                 message = f"port {port} of {server.ports_address} belongs to virtual_server {name(other)} too"
-                help_text = "take it out of one of them; a range can be split"
+                help_text = "remove it from one of them; a range can be split"
                 context.error("ports-overlap", message, server, "ports", help_text=help_text)
 
 
@@ -102,10 +102,10 @@ def snat_can_work(context: RuleContext) -> None:
         if not server.snat:
             continue
         for method in sorted(_list_methods(server) - {"NAT"})[:1]:
-            help_text = "lvs_method NAT for all servers of this service"
+            help_text = "use lvs_method NAT for all servers of this service"
             context.error("snat-obstacle", f"snat does not work with {method}", server, "snat", help_text=help_text)
         if server.ops:
-            context.error("snat-obstacle", "snat does not work with ops", server, "ops", help_text="take ops away")
+            context.error("snat-obstacle", "snat does not work with ops", server, "ops", help_text="remove ops")
         reason = _find_source_obstacle(context, server) if server.snat_address else ""
         if reason:
             message = f"the real servers' responses to {server.snat_address} would be lost: {reason}"

@@ -47,7 +47,7 @@ def find_obstacle(document: model.Document) -> Obstacle | None:
         return None  # nothing is worse than clients that never recover
     if effective.global_defs(document).announce_table is not None:
         harm = "behind routers, it would end connections that the other directors continue"
-        return Obstacle(harm, "take redispatch away")
+        return Obstacle(harm, "remove redispatch")
     for server in document.virtual_servers:
         if effective.is_udp(server):
             continue
@@ -57,7 +57,7 @@ def find_obstacle(document: model.Document) -> Obstacle | None:
             return Obstacle(harm, remedy)
         if server.dns_pool is not None and server.lvs_sched in ("sh", "mh"):
             harm = f"the dns_pool of virtual_server {lvs.name(server)} could not be kept sorted for {server.lvs_sched}"
-            return Obstacle(harm, "choose another scheduler there, or take redispatch away")
+            return Obstacle(harm, "choose another scheduler there, or remove redispatch")
     return None
 
 
@@ -95,7 +95,7 @@ def datagrams_are_not_repeated(context: RuleContext) -> None:
     for server in context.document.virtual_servers:
         if server.redispatch and not effective.redispatch(server):
             message = "redispatch has no effect with UDP"
-            context.warning("redispatch-obstacle", message, server, "redispatch", help_text="take redispatch away")
+            context.warning("redispatch-obstacle", message, server, "redispatch", help_text="remove redispatch")
 
 
 def connections_stay_or_end(context: RuleContext) -> None:
@@ -105,7 +105,7 @@ def connections_stay_or_end(context: RuleContext) -> None:
             continue
         if any(effective.inhibit_on_failure(server, real) for real in server.server_blocks):
             message = "reset_connections ends the connections of a failed server, but inhibit_on_failure keeps them"
-            help_text = "take reset_connections away for a web site, and take inhibit_on_failure away for a database"
+            help_text = "remove reset_connections for a web site, and remove inhibit_on_failure for a database"
             context.error("keep-or-reset", message, server, "reset_connections", help_text=help_text)
 
 

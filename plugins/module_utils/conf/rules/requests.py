@@ -15,13 +15,13 @@ if TYPE_CHECKING:
 
 _RESERVED = {
     "host": "write virtualhost",
-    **dict.fromkeys(("content-length", "transfer-encoding", "expect"), "take it away: it follows from body"),
+    **dict.fromkeys(("content-length", "transfer-encoding", "expect"), "remove it: it is computed from the body"),
     **dict.fromkeys(
         ("connection", "keep-alive", "proxy-connection", "te", "upgrade"),
-        "take it away: a check makes one request on each connection",
+        "remove it: a check makes one request on each connection",
     ),
 }
-_RESERVED_IN_GRPC = {**_RESERVED, "content-type": "take it away: it is application/grpc"}
+_RESERVED_IN_GRPC = {**_RESERVED, "content-type": "remove it: it is always application/grpc"}
 
 
 def requests_are_valid(context: RuleContext, _server: model.VirtualServer, real: model.RealServer) -> None:
@@ -32,7 +32,7 @@ def requests_are_valid(context: RuleContext, _server: model.VirtualServer, real:
         if not isinstance(check, model.HttpGet):
             continue
         for url in check.urls:
-            login = {} if url.username is None else {"authorization": "keep either it or username"}
+            login = {} if url.username is None else {"authorization": "keep either this header or username"}
             _report_reserved(context, url, {**_RESERVED, **login})
             _report_login(context, url)
             if url.method == "HEAD" and (url.digest or url.regex):
@@ -51,11 +51,11 @@ def probes_are_valid(context: RuleContext) -> None:
             message = f"probe sends HTTP, and this service has the protocol {protocol}"
             context.error("bad-request", message, server, "probe", help_text="remove it, or put it into a TCP service")
         if probe.path is not None and not re.fullmatch(r"/[!-~]*", probe.path):
-            help_text = "begin it with /, and write blanks and other characters as in a URL: %20"
-            context.error("bad-request", "this is no path of a URL", probe, "path", help_text=help_text)
+            help_text = "begin it with /, and encode spaces and special characters as in a URL, such as %20"
+            context.error("bad-request", "this is not a valid URL path", probe, "path", help_text=help_text)
         if probe.virtualhost is not None and not re.fullmatch(r"[\w\[][\w.:\]-]*", probe.virtualhost, re.ASCII):
             help_text = "write a name in ASCII, such as www.example.com"
-            context.error("bad-request", "this is no host name", probe, "virtualhost", help_text=help_text)
+            context.error("bad-request", "this is not a valid host name", probe, "virtualhost", help_text=help_text)
         ranges = _list_port_ranges(context.document, server)
         if probe.port and not any(first <= probe.port <= last for first, last in ranges):
             message = f"the service has no port {probe.port}"
@@ -74,13 +74,17 @@ def _report_reserved(context: RuleContext, block: model.HttpUrl | model.GrpcChec
     for number, header in enumerate(block.header):
         remedy = reserved.get(header.name.lower())
         if remedy is not None:
-            message = f"the check itself decides on {header.name}"
+            message = f"the header {header.name} is controlled by the check itself"
             context.error("bad-request", message, block, "header", help_text=remedy, item=number, word=0)
 
 
 def _report_login(context: RuleContext, url: model.HttpUrl) -> None:
     if url.username is None and url.password is not None:
-        context.error("bad-request", "the login has no name", url, "password", help_text="add username", word=0)
+        context.error(
+            "bad-request", "a password is set without a username", url, "password", help_text="add username", word=0
+        )
     if ":" in (url.username or ""):
-        message = "a name with a colon cannot log in (RFC 7617)"
-        context.error("bad-request", message, url, "username", help_text="what follows it belongs to password", word=0)
+        message = "a username must not contain a colon (RFC 7617)"
+        context.error(
+            "bad-request", message, url, "username", help_text="put the part after the colon into password", word=0
+        )

@@ -38,7 +38,7 @@ def scripts_run_here(context: RuleContext) -> None:
         context.warning(code, f"{script.argv[0]} is not run: {refusal.reason}", block, word)
     missing = context.exists.lacks(glob.script_user)
     if missing and missing not in {one.reason for one in reported}:
-        message = f"script_user: {missing}: no script runs that names no other"
+        message = f"script_user: {missing}: only scripts that name another user are run"
         context.warning("unusable-script", message, glob, "script_user")
 
 
@@ -74,7 +74,7 @@ def commands_are_complete(context: RuleContext) -> None:
             context.error("verify-without-acquire", message, block, "verify", help_text=help_text, word=0)
         for word, needed in _NEEDED_COMMANDS.items():
             if getattr(block, word) is not None and context.lacks(block, needed):
-                message = f"{word} means nothing without {needed}"
+                message = f"{word} has no effect without {needed}"
                 context.warning("useless-option", message, block, word, help_text=f"add {needed}, or remove it", word=0)
 
 
@@ -84,7 +84,9 @@ def packets_can_be_dropped(context: RuleContext) -> None:
     if not dropping or not isinstance(context.exists, Machine) or context.exists.has("nft"):
         return
     for block in dropping:
-        message = f"{block.name} would stay in FAULT: packets to its addresses are dropped by nft, which is not here"
+        message = (
+            f"{block.name} would stay in FAULT: dropping packets to its addresses needs nft, which is not installed"
+        )
         help_text = "install nftables, or remove no_accept" if block.no_accept else "install nftables, or write accept"
         context.warning("no-packet-filter", message, block, help_text=help_text)
 

@@ -53,7 +53,9 @@ def conditions_are_usable(context: RuleContext) -> None:
         if block.quorum_of is not None and not track_check.virtual_servers(context.document, block.quorum_of):
             server_names = [" ".join(track_check.head_words(each)) for each in context.document.virtual_servers[:5]]
             message = f"there is no virtual_server {' '.join(block.quorum_of)} with real servers"
-            help_text = f"there is {', '.join(server_names)}" if server_names else "this file has no virtual_server"
+            help_text = (
+                f"this file defines {', '.join(server_names)}" if server_names else "this file has no virtual_server"
+            )
             context.error("bad-track-check", message, block, "quorum_of", help_text=help_text)
         if block.no_row_is_standby and not any(_has_query(check) for check in block.checks):
             message = "no_row_is_standby needs a query"
@@ -100,7 +102,10 @@ def checks_do_not_need_the_address(context: RuleContext) -> None:
                 continue
             for check in blocks[line.name].checks:
                 if getattr(check, "connect_ip", None) in own:
-                    message = f"{instance.name} tracks its own VIP: once no host has it, none takes it"
+                    message = (
+                        f"{instance.name} tracks its own VIP: if no host has the VIP, the check "
+                        "fails and no director takes over"
+                    )
                     help_text = "check this host's own address, or leave connect_ip out"
                     context.error("bad-track-check", message, check, "connect_ip", help_text=help_text)
 

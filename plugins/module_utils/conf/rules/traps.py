@@ -53,7 +53,7 @@ def nopreempt_keeps_a_broken_master(context: RuleContext) -> None:
             if (attribute.removeprefix("track_"), name) in effective.list_yielding(context.document):
                 continue
             message = f"when {name} fails, this director keeps the addresses: with nopreempt nobody takes over from it"
-            help_text = "weight 0, so that the instance goes to FAULT, and a backup takes over"
+            help_text = "use weight 0, so that the instance goes to FAULT, and a backup takes over"
             context.warning(
                 "nopreempt-weight", message, instance, attribute, help_text=help_text, item=position, word=0
             )
@@ -83,12 +83,12 @@ def routes_can_be_watched(context: RuleContext) -> None:
                 continue
             if route.protocol not in (None, "18", "keepalived"):
                 message = f"keepalived gives the route to {route.to} its own protocol, not {route.protocol}"
-                help_text = "write no_track, or no protocol"
+                help_text = "write no_track, or remove the protocol"
                 context.warning("useless-option", message, block, attribute, help_text=help_text, item=position)
             if not route.dev and route.type not in ("blackhole", "unreachable", "prohibit", "throw"):
                 reason = "has nexthops" if route.nexthops else "names no interface"
                 message = f"the route to {route.to} {reason}: keepalived does not watch it"
-                help_text = f"write {'' if route.nexthops else 'dev INTERFACE, or '}no_track if that is meant"
+                help_text = f"write {'' if route.nexthops else 'dev INTERFACE, or '}no_track if that is intended"
                 context.warning("unwatched-route", message, block, attribute, help_text=help_text, item=position)
 
 
@@ -109,7 +109,7 @@ def mail_has_recipients(context: RuleContext) -> None:
     """notification_email must not be empty."""
     glob = context.document.global_defs
     if glob is not None and glob.notification_email == ():
-        context.warning("empty-value", "notification_email names nobody", glob, "notification_email", word=0)
+        context.warning("empty-value", "notification_email has no addresses", glob, "notification_email", word=0)
 
 
 def hashed_clients_find_a_server(context: RuleContext) -> None:
@@ -151,9 +151,11 @@ def agents_move_weights_that_can_move(context: RuleContext) -> None:
             continue
         if server.lvs_sched in (*_HASHING, "dh"):
             message = f"under {server.lvs_sched} each change of a weight moves clients to other servers"
-            context.error("agent-hash", message, block, "agent_check", help_text="lvs_sched wlc, or no agent_check")
+            context.error(
+                "agent-hash", message, block, "agent_check", help_text="use lvs_sched wlc, or remove agent_check"
+            )
         elif any(0 < effective.weight(server, real) < _FINE_WEIGHT for real in with_agent):
-            message = f"a weight below {_FINE_WEIGHT} moves by large steps or not at all"
+            message = f"a weight below {_FINE_WEIGHT} changes only in large steps or not at all"
             help_text = "give all real servers of this virtual server weights of 100 or so"
             context.warning("agent-weight", message, block, "agent_check", help_text=help_text)
 
@@ -186,7 +188,7 @@ def responses_by_nat_need_an_entry(context: RuleContext) -> None:
             has_query = any(isinstance(check, (model.DnsCheck, model.RadiusCheck)) for check in real.checks)
             if (has_query or server.port in _QUERY_PORTS) and effective.forwarding(server, real).method == "NAT":
                 message = "with ops and NAT, responses keep the server's address, so clients discard them"
-                context.warning("ops-with-nat", message, server, "ops", help_text="take ops away, or use DR or TUN")
+                context.warning("ops-with-nat", message, server, "ops", help_text="remove ops, or use DR or TUN")
                 break
 
 
@@ -209,7 +211,7 @@ def persistent_clients_can_leave(context: RuleContext) -> None:
                 help_text = "sysctl net.ipv4.vs.expire_quiescent_template=1 (director_sysctls)"
                 message = "persistent clients stay with a server that DNS has removed, even if it has failed"
                 if server.dns_pool is None:
-                    help_text += ", or no inhibit_on_failure"
+                    help_text += ", or remove inhibit_on_failure"
                     message = (
                         "with inhibit_on_failure, persistent clients stay with a failed server as long as they retry"
                     )

@@ -26,7 +26,7 @@ def interfaces_are_named(context: RuleContext) -> None:
         if instance.interface == "lo":
             context.error("loopback-interface", "VRRP cannot run on the loopback interface", instance, "interface")
         if instance.interface is not None and instance.interface.startswith("$"):
-            message = f"the variable {instance.interface[1:]} is not defined: this is the interface's name as it stands"
+            message = f"the variable {instance.interface[1:]} is not defined, so this name is used literally"
             context.warning("undefined-variable", message, instance, "interface")
         if instance.interface is not None or not context.lacks(instance, "interface"):
             if instance.vrf is not None:
@@ -51,8 +51,11 @@ def virtual_routers_are_distinct(context: RuleContext) -> None:
         identity = (instance.interface, instance.virtual_router_id, effective.family(instance), group)
         if identity in seen:
             other = seen[identity]
-            message = f"VRID {identity[1]} on {identity[0]} is that of vrrp_instance {other.name}"
-            help_text = f"line {context.line(other, 'virtual_router_id')}; each virtual router needs its own, 1 to 255"
+            message = f"VRID {identity[1]} on {identity[0]} is already used by vrrp_instance {other.name}"
+            help_text = (
+                f"see line {context.line(other, 'virtual_router_id')}; each virtual router "
+                "needs its own VRID, from 1 to 255"
+            )
             context.error("duplicate-vrid", message, instance, "virtual_router_id", help_text=help_text)
         seen.setdefault(identity, instance)
 
@@ -65,8 +68,8 @@ def unicast_routers_are_distinct(context: RuleContext) -> None:
         for peer in instance.unicast_peer:
             other = seen.setdefault((instance.interface, vrid, source, peer.address), instance)
             if other is not instance:
-                message = f"VRID {vrid} with the peer {peer.address} is that of vrrp_instance {other.name}"
-                help_text = "keepalived does not start with it; each virtual router needs its own, 1 to 255"
+                message = f"VRID {vrid} with the peer {peer.address} is already used by vrrp_instance {other.name}"
+                help_text = "keepalived would not start; each virtual router needs its own VRID, from 1 to 255"
                 context.warning("duplicate-vrid", message, instance, "virtual_router_id", help_text=help_text)
                 break
 
@@ -78,7 +81,7 @@ def priorities_are_explicit(context: RuleContext) -> None:
             message = "without a priority, state MASTER means priority 255, the owner of the addresses"
             context.warning("owner-by-default", message, instance, "state", help_text="write a priority from 1 to 254")
         if instance.state == "BACKUP" and instance.priority == 255:
-            message = "priority 255 is the owner of the addresses: it is never a backup"
+            message = "priority 255 makes the instance the owner of the addresses, which is never a backup"
             context.warning("owner-backup", message, instance, "priority")
         if instance.owner_ignore_adverts and effective.priority(instance) != 255:
             message = "owner_ignore_adverts needs priority 255: it is ignored"
@@ -94,7 +97,8 @@ def preemption_is_consistent(context: RuleContext) -> None:
             message = f"nopreempt does not work with {reason}: it is ignored"
             context.warning("nopreempt-master", message, instance, "nopreempt", help_text="write state BACKUP", word=0)
         if instance.nopreempt and instance.preempt:
-            context.warning("contradiction", "preempt and nopreempt: the last counts", instance, "preempt", word=0)
+            message = "both preempt and nopreempt are set: the last one is used"
+            context.warning("contradiction", message, instance, "preempt", word=0)
         if instance.preempt_delay:
             reason = "state MASTER" if master else "nopreempt" if instance.nopreempt else ""
             if reason:
@@ -112,17 +116,17 @@ def intervals_fit_the_version(context: RuleContext) -> None:
     for instance in document.vrrp_instances:
         version, seconds = effective.version(document, instance), instance.advert_int
         if version == 2 and effective.family(instance) == 6:
-            message = "VRRP version 2 has no IPv6"
+            message = "VRRP version 2 does not support IPv6"
             context.warning("version-2-ipv6", message, instance, "version", help_text="write version 3")
         if seconds is None:
             continue
         used = effective.advert_int(document, instance)
         if version == 3 and seconds > 40.95:
-            message = f"version 3 cannot say {seconds:g} s: 40.95 s is used"
+            message = f"version 3 does not support an interval of {seconds:g} s: 40.95 s is used"
             context.warning("advert-int-range", message, instance, "advert_int", help_text="at most 40.95")
         elif used != seconds:
             unit = "whole seconds" if version == 2 else "hundredths of a second"
-            message = f"version {version} counts {unit}: {used:g} s is used"
+            message = f"version {version} measures the interval in {unit}: {used:g} s is used"
             context.warning("advert-int-rounded", message, instance, "advert_int")
 
 
@@ -135,29 +139,31 @@ def authentication_works(context: RuleContext) -> None:
             continue
         if authentication.auth_pass is not None and len(authentication.auth_pass.encode("utf-8", "replace")) > 8:
             truncated = authentication.auth_pass[:8]
-            message = "only the first 8 characters of the password count"
+            message = "only the first 8 characters of the password are used"
             context.warning(
                 "password-cut",
                 message,
                 authentication,
                 "auth_pass",
-                help_text=f"'{truncated}' is what others must have",
+                help_text=f"the other routers must use '{truncated}'",
             )
         reason = ""
         if instance.auth_hmac is not None:
-            context.warning("two-authentications", "auth_hmac replaces it: it is dropped", authentication, "auth_type")
+            message = "authentication is ignored, because auth_hmac replaces it"
+            context.warning("two-authentications", message, authentication, "auth_type")
             context.leave_out(authentication)
             continue
         if effective.version(document, instance) == 3:
             reason = "VRRP version 3 has no authentication"
         elif effective.strict(document, instance):
-            reason = "strict mode has no authentication"
+            reason = "strict mode does not allow authentication"
         elif authentication.auth_type == "AH" and effective.family(instance) == 6:
             reason = "AH is for IPv4 only"
         if reason:
             # PASS is sent in clear text, so it only protects against configuration mistakes
             find = context.error if authentication.auth_type == "AH" else context.warning
-            find("authentication-dropped", f"{reason}: it is dropped", authentication, "auth_type")
+            message = f"{reason}, so the authentication block is ignored"
+            find("authentication-dropped", message, authentication, "auth_type")
             context.leave_out(authentication)
         elif authentication.auth_type == "AH" and instance.state == "MASTER" and effective.priority(instance) != 255:
             message = "with AH an instance starts as BACKUP: it must hear a sequence number first"
@@ -171,8 +177,8 @@ def garp_sets_are_not_empty(context: RuleContext) -> None:
     for block, prefix in blocks:
         for word in (f"{prefix}garp_master_repeat", f"{prefix}garp_master_refresh_repeat"):
             if getattr(block, word) == 0:
-                message = f"{word}: keepalived does not take 0 and sends one"
-                context.warning("zero-ignored", message, block, word, help_text="write 1 if that is meant")
+                message = f"{word}: keepalived does not accept 0, and sends one message"
+                context.warning("zero-ignored", message, block, word, help_text="write 1 if that is intended")
 
 
 def hmac_keys_exist(context: RuleContext) -> None:
@@ -183,7 +189,7 @@ def hmac_keys_exist(context: RuleContext) -> None:
             continue
         key_ids = [one.id for one in auth_hmac.keys]
         for number in sorted({one for one in key_ids if key_ids.count(one) > 1}):
-            context.error("duplicate-key", f"key {number} is there twice: the first counts", auth_hmac, "keys")
+            context.error("duplicate-key", f"key {number} is defined twice: the first one is used", auth_hmac, "keys")
         if auth_hmac.active_key is None and context.lacks(auth_hmac, "active_key"):
             message = "active_key is missing: keepalived would run without any authentication"
             context.error("missing-keyword", message, auth_hmac, help_text=f"active_key {key_ids[0]}")
@@ -213,7 +219,8 @@ def addresses_fit(context: RuleContext) -> None:
                 message = f"vrrp_instance {instance.name} has no addresses"
                 context.warning("no-addresses", message, instance, help_text="write virtual_ipaddress { ADDRESS }")
         if every and instance.no_virtual_ipaddress:
-            context.warning("contradiction", "there are addresses", instance, "no_virtual_ipaddress", word=0)
+            message = "no_virtual_ipaddress is set, but the instance has addresses"
+            context.warning("contradiction", message, instance, "no_virtual_ipaddress", word=0)
         for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):
             for position, item in enumerate(getattr(instance, attribute)):
                 reason = _unusable(item)
@@ -232,7 +239,7 @@ def _families(context: RuleContext, instance: model.VrrpInstance) -> None:
     first = ":" in instance.virtual_ipaddress[0].address
     for position, item in enumerate(instance.virtual_ipaddress):
         if (":" in item.address) != first:
-            message = f"{item.address} is of another family than {instance.virtual_ipaddress[0].address}"
+            message = f"{item.address} is not in the same address family as {instance.virtual_ipaddress[0].address}"
             help_text = "write it in virtual_ipaddress_excluded"
             context.tolerated(
                 "family-mismatch", message, instance, "virtual_ipaddress", help_text=help_text, item=position
@@ -270,11 +277,11 @@ def addresses_are_owned_once(context: RuleContext) -> None:
                 identity = (item.address, local and (item.dev or instance.interface))
                 other = owners.get(identity)
                 if other is not None and other is instance:
-                    message = f"{item.address} is there already: keepalived ignores it"
+                    message = f"{item.address} is listed twice: keepalived ignores the second one"
                     context.warning("duplicate-address", message, instance, attribute, item=position)
                 elif other is not None:
                     message = f"{item.address} is an address of vrrp_instance {other.name} too"
-                    help_text = "two masters on different machines would fight for it"
+                    help_text = "two masters on different machines would both claim it"
                     context.warning("shared-address", message, instance, attribute, help_text=help_text, item=position)
                 owners.setdefault(identity, instance)
 
@@ -288,7 +295,7 @@ def peers_fit(context: RuleContext) -> None:
         for position, peer in enumerate(instance.unicast_peer):
             where = peer.address
             if (":" in where) != version6:
-                message = f"{where} is of another family than the VIPs"
+                message = f"{where} is not in the same address family as the VIPs"
                 context.tolerated("family-mismatch", message, instance, "unicast_peer", item=position)
             elif where in own:
                 message = f"{where} is this machine's own address: it would send adverts to itself"
@@ -307,11 +314,11 @@ def _source(context: RuleContext, instance: model.VrrpInstance, *, version6: boo
     for word in ("unicast_src_ip", "mcast_src_ip", "mcast_dst_ip"):
         where = getattr(instance, word)
         if where is not None and instance.virtual_ipaddress and (":" in where) != version6:
-            message = f"{where} is of another family than the VIPs"
+            message = f"{where} is not in the same address family as the VIPs"
             context.tolerated("family-mismatch", message, instance, word)
     if instance.unicast_peer:
         if instance.mcast_dst_ip is not None:
-            context.warning("useless-option", "unicast has no multicast group", instance, "mcast_dst_ip")
+            context.warning("useless-option", "a multicast group is not used with unicast", instance, "mcast_dst_ip")
         return
     if not context.lacks(instance, "unicast_peer"):
         return
@@ -341,7 +348,8 @@ def vmac_words_need_a_vmac(context: RuleContext) -> None:
             message = "promote_secondaries is on for every virtual MAC address: it is ignored"
             context.warning("useless-option", message, instance, "promote_secondaries", word=0)
         if instance.accept and instance.no_accept:
-            context.warning("contradiction", "accept and no_accept: the last counts", instance, "no_accept", word=0)
+            message = "both accept and no_accept are set: the last one is used"
+            context.warning("contradiction", message, instance, "no_accept", word=0)
         word = "use_ipvlan" if instance.use_vmac is None else "use_vmac"
         if not instance.unicast_peer or getattr(instance, word) is None:
             continue
@@ -361,7 +369,7 @@ def names_of_vmacs_are_distinct(context: RuleContext) -> None:
             if value is None or value.name is None:
                 continue
             if value.name in seen:
-                message = f"{value.name} is the interface of vrrp_instance {seen[value.name]}"
+                message = f"{value.name} is already the interface of vrrp_instance {seen[value.name]}"
                 context.tolerated(
                     "duplicate-interface", message, instance, word, kept=True
                 )  # keepalived gives it another name

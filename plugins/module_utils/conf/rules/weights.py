@@ -40,7 +40,7 @@ def weights_count(context: RuleContext) -> None:
             at: dict[str, Any] = {"item": position, "word": 0}
             if instance.name in grouped:
                 message = f"the weight is ignored: {instance.name} is in sync group {grouped[instance.name].name}"
-                help_text = "sync_group_tracking_weight in the group makes it count"
+                help_text = "sync_group_tracking_weight in the group makes the weight apply"
                 context.warning("weight-in-group", message, instance, attribute, help_text=help_text, **at)
             elif priority == _OWNER:
                 message = "the weight is ignored: with priority 255 the instance owns the addresses"
@@ -50,8 +50,10 @@ def weights_count(context: RuleContext) -> None:
                 and instance.state == "MASTER"
                 and priority - _DEFAULT_PRIORITY >= abs(weight)
             ):
-                message = f"a weight of {weight} leaves a backup of priority {_DEFAULT_PRIORITY} below this one"
-                help_text = f"a weight above {priority - _DEFAULT_PRIORITY} in amount would let it take over"
+                message = (
+                    f"a weight of {weight} is too small to let a backup with priority {_DEFAULT_PRIORITY} take over"
+                )
+                help_text = f"use a weight whose absolute value is above {priority - _DEFAULT_PRIORITY}"
                 context.note("weight-too-small", message, instance, attribute, help_text=help_text, **at)
 
 

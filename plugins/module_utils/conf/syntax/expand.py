@@ -129,7 +129,7 @@ class Expander:
         for number, excerpt in long_lines:
             quoted[number - 1] = excerpt
             message = f"the line is longer than {MAX_LINE_LENGTH} characters: keepalived ignores it"
-            self.places.tolerated(start + number, "line-too-long", message, "make it several lines")
+            self.places.tolerated(start + number, "line-too-long", message, "split it into several lines")
         self._files.append(name)
         outer_checks = self._include_checks
         self.variables.directory = name.rpartition("/")[0] or "."
@@ -220,7 +220,7 @@ class Expander:
         if before.strip(" \t\r{}") and after.strip():
             char = line.text[at]
             message = f"'{char}' starts a comment: the word ends before it"
-            help_text = f"put the word in quotes if '{char}' belongs to it, else a blank before it"
+            help_text = f"put the word in quotes if '{char}' belongs to it; otherwise put a space before the comment"
             self.places.findings.append(
                 self._warning(line.place, line.columns[at], "comment-in-word", message, help_text)
             )
@@ -270,7 +270,7 @@ class Expander:
         """Count a generated line. Returns whether there are too many, and reports that once."""
         self._produced += 1
         if self._produced == _MAX_LINES + 1:
-            message = f"more than {_MAX_LINES} lines come out of variables and sequences"
+            message = f"variables and sequences expand to more than {_MAX_LINES} lines"
             self.places.error(place, "expansion-limit", message)
         return self._produced > _MAX_LINES
 
@@ -391,11 +391,13 @@ class Expander:
                 self.places.tolerated(line.place, "include-not-read", f"{name}: there is no such file", column=column)
             elif name in self._files:
                 message = f"{name} includes itself"
-                self.places.error(line.place, "include-loop", message, "take this line away", column=column)
+                self.places.error(line.place, "include-loop", message, "remove this line", column=column)
             elif len(self._files) >= _MAX_DEPTH or self._read >= _MAX_FILES:
                 deep = len(self._files) >= _MAX_DEPTH
                 message = (
-                    f"more than {_MAX_DEPTH} files inside one another" if deep else f"more than {_MAX_FILES} files"
+                    f"includes are nested more than {_MAX_DEPTH} levels deep"
+                    if deep
+                    else f"more than {_MAX_FILES} files are included"
                 )
                 self.places.error(line.place, "include-limit", message, column=column)
                 return

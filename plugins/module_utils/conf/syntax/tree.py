@@ -68,7 +68,7 @@ class Builder:
         """Process an opening brace. It makes the line before it a block."""
         if len(self.open) >= _MAX_DEPTH:
             if not self.deeper:
-                self.places.error(place, "too-deep", f"more than {_MAX_DEPTH} blocks inside one another")
+                self.places.error(place, "too-deep", f"blocks are nested more than {_MAX_DEPTH} levels deep")
             self.deeper += 1
             self.broken = place if self.broken is None else self.broken
             return
@@ -76,7 +76,7 @@ class Builder:
         if not level or level[-1][2] is not None or level[-1][0] == "}":
             around = self.open[-1][0] if self.open else []
             if level or not around or around[-1][0]:  # reported only once for nested blocks
-                self.places.error(place, "unexpected-brace", "no keyword stands before this '{'", "take it away")
+                self.places.error(place, "unexpected-brace", "there is no keyword before this '{'", "remove it")
             self.broken = place if self.broken is None else self.broken
             level.append(("", place, None))
         text, start, _none = level[-1]
@@ -103,7 +103,9 @@ class Builder:
         if not agent or (start in agent) == (brace in agent):
             return
         visible_part, help_text = (
-            ("sees", "write @lvs_agent before it") if start in agent else ("does not see", "no @lvs_agent here")
+            ("sees", "write @lvs_agent before it")
+            if start in agent
+            else ("does not see", "remove @lvs_agent from this line")
         )
         message = (
             f"keepalived {visible_part} this brace, unlike line {self.places.line(start)[1]}, where the block starts"

@@ -56,7 +56,7 @@ class Variables:
             rounds += 1
             self._work += len(line.text)
             if rounds > _MAX_REPLACEMENTS or len(line.text) > _MAX_LINE_LENGTH or self._work > _MAX_WORK:
-                raise RecursiveVariable("a variable holds itself, or the line becomes too long")
+                raise RecursiveVariable("a variable refers to itself, or the line becomes too long")
             value = self._value(match, len(line.text))
             if value is None:
                 at = match.start() + 1
@@ -85,7 +85,7 @@ class Variables:
                 return text
             text = text[: match.start()] + value[0].text + text[match.end() :]
             rounds += 1
-        raise RecursiveVariable("a variable holds itself")
+        raise RecursiveVariable("a variable refers to itself")
 
     def undefined(self, text: str) -> tuple[str, int, bool] | None:
         """(name, position, whether in quotes) of an undefined ${NAME}. One outside quotes comes first, as its braces
@@ -153,10 +153,10 @@ class Sequences(NamedTuple):
 def _numbers(text: str, variables: Variables) -> Sequences:
     match = _SEQ.match(text)
     if not match:
-        raise WrongSequence("this is no ~SEQ")
+        raise WrongSequence("invalid ~SEQ syntax")
     hexadecimal, name, arguments = match.groups()
     if not _NAME.match(name):
-        raise WrongSequence(f"'{name}' is no name of a variable")
+        raise WrongSequence(f"'{name}' is not a valid variable name")
     numbers = []
     for word in variables.text(arguments).split(","):
         try:
@@ -165,7 +165,7 @@ def _numbers(text: str, variables: Variables) -> Sequences:
             raise WrongSequence(f"'{word.strip()}' is not a number") from None
     start, step, end = _bounds(numbers)
     if hexadecimal and min(start, end) < 0:
-        raise WrongSequence("~SEQx counts no negative numbers")
+        raise WrongSequence("~SEQx does not support negative numbers")
     count = (end - start) // step + 1
     if count > _MAX_REPEATS:
         raise WrongSequence(f"it repeats {count} times, more than {_MAX_REPEATS}")
@@ -193,7 +193,7 @@ def _bounds(numbers: list[int]) -> tuple[int, int, int]:
 def _list(text: str, variables: Variables) -> Sequences:
     match = _LST.match(text)
     if not match:
-        raise WrongSequence("this is no ~LST")
+        raise WrongSequence("invalid ~LST syntax")
     groups = _groups(variables.text(match.group(1)))
     names = groups[0]
     if len(groups) < 2 or not all(_NAME.match(name) for name in names):

@@ -123,7 +123,7 @@ def _byte(number: int) -> str:
 def command(argv: tuple[str, ...]) -> str:
     """The text of a script with its arguments for the file. Raises ValueError for an empty command or a NUL."""
     if not argv or any("\0" in argument for argument in argv):
-        raise ValueError(f"{argv!r} is no command")
+        raise ValueError(f"{argv!r} is not a valid command")
     parts = [argument if _SAFE_ARGUMENT.match(argument) else f"'{_escaped(argument)}'" for argument in argv]
     text = " ".join(parts)
     return text if len(parts) == 1 and text == argv[0] else f'"{text}"'
