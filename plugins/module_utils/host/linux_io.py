@@ -271,10 +271,7 @@ def missing_module(release: str, has_modules: bool) -> str:
         return f"Ubuntu's kernel {release} has no IPVS: install linux-image-generic, remove linux-kvm, reboot"
     if ".el" in release:
         return f"install kernel-modules-{release} and kernel-modules-extra-{release}; neither has ip_vs_twos or fou"
-    return (
-        f"the kernel {release} lacks this module,"
-        f" or has it in another package (linux-modules-extra-{release} on Ubuntu)"
-    )
+    return f"the kernel {release} lacks it, or has it in another package (linux-modules-extra-{release} on Ubuntu)"
 
 
 def _ip_line(step: Step) -> str:
