@@ -4,20 +4,25 @@
 
 from __future__ import annotations
 
-PHYSICAL = "the interface's own MAC address by default, as keepalived: port security and clouds drop a second one"
+PHYSICAL = (
+    "Like keepalived, the agent uses the interface's own MAC address by default, because port security and "
+    "clouds drop frames from a second one."
+)
 
 DEPARTURES: dict[str, str] = {
     "T08": PHYSICAL,
-    "T18": "the installed base verifies the checksum with the pseudo-header; `v3_checksum_as_v2` sends the RFC's form",
-    "T19": "keepalived's files name any IPv6 address first: the order is the file's, and a warning is given at load",
-    "R16": "another list is logged, then accepted, as in version 3 and by keepalived since 2.3.3: address lists are "
-    "changed one router after the other",
+    "T18": "The checksum includes the pseudo-header, because deployed routers verify it that way. "
+    "`v3_checksum_as_v2` sends the RFC's form.",
+    "T19": "Files written for keepalived may list any IPv6 address first. The agent keeps their order, and warns "
+    "when it loads the file.",
+    "R16": "An advert with a different address list is logged and then accepted, because operators change the list "
+    "on one router at a time. VRRP version 3 does the same, as does keepalived since 2.3.3.",
     "A01": PHYSICAL,
     "A06": PHYSICAL,
     "A07": PHYSICAL,
-    "A10": "router advertisements are radvd's work; an LVS director is no default router",
-    "A11": "packets to the address are accepted: the director serves them (IPVS)",
-    "A12": "packets to the address are accepted: the director serves them (IPVS)",
+    "A10": "The agent leaves IPv6 router advertisements to radvd, because an LVS director is not a default router.",
+    "A11": "Packets to the VIP are accepted, because the director serves them with IPVS.",
+    "A12": "Packets to the VIP are accepted, because the director serves them with IPVS.",
     "A14": PHYSICAL,
     "A16": PHYSICAL,
 }

@@ -109,15 +109,24 @@ def read(json_text: str) -> Tables:
 PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifier: GPL-3.0-or-later -->
 # VRRP conformance
 
-How lvs-agent, keepalived and FRR follow the VRRP RFCs. `make conformance` tests each requirement of `tests/conformance/ledger.py`
-on the running program, positively and negatively, with the test program as the other router. The tables leave out those that all
-programs with that feature meet.
+This page shows how closely lvs-agent, keepalived and FRR follow the VRRP RFCs. `make conformance` runs each
+program, and acts as the other router. It makes a positive and a negative test of each requirement in
+`tests/conformance/ledger.py`. The tables leave out a requirement if every program that has the feature meets it.
 
-- **DEVIATES** was seen in two runs. **ok with SETTING**: the program deviates by default, and conforms with that setting.
-- A discarded packet must not affect a timer. *Silenced*: the program refuses such packets, but each restarts its Adver_Timer, so an
-  Active router sends no advert while they arrive.
-- All programs run with their defaults, except that announcements are sent once. keepalived and FRR are Debian's packages.
-  FRR's macvlan is set up as its manual says, without further sysctls.
-- With `use_vmac` (the option `--vmac`), lvs-agent conforms in the rows that say so, and no other row changes.
-- In R15, R16, R17 and T18, and in being silenced, keepalived 2.2.7 differs from descriptions of 2.4.3.
-- FRR takes the reserved bits for a part of the interval (R21), and an interval of 0 silences an Active router (R14)."""
+Codes such as R15 name the requirements in the tables. The column *RFC* gives a section of RFC 9568, unless it names
+another RFC. *Active* is that RFC's word for the master, and the *owner* is the router with priority 255.
+
+- **DEVIATES** means that the program broke the requirement in two runs. **ok with SETTING** means that the program
+  deviates by default, and conforms with that setting.
+- *Silenced* means that a master sends no adverts while invalid packets arrive. The program discards those packets,
+  but each one restarts its advert timer (Adver_Timer), although a discarded packet must not affect a timer.
+- All programs run with their defaults, except that a new master announces its addresses only once. keepalived and
+  FRR are Debian's packages. FRR's macvlan is set up as its manual says, without further sysctls.
+- With `use_vmac` (the test's option `--vmac`), lvs-agent conforms in the rows that say so, and no other row
+  changes.
+- The results for keepalived are those of 2.2.7. Descriptions of version 2.4.3 differ from them in R15, R16, R17 and
+  T18, and in whether invalid packets silence a master.
+- FRR reads an advert's reserved bits as part of its interval (R21). An advert with an interval of 0 silences an FRR
+  master (R14).
+
+These are the totals for each program:"""

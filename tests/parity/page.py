@@ -25,17 +25,18 @@ PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifi
 
 What matters when you migrate:
 
-- **The agent refuses some files that keepalived runs**, such as one with a missing brace or a misspelt check, which
-  keepalived would serve without that check. Run `lvs-agent check` first.
+- **The agent refuses some files that keepalived runs**, such as one with a missing brace or a misspelt health
+  check. keepalived would run the service without the misspelt check. Run `lvs-agent check` first.
 - **A failed reload changes nothing**, and a missing interface causes FAULT. keepalived exits in both cases.
-- **It restores what others delete**: VIPs, routes and the IPVS table. So `ip address del` causes no failover, and a change
-  by `ipvsadm` does not last. Use `lvs-agent standby` and `drain`.
+- **The agent restores what others delete**: VIPs, routes and the IPVS table. So `ip address del` causes no
+  failover, and a change by `ipvsadm` does not last. Use `lvs-agent standby` to move the VIPs, and `lvs-agent drain`
+  to take a server out.
 - **An instance's notify scripts run one after the other**, so a slow one delays the next.
 - **`vrrp_strict` needs `nft`**. Without it the instance stays in FAULT.
 
-For the tables, keepalived and `lvs-agent` ran the same file and met the same events. `make parity` compares what an
-operator can see: VRRP states, addresses, routes, rules, the IPVS table, notify scripts, mails, exit status, and who is served.
-`tests/parity/rows` has each row's file and events.
+Each test case gives keepalived and `lvs-agent` the same configuration file and the same events. `make parity`
+compares what an operator can see: VRRP states, addresses, routes, rules, the IPVS table, notify scripts, mails,
+exit status, and who is served. `tests/parity/rows` has the file and the events of each case.
 
 The tables show only what differs between two programs:
 
@@ -47,8 +48,8 @@ The tables show only what differs between two programs:
 | serves | it also set the VIP 10.0.0.100/24 on eth0 |
 | `+`, gone, back | an address, route, rule, interface or real server was added, was removed, or returned |
 
-{count} rows: {same} the same, {different} different. Debian 12 has keepalived {old}, Debian 13 {new}; the agent counts as the same
-if it does what one of the two does.{missing}
+Of {count} cases, {same} have the same result and {different} differ. The agent is compared with keepalived {old} from Debian 12 and
+keepalived {new} from Debian 13. A result counts as the same if the agent behaves like either version.{missing}
 
 ## What is different
 
@@ -56,8 +57,9 @@ if it does what one of the two does.{missing}
 |---|---|---|---|
 {differences}
 
-Differences in options of health checks are in [Health checks](checks.md#differences-from-keepalived). A master also
-[repeats its gratuitous ARP](vrrp.md#announcements) every 5 s, which keepalived does only with `garp_master_refresh`.
+Differences in options of health checks are in [Health checks](checks.md#differences-from-keepalived). As master,
+the agent also [repeats its gratuitous ARP](vrrp.md#announcements) every 5 s, which keepalived does only with
+`garp_master_refresh`.
 
 ## Where keepalived's versions differ
 
