@@ -102,4 +102,4 @@ def _unlock() -> str:
 
 def _on_rttime_exceeded(_number: int, _frame: object) -> None:
     """Log that the limit was exceeded. keepalived ends in this case; here the status shows the delay as lateness."""
-    log.warning("longer busy without a wait than its limit on real-time work (rlimit_rttime)")
+    log.warning("exceeded its limit of uninterrupted real-time CPU time (rlimit_rttime)")

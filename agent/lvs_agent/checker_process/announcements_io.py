@@ -179,7 +179,7 @@ class Announcements:
             if watch.is_idle(packets(), time.monotonic()):
                 break
         if present:
-            log.info("withdrawn; served on for %.1f s", time.monotonic() - started_at)
+            log.info("routes withdrawn; kept serving for %.1f s afterwards", time.monotonic() - started_at)
 
     def close(self) -> None:
         """Remove all our routes."""

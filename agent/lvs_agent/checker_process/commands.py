@@ -96,7 +96,7 @@ class Commands:
         key, state, now = drain.key, self._keeper.state, self._checker.host.clock()
         leaves_none, names = self._leaves_none(key), ", ".join(unheard)
         if unheard and leaves_none and not self._is_serving():
-            reason = f"this backup sees no other server work, and {names} cannot be asked"
+            reason = f"this backup sees no other working server, and {names} cannot be asked"
             return _refuse(f"{reason}: drain it on the master, or with a floor of 0")
         period = Period(now, None if drain.seconds is None else now + drain.seconds)
         try:
@@ -117,7 +117,9 @@ class Commands:
         if unheard and self._is_serving():
             response["notes"] = [f"{names} cannot be asked, so only this director has judged the drain"]
         elif unheard:
-            response["notes"] = [f"{names} cannot be asked; see in the master's status whether the drain holds"]
+            response["notes"] = [
+                f"{names} cannot be asked; check the master's status to see whether the drain is in effect"
+            ]
         return response
 
     def _undrain(self, key: Key, *, is_dry_run: bool) -> Response:

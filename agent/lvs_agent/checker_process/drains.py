@@ -100,7 +100,7 @@ class Drains:
         files = self._files()
         if files != self.files:
             for name in sorted(files ^ self.files):
-                log.info("maintenance: %s %s", name, "is there" if name in files else "is gone")
+                log.info("maintenance file %s was %s", name, "created" if name in files else "removed")
             self._replace(self.drains, self.spared, files)
 
     def _files(self) -> frozenset[str]:

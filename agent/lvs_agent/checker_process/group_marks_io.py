@@ -56,7 +56,7 @@ class GroupMarks:
                 with inside(self._namespace):
                     _run_nft(self._rules.table, self._rules.render_removal())
             except OSError as error:
-                log.error("nftables_ipvs: the table %s stays: %s", self._rules.table, error)
+                log.error("nftables_ipvs: the table %s cannot be removed: %s", self._rules.table, error)
         self._rules = None
         self._error = ""
 
@@ -86,7 +86,7 @@ class GroupMarks:
 def _run_nft(table: str, commands: str) -> None:
     """Run the commands for a table. Raises OSError."""
     if not _TABLE_NAME.fullmatch(table):
-        raise OSError(f"{table!r} is no name for nft; use letters, digits and underscores")
+        raise OSError(f"{table!r} is not a valid nftables name; use letters, digits and underscores")
     result = run_program(["nft", "-f", "-"], commands, timeout=NFT_TIMEOUT)
     if result.status:
         raise OSError(result.stderr.strip().partition("\n")[0] or f"nft exited with status {result.status}")

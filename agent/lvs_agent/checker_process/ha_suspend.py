@@ -81,7 +81,11 @@ class Presence:
             ),
         )
         for name in sorted(self.suspended ^ before):
-            log.info("%s: checks %s", name, "rest, its address is not here" if name in self.suspended else "are made")
+            log.info(
+                "%s: checks %s",
+                name,
+                "are suspended, because its VIP is not on this host" if name in self.suspended else "are resumed",
+            )
         resumed = before - self.suspended
         if resumed:
             self._resume(resumed)

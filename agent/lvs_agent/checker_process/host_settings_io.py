@@ -52,7 +52,7 @@ def list_lost_settings(
     is_needed = any(f"inet {_UNTRACKED} " in line for file in _LOADING_FILES for line in _read(root, file))
     if is_needed and lacks_rules(_INET, _UNTRACKED, 1):
         text = f"nftables has no rule in {_UNTRACKED}, so the firewall drops packets of DR and TUN as invalid"
-        remedy = "run systemctl restart lvs-firewall@director; if that does not help, lvs.cluster.site"
+        remedy = "run systemctl restart lvs-firewall@director; if that does not help, run lvs.cluster.site"
         yield make_finding("conntrack", _UNTRACKED, f"{text}; {remedy}")
 
 

@@ -61,7 +61,7 @@ class KernelSettings:
             self.sync.stop(ipvs)
             self.timeouts.restore(ipvs)
         except OSError as error:
-            log.error("sync daemons and timeouts: %s", error)
+            log.error("sync daemons and timeouts cannot be cleaned up: %s", error)
 
     def on_vrrp_states(self, states: Mapping[str, str]) -> None:
         """Take the states of the VRRP instances from the parent."""

@@ -171,7 +171,7 @@ class KernelTable:
             return None
         self._report("")
         if self.access_error:
-            log.info("the kernel's table is back in reach")
+            log.info("the kernel's IPVS table can be used again")
             self.access_error = ""
         return table
 
@@ -191,5 +191,9 @@ class KernelTable:
             self.ipvs = None
         text = str(error)
         if text != self.access_error:
-            log.error("no table in the kernel: %s; checks go on, tried again every %g s", text, RECONCILE_INTERVAL)
+            log.error(
+                "the kernel's IPVS table cannot be used: %s; checks continue, retrying every %g s",
+                text,
+                RECONCILE_INTERVAL,
+            )
             self.access_error = text

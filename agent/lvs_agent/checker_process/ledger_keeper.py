@@ -105,7 +105,9 @@ class LedgerKeeper:
             if record.has_conflict:
                 kept = "the drain" if key.kind == DRAIN else f"weight {record.setting}"
                 text = f"{key.server}: directors got different commands while they were apart; {kept} holds"
-                yield make_finding("commands-conflict", f"{key.kind} {key.server}", f"{text} until you repeat one")
+                yield make_finding(
+                    "commands-conflict", f"{key.kind} {key.server}", f"{text} until you repeat one of the commands"
+                )
 
     def read_pools(self, addresses: Collection[str]) -> tuple[list[Pool], set[Key]]:
         """Return the services that have a server with one of these addresses, and their servers that are drained."""

@@ -84,7 +84,7 @@ class Loads:
             return None
         weight = effect.weight(service.pool.by_key[server].full_weight)
         if settings.dry_run:
-            log.info("%s of %s would have weight %d by its agent", server, service.name, weight)
+            log.info("%s of %s would have weight %d according to its load agent", server, service.name, weight)
             return None
         log.info(events.SERVER_WEIGHT, server, service.name, weight)
         return pool_state.with_load(state, server, effect)

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from ..problem import Finding, make_finding
+from ..text import format_count
 
 if TYPE_CHECKING:
     from ..checks.context_io import Context
@@ -27,5 +28,6 @@ def list_problems(context: Context, checks: int, drained: Iterable[str]) -> Iter
         yield make_finding("open-files-limit", "", text)
     if context.failing:
         reason = next(iter(context.failing.values()), "")
-        text = f"{len(context.failing)} checks cannot be made on this host, and keep their last results: {reason}"
+        failing = format_count(len(context.failing), "check")
+        text = f"{failing} cannot be made on this host, so the last results are kept: {reason}"
         yield make_finding("checks-not-made", "", text)

@@ -27,6 +27,7 @@ from ..link.connections_io import open_sender
 from ..problem import Finding, make_finding
 from ..system.bpf_io import attach_filter
 from ..system.namespaces_io import inside
+from ..text import format_count
 from .stranded import Endpoint, Removals, find_open_server, list_endpoints
 
 if TYPE_CHECKING:
@@ -231,7 +232,11 @@ class _Rounds:
             tap = self._sockets.enter_context(_open_tap(self._family, self._endpoint.ports))
         self._loop.watch(tap.fileno(), select.EPOLLIN, lambda _events: self._reset_clients(tap, sender))
         self._sockets.callback(self._loop.forget, tap.fileno())
-        log.info("%s: resetting %d connections of a server that has left", self._endpoint.key, len(self._pending))
+        log.info(
+            "%s: resetting %s of a server that has left",
+            self._endpoint.key,
+            format_count(len(self._pending), "connection"),
+        )
         return sender
 
     def _prompt_clients(self, sender: socket.socket) -> Iterator[bool]:

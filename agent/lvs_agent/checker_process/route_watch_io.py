@@ -55,7 +55,7 @@ class RouteWatch:
             with inside(namespace):
                 self._socket = _open_socket(protocols)
         except OSError as error:
-            log.warning("deleted routes return only with the periodic repair: %s", error)
+            log.warning("routes cannot be watched, so deleted ones are restored only by the periodic repair: %s", error)
             return
         self._watched = protocols, namespace
         self._loop.watch(self._socket.fileno(), select.EPOLLIN, self._on_deleted)

@@ -66,7 +66,9 @@ class Paths:
         if before == "0" and _write(name, "1"):
             self.original.setdefault(name, before)
             self.changed()
-            _LOG.info("%s: accept_local is set: answers of data paths come from our own addresses", name)
+            _LOG.info(
+                "%s: accept_local is set, because replies to data_path checks come from this host's own addresses", name
+            )
 
 
 def find_other_address(table: str, address: str) -> str:

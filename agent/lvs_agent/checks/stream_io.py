@@ -175,7 +175,7 @@ class StreamTask(Task[StreamCheckT_co]):
             return
         except ValueError as error:
             # A configured value that cannot be sent, such as a TLS server name with an empty label.
-            self.close(Outcome(False, f"cannot be asked: {error}"))
+            self.close(Outcome(False, f"the request cannot be sent: {error}"))
             return
         data, outcome = conversation.opened()
         if outcome is not None:

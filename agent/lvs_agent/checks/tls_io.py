@@ -16,6 +16,7 @@ import sysconfig
 import time
 from typing import TYPE_CHECKING
 
+from ..text import format_count
 from .outcome import Conversation, Outcome, Step
 from .protocols.http import HttpConversation
 
@@ -81,7 +82,9 @@ class TlsConversation(Conversation):
             return outcome
         days = (ssl.cert_time_to_seconds(end) - time.time()) / _DAY
         return (
-            outcome if days > self._tls.expiry else outcome._replace(warning=f"the certificate ends in {days:.0f} days")
+            outcome
+            if days > self._tls.expiry
+            else outcome._replace(warning=f"the certificate expires in {format_count(round(days), 'day')}")
         )
 
     def _advance(self) -> Step:
@@ -162,7 +165,7 @@ def _load_certificate(tls_context: ssl.SSLContext, certificate: str, key: str, p
     except ssl.SSLError as error:
         reason = error.reason or "one is not in PEM format, or the password is wrong"
         if reason in ("KEY_VALUES_MISMATCH", "KEY_TYPE_MISMATCH", "NO_CERTIFICATE_ASSIGNED"):
-            reason = "they do not belong together"
+            reason = "the key does not match the certificate"
         raise OSError(errno.EINVAL, f"{certificate} (key in {key}): {reason}") from error
 
 

@@ -129,5 +129,5 @@ def _prove(converted: Conversion, node: str) -> int:
         for key, entry in current.items()
         if key not in planned_keys
     ]
-    print("\n".join(lines) or "the kernel's table is what the result makes")
+    print("\n".join(lines) or "the kernel's table already matches the converted configuration")
     return 1 if lines else EXIT_COMPLETE

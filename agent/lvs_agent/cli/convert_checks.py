@@ -50,7 +50,7 @@ def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Comparison
                 wrong = old.ok is not None and old.ok is not up
                 differ = differ or wrong
                 lines.append(f"{'differs' if wrong else 'checked'}: {service} {server}: {verdicts}")
-    return Comparison(lines or ["no file has checks that can be made"], differ)
+    return Comparison(lines or ["the files have no checks that can be run"], differ)
 
 
 def _word(up: bool | None) -> str:

@@ -42,7 +42,9 @@ _HOST_FAULTS = ("missing-script", "unusable-script", "no-packet-filter")
 
 def main(arguments: list[str]) -> int:
     """Run `lvs-agent doctor`; exit status 0 at most notes, 1 warnings, 2 errors, 3 cannot be examined."""
-    parser = request_parser("doctor", "Name what keeps this host from serving, each with its remedy; change nothing.")
+    parser = request_parser(
+        "doctor", "Find the faults that keep this host from serving, and show how to fix them. Changes nothing."
+    )
     parser.epilog = "exit status: 0 at most notes, 1 warnings, 2 errors, 3 the file or the host cannot be read"
     parser.add_argument(
         "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"

@@ -11,6 +11,7 @@ from ..checker_process.stranded import find_open_server, list_endpoints
 from ..measure.host_io import read_first_connections
 from ..plan import checks as plan_checks
 from ..problem import Finding, make_finding
+from ..text import format_count
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -36,5 +37,6 @@ def list_hanging_connections(document: model.Document, status: Status | None) ->
         own = [connection for connection in established if find_open_server(connection, [service.destinations[server]])]
         count = sum(endpoint.includes(connection) for endpoint in list_endpoints(service) for connection in own)
         if count:
-            cause = f"{name}: the failed server {server} has {count} open connections, which hang if it is dead"
+            connections = format_count(count, "open connection")
+            cause = f"{name}: the failed server {server} has {connections}, which will hang if it is dead"
             yield make_finding("connections-hang", name, cause)

@@ -46,7 +46,7 @@ def _check_local_node(document: model.Document, methods: set[str], *, has_keepal
     """Give only warnings: there may be no second director, or rules of the operator that prevent the loop."""
     findings = list(file_rules.check_local_node(document, methods, is_automatic=not has_keepalived))
     if has_keepalived and not findings and not backup_only():
-        cause = "this director is a real server, and as a backup schedules again what the master has sent it"
+        cause = "this director is a real server, and as a backup it balances the master's packets a second time"
         findings.append(make_finding("local-node-loop", "", cause, "sysctl -w net.ipv4.vs.backup_only=1"))
     return [lower_to_warning(finding) for finding in findings]
 

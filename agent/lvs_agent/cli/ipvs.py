@@ -98,14 +98,14 @@ def _restore(ipvs: Ipvs, options: argparse.Namespace) -> int:
         desired = restore.read(text)
     except restore.SaveError as error:
         print(f"{name}:{error.line}:{error.column}: error: {error.message}", file=sys.stderr)
-        print("  the table is as it was; `lvs-agent ipvs save` shows how a line is written", file=sys.stderr)
+        print("  the table was not changed; `lvs-agent ipvs save` shows how a line is written", file=sys.stderr)
         return 2
     except UnicodeDecodeError as error:
         line, column = (
             error.object.count(b"\n", 0, error.start) + 1,
             error.start - error.object.rfind(b"\n", 0, error.start),
         )
-        print(f"{name}:{line}:{column}: error: this is no UTF-8 text", file=sys.stderr)
+        print(f"{name}:{line}:{column}: error: this is not valid UTF-8", file=sys.stderr)
         return 2
     except OSError as error:
         print(f"lvs-agent: cannot read {name}: {error.strerror}", file=sys.stderr)
@@ -158,7 +158,7 @@ def _select_service(options: argparse.Namespace) -> ServiceKey | None:
     if not service_options:
         return None
     if options.action not in ("list", "stats", "rate", "zero"):
-        raise ValueError(f"{options.action} is of the whole table")
+        raise ValueError(f"{options.action} applies only to the whole table")
     return restore.service_key(service_options)
 
 
@@ -205,7 +205,7 @@ def main(arguments: list[str]) -> int:
         with Ipvs() as ipvs:
             return _ACTIONS[options.action](ipvs, options)
     except PermissionError:
-        print("lvs-agent: the table is for root only", file=sys.stderr)
+        print("lvs-agent: only root may access the IPVS table; run this with sudo", file=sys.stderr)
     except OSError as error:
         print(f"lvs-agent: {error.strerror or error}", file=sys.stderr)
     return 3

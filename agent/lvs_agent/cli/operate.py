@@ -19,7 +19,7 @@ from ..control import agents, unix
 from ..network import parse_server
 from ..paths import CONFIG_FILE
 from ..pool.idle import IdleWatch, Packets
-from ..text import printable_within
+from ..text import format_count, printable_within
 from .parser import add_format, parse_duration, parser
 
 if TYPE_CHECKING:
@@ -116,7 +116,7 @@ def _try_request(
         print(f"lvs-agent: only root and members of socket_group may use {path}", file=sys.stderr)
         return None
     except (TimeoutError, socket.timeout):  # two errors until Python 3.10
-        print(f"lvs-agent: the agent behind {path} does not respond; see journalctl -u lvs-agent", file=sys.stderr)
+        print(f"lvs-agent: the agent at {path} does not respond; see journalctl -u lvs-agent", file=sys.stderr)
         return None
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or error
@@ -319,7 +319,7 @@ def drain(kind: str, arguments: list[str]) -> int:
         try:
             time.sleep(min(0.5, max(0.0, ends - time.monotonic())))
         except KeyboardInterrupt:
-            print("lvs-agent: the drain goes on; lvs-agent undrain ends it", file=sys.stderr)
+            print("lvs-agent: the server stays drained; to end the drain, run lvs-agent undrain", file=sys.stderr)
             raise
         answer = send_request({"command": "drains"}, options.socket)
         if answer is None:
@@ -344,7 +344,7 @@ def announcement(kind: str, arguments: list[str]) -> int:
             type=parse_duration,
             default=0.0,
             metavar="DURATION",
-            help="wait this long at most until no more packets arrive (default: 0)",
+            help="the longest time to wait for packets to stop arriving (default: 0)",
         )
     options = p.parse_args(arguments)
     answer = send_request({"command": kind}, options.socket)
@@ -374,13 +374,13 @@ def _count_remaining(answer: Mapping[str, Any], targets: list[Target] | None) ->
 
 def _row(row: Drain) -> str:
     if "maintenance" in row:
-        return f"{row['server']}  a file in {row['maintenance']}"
+        return f"{row['server']}  drained by a file in {row['maintenance']}"
     if row.get("deferred"):
         return f"{row['server']}  deferred: it is the last working server"
     words = [row["server"]]
     if row["connections"] is not None:
-        clients = "" if row["clients"] is None else f" of {row['clients']} clients"
-        words.append(f"{row['connections']} connections{clients} left")
+        clients = "" if row["clients"] is None else f" of {format_count(row['clients'], 'client')}"
+        words.append(f"{format_count(row['connections'], 'connection')}{clients} left")
     if row["seconds_left"] is not None:
         words.append(f"cut off in {row['seconds_left']:.0f} s" if row["seconds_left"] else "cut off")
     return "  ".join(words)

@@ -34,7 +34,7 @@ def request_for_server(request: Mapping[str, object], text: str, send: Send) -> 
         return response, []
     checker = response["status"].get("checker")
     if checker is None and "checker" in response["status"]["processes"]:
-        raise ValueError(f"the checker process does not respond, so nothing tells which server {text!r} is; try again")
+        raise ValueError(f"the checker process does not respond, so the server {text!r} cannot be looked up; try again")
     servers = named_servers.list_servers(read_services(response["status"]))
     rows = [row for row in (checker or {}).get("drains", ()) if "maintenance" not in row]
     drains = [drain for row in rows if (drain := named_servers.parse_address(row["server"]))]

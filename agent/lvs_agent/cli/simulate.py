@@ -147,7 +147,7 @@ def _has_endpoint(service: plan_checks.Service, address: str, port: int | None) 
 
 def _clients(text: str) -> int:
     if not text.isdecimal() or not 1 <= int(text) <= MAX_CLIENTS:
-        raise argparse.ArgumentTypeError(f"{text!r} is no number of clients from 1 to {MAX_CLIENTS}")
+        raise argparse.ArgumentTypeError(f"{text!r} is not a number of clients from 1 to {MAX_CLIENTS}")
     return int(text)
 
 
@@ -155,7 +155,7 @@ def _network(text: str) -> str:
     try:
         return str(ip_network(text, strict=False))
     except ValueError:
-        raise argparse.ArgumentTypeError(f"{text!r} is no network: write it as 10.0.0.0/8") from None
+        raise argparse.ArgumentTypeError(f"{text!r} is not a valid network: write it as 10.0.0.0/8") from None
 
 
 def _parse_named_server(text: str) -> tuple[str, str]:
@@ -188,7 +188,7 @@ def _parse_event(
     except ValueError as error:
         unknown = name not in names and name[:1] not in "[0123456789" and server.count(":") < 2
         unknown = unknown and not any(each.name for each in servers)
-        message = f"nothing says which server {name} is: add --servers {name}=ADDRESS" if unknown else error
+        message = f"the server name {name} is unknown: add --servers {name}=ADDRESS" if unknown else error
         raise ValueError(f"--event {text}: {message}") from None
     return [simulated.Event(kind, *target, int(weight) if comma else 1, text) for target in targets]
 

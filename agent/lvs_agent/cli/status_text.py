@@ -25,7 +25,7 @@ from ..monitoring.status_words import (
     duration,
     name_service,
 )
-from ..text import printable
+from ..text import format_count, printable
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
@@ -200,7 +200,9 @@ def _drain(row: Drain) -> list[object]:
     if row.get("deferred"):
         return [row["server"], "deferred: it is the last working server", ""]
     left, cut = row["connections"], row["seconds_left"]
-    words = "no new connections" if left is None else f"{left} connections of {row['clients']} clients left"
+    count = row.get("clients")
+    clients = "" if count is None else f" of {format_count(count, 'client')}"
+    words = "no new connections" if left is None else f"{format_count(left, 'connection')}{clients} left"
     end = "no deadline" if cut is None else f"cut off in {duration(cut)}" if cut else "cut off"
     return [row["server"], words, end]
 
@@ -244,7 +246,9 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
         rows.append(["", sorry["name"], word, "", "", "sorry server"])
     if "dns_pool" in service:
         for server in service["dns_pool"]["draining"]:
-            count = "" if server["connections"] is None else f"; {server['connections']} connections left"
+            count = (
+                "" if server["connections"] is None else f"; {format_count(server['connections'], 'connection')} left"
+            )
             rows.append(["", server["name"], ("draining", "quiet"), "", "weight 0", f"no longer in DNS{count}"])
     used = [any(column) for column in zip(*rows)]  # names are optional, and an earlier agent has no history
     yield from screen.table([list(itertools.compress(row, used)) for row in rows])
@@ -263,7 +267,7 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
     if load and server["weight"] is not None:
         weight += f" of {server.get('runtime_weight', server['configured_weight'])}"
         if load["dry_run"]:
-            weight += f", {load['weight']} by its agent"
+            weight += f", {load['weight']} by its load agent"
     if "runtime_weight" in server:
         set_weight = "" if server["runtime_weight"] == server["weight"] else f"{server['runtime_weight']} "
         weight += f" ({set_weight}set at run time; the file has {server['configured_weight']})"

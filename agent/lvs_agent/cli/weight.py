@@ -28,7 +28,7 @@ def main(arguments: list[str]) -> int:
     )
     p.add_argument("server", nargs="?", metavar="SERVER", help=SERVER_HELP)
     p.add_argument("weight", nargs="?", type=int, metavar="N", help="the weight, 1 or more; for 0 use lvs-agent drain")
-    p.add_argument("--reset", action="store_true", help="use the weight of the file again")
+    p.add_argument("--reset", action="store_true", help="use the configured weight again")
     options = p.parse_intermixed_args(arguments)
     if options.server is not None or options.reset:
         if options.server is None or options.reset == (options.weight is not None):
@@ -44,7 +44,7 @@ def main(arguments: list[str]) -> int:
     for note in answer.get("notes", ()):
         print(f"lvs-agent: {note}", file=sys.stderr)
     if options.reset:
-        print(f"lvs-agent: {options.server} has the weight of the file", file=sys.stderr)
+        print(f"lvs-agent: {options.server} has its configured weight", file=sys.stderr)
     for row in answer["weights"]:
         print(f"{row['server']}  weight {row['weight']}")
     return LEFT if targets and report_lost_master(options.socket, targets) else DONE

@@ -253,7 +253,9 @@ def _check_scheduler(finding: conf.Finding) -> conf.Finding:
     name = finding.message.split("'")[1]
     if ipvs.has_scheduler(name):
         return finding
-    return replace(finding, level="error", message=f"'{name}' is no scheduler here: there is no module ip_vs_{name}")
+    return replace(
+        finding, level="error", message=f"'{name}' is not a scheduler of this kernel: there is no module ip_vs_{name}"
+    )
 
 
 def _check_regex(finding: conf.Finding) -> conf.Finding:

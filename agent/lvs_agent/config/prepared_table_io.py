@@ -165,7 +165,7 @@ def _read(path: str) -> bytes:
         if (
             status.st_mode & 0o170077 != 0o100000 or status.st_uid != os.geteuid()
         ):  # a regular file, for its owner alone
-            raise DamagedTableError("others than root may have written it")
+            raise DamagedTableError("users other than root may have written it")
         if status.st_size > MAX_FILE_SIZE:
             raise DamagedTableError(f"it is larger than {MAX_FILE_SIZE >> 20} MiB")
         return file.read(status.st_size)

@@ -85,7 +85,7 @@ def ignored(document: model.Document) -> list[str]:
     glob = effective.global_defs(document)
     findings = []
     if glob.umask is not None and plan_process.umask(glob) is None:
-        findings.append(f"umask {' '.join(glob.umask)} is no mask: it is ignored")
+        findings.append(f"umask {' '.join(glob.umask)} is not a valid mask, so it is ignored")
     lines = [line for block in document.vrrp_instances for line in block.virtual_ipaddress]
     lines += [line for block in document.vrrp_instances for line in block.virtual_ipaddress_excluded]
     peers = [line for line in (*lines, *document.static_ipaddress) if line.peer]
@@ -93,7 +93,10 @@ def ignored(document: model.Document) -> list[str]:
         from ..plan import address as plan_address  # noqa: PLC0415 - as above
 
         ignored = [line for line in peers if plan_address.peer(line)[0] is None]
-        findings += [f"{line.address}: peer {line.peer} is no address of its family: it is ignored" for line in ignored]
+        findings += [
+            f"{line.address}: peer {line.peer} is not an address of the same family, so it is ignored"
+            for line in ignored
+        ]
     return findings
 
 

@@ -73,7 +73,7 @@ class Dropping(logging.Handler):
             if isinstance(record.args, tuple):
                 record.args = tuple(map(_escape_line_ends, record.args))
             if self.dropped:
-                text = "%d log records were dropped: nobody took them"
+                text = "%d log records were dropped, because the log's reader did not keep up"
                 notice = logging.LogRecord("logs", logging.WARNING, "", 0, text, (self.dropped,), None)
                 self.put(notice)
                 self.dropped = 0

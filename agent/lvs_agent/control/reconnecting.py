@@ -115,7 +115,7 @@ class Connection:
     def give_up(self, reason: str) -> None:
         """Close the connection for this reason, and try again after RETRY_INTERVAL."""
         if reason != self.error:
-            log.warning("no %s at %s: %s; tried again every %g s", self._name, self._text, reason, RETRY_INTERVAL)
+            log.warning("no %s at %s: %s; retrying every %g s", self._name, self._text, reason, RETRY_INTERVAL)
         self.close()
         self.error = reason
         self._loop.wake(("connect", self._name), self._loop.now() + RETRY_INTERVAL, self._connect)

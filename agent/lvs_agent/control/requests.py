@@ -23,7 +23,7 @@ DrainWords = tuple[str, str, Optional[int], Optional[float], int, bool]
 """The words of a request about drains: command, address, port, seconds until the deadline, floor, dry run."""
 MAX_WEIGHT = 0x7FFFFFFF
 """The kernel's largest weight."""
-_SERVER_FORM = "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"
+_SERVER_FORM = "server must be ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"
 
 
 def _not_boolean(value: object) -> object:
@@ -33,7 +33,7 @@ def _not_boolean(value: object) -> object:
 
 
 def _duration(key: str) -> vol.All:
-    form = f"{key} is a number from 1 to {MAX_SECONDS:.0f}"
+    form = f"{key} must be a number from 1 to {MAX_SECONDS:.0f}"
     return vol.All(vol.Any(int, float), _not_boolean, vol.Range(1, MAX_SECONDS), vol.Coerce(float), msg=form)
 
 
@@ -49,7 +49,7 @@ def _server(text: str) -> tuple[str, int | None]:
 _MASTERSHIP = vol.Schema(
     {
         vol.Optional("names", default=list): vol.All(
-            [str], msg="names is a list of vrrp_instance and vrrp_sync_group names; without it all are meant"
+            [str], msg="names must be a list of vrrp_instance and vrrp_sync_group names; omit it to select all"
         ),
         vol.Optional("seconds", default=DEFAULT_SECONDS): _duration("seconds"),
     }
@@ -59,22 +59,22 @@ _DRAIN_LIMITS = {
     vol.Optional("floor", default=1): vol.All(
         int, _not_boolean, vol.Range(min=0), msg="floor is how many servers each virtual_server keeps: 0 or more"
     ),
-    vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run is true or false"),
+    vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run must be true or false"),
 }
 _SERVER = vol.All(vol.All(str, msg=_SERVER_FORM), _server)
 _DRAIN = vol.Schema({vol.Required("server", msg=_SERVER_FORM): _SERVER, **_DRAIN_LIMITS})
 _DRAINS = vol.Schema({"server": _SERVER, **_DRAIN_LIMITS}, extra=vol.REMOVE_EXTRA)
-_WEIGHT_FORM = f"weight is a number from 1 to {MAX_WEIGHT}; to send a server no connections, drain it"
+_WEIGHT_FORM = f"weight must be a number from 1 to {MAX_WEIGHT}; to send a server no connections, drain it"
 _WEIGHT = vol.Schema(
     {
         vol.Required("server", msg=_SERVER_FORM): _SERVER,
         vol.Required("weight", msg=_WEIGHT_FORM): vol.Any(
             None, vol.All(int, _not_boolean, vol.Range(1, MAX_WEIGHT)), msg=_WEIGHT_FORM
         ),
-        vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run is true or false"),
+        vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run must be true or false"),
     }
 )
-_LEDGER = vol.Schema({"merged": vol.All(dict, msg="merged is a ledger, as this command returns it")})
+_LEDGER = vol.Schema({"merged": vol.All(dict, msg="merged must be a ledger, as this command returns it")})
 _NO_KEYS = vol.Schema({})
 
 

@@ -88,7 +88,7 @@ class Server:
             reason = "there is no such group" if isinstance(error, KeyError) else error.strerror
             import logging  # noqa: PLC0415 - clients start faster without it
 
-            logging.getLogger("lvs-agent").error("socket_group %s: %s; %s is for root alone", group, reason, self.path)
+            logging.getLogger("lvs-agent").error("socket_group %s: %s; only root can use %s", group, reason, self.path)
 
     def _accept(self, _events: int) -> None:
         try:
@@ -151,7 +151,7 @@ def ask_text(request: Mapping[str, object], path: str = PATH, timeout: float = 1
         try:
             sock.connect(path)
         except BlockingIOError:
-            raise TimeoutError("the agent takes no connection") from None
+            raise TimeoutError("the agent does not accept the connection") from None
         sock.settimeout(timeout)
         with contextlib.suppress(BrokenPipeError):  # the agent may have refused already; its answer can still be read
             sock.sendall(octets(json.dumps(request)) + b"\n")

@@ -221,7 +221,7 @@ def _convert_file(name: str, source: Source, names: Names, keepalived: bool) -> 
 
         return piranha.convert_configuration(source, piranha.read(source), names, keepalived=keepalived)
     if name == "authkeys":
-        source.note(UNUSED, 1, "the key is not carried", "signed adverts need a new one: auth_hmac")
+        source.note(UNUSED, 1, "the key is not converted", "signed adverts need a new one: auth_hmac")
         return {}
     if not source.text.strip():
         raise source.refuse(1, "the file is empty")
@@ -234,12 +234,12 @@ def _convert_file(name: str, source: Source, names: Names, keepalived: bool) -> 
             "this is a cluster configuration in YAML already",
             "put it into the group_vars of the directors",
         ),
-        "listing": ("this is a listing, not a saved table", "ipvsadm -S -n writes one"),
+        "listing": ("this is a listing, not a saved table", "save the table with ipvsadm -S -n"),
     }
     message, remedy = refusals.get(
         name,
         (
-            "no tool is known that has such a file",
+            "the format of this file is not recognized",
             "convert reads ldirectord.cf, ha.cf, haresources, lvs.cf and ipvsadm -S",
         ),
     )
@@ -256,15 +256,25 @@ def _convert_heartbeat(
         for other in (other for other in others if other.text.split() != first.text.split()):
             other.warn(LOST, 1, f"this file differs from {first.file}, and only that one is converted")
     if not resources:
-        clusters[0].warn(OPEN, 1, "the addresses stand in haresources", "name it as well")
+        clusters[0].warn(OPEN, 1, "the addresses are defined in haresources", "add that file to the command line")
         return {}
     groups = resources[0]
     if not clusters:
-        groups.warn(OPEN, 1, "without ha.cf nothing is known of times, interfaces and ping nodes", "name it as well")
+        groups.warn(
+            OPEN,
+            1,
+            "without ha.cf the timers, interfaces and ping nodes are unknown",
+            "add that file to the command line",
+        )
     resource_groups = heartbeat.read_groups(groups, cluster.nodes)
     for group in resource_groups:
         if any(resource.name == "ldirectord" for resource in group.resources) and "virtual_servers" not in description:
-            groups.warn(LOST, group.line, "the services of ldirectord stand in its own file", "name it as well")
+            groups.warn(
+                LOST,
+                group.line,
+                "the services of ldirectord are defined in its own file",
+                "add that file to the command line",
+            )
     return heartbeat_routers.convert_groups(groups, cluster, list(resource_groups), names)
 
 

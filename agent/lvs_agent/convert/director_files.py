@@ -176,7 +176,7 @@ def _read_director(file: _File, name: str) -> cluster.Director:
             message = f"{finding.message}, so the YAML lacks its content"
             findings.append(_reclassify(finding, WARNING, LOST, message, _INCLUDE_HELP))
         elif finding.tolerated:
-            findings.append(_reclassify(finding, WARNING, DIFFERENT, f"a start passes over this: {finding.message}"))
+            findings.append(_reclassify(finding, WARNING, DIFFERENT, f"this is ignored at startup: {finding.message}"))
         elif finding.code == "agent-word" and finding.message.endswith("skipped"):
             findings.append(_reclassify(finding, WARNING, LOST, finding.message))
         elif finding.code in _IGNORED:

@@ -103,17 +103,21 @@ def read_cluster(source: Source) -> Cluster:
         if not word:
             continue
         if word not in KEYWORDS:
-            raise source.refuse(line_number, f"heartbeat knows no '{word}', and one such line stops it")
+            raise source.refuse(
+                line_number, f"heartbeat has no directive '{word}', and does not start with such a line"
+            )
         if not values:
             raise source.refuse(line_number, f"{word} has no value")
         cluster.lines.setdefault(word, line_number)
         if word in ("crm", "pacemaker") and values[0].lower() not in FALSE:
-            remedy = "its addresses stand in the CIB: crm configure show"
-            raise source.refuse(line_number, "this cluster is Pacemaker's, and haresources is not read", remedy)
+            remedy = "its addresses are in the CIB; list them with crm configure show"
+            raise source.refuse(line_number, "Pacemaker manages this cluster, so haresources is not read", remedy)
         if word in UNSUPPORTED:
-            source.warn(LOST, line_number, f"nothing here does what {word} does", UNSUPPORTED[word])
+            source.warn(LOST, line_number, f"{word} has no equivalent, and is not converted", UNSUPPORTED[word])
         elif word == "respawn" and not values[-1].endswith("ipfail"):
-            source.warn(LOST, line_number, "nothing here starts this program", "give it a systemd unit")
+            source.warn(
+                LOST, line_number, "the converted configuration does not start this program", "give it a systemd unit"
+            )
         elif word == "initdead":
             source.note(
                 UNUSED,
@@ -127,7 +131,7 @@ def read_cluster(source: Source) -> Cluster:
             if has_auto_failback:
                 cluster.failback = values[0].lower() in FALSE
             legacy = cluster.failback
-            message = f"heartbeat takes this for auto_failback {'off' if not cluster.failback else 'legacy'}"
+            message = f"heartbeat treats this as auto_failback {'off' if not cluster.failback else 'legacy'}"
             source.warn(MEANING, line_number, message, "a later auto_failback would win")
         elif word == "auto_failback":
             has_auto_failback, cluster.failback, legacy = (
@@ -175,7 +179,7 @@ def _apply_directive(cluster: Cluster, line_number: int, word: str, values: list
 def _parse_seconds(source: Source, line_number: int, word: str, value: str) -> float:
     match = re.fullmatch(r"(\d+(?:\.\d+)?)(ms|us|s)?", value, re.IGNORECASE)
     if not match:
-        raise source.refuse(line_number, f"{word}: '{value}' is no time")
+        raise source.refuse(line_number, f"{word}: '{value}' is not a valid duration")
     return float(match[1]) * {"ms": 1e-3, "us": 1e-6}.get((match[2] or "").lower(), 1)
 
 
@@ -193,7 +197,7 @@ def read_groups(source: Source, nodes: list[str]) -> tuple[Group, ...]:
         if words:
             node = words[0].lower()
             if nodes and node not in nodes:
-                raise source.refuse(first_line, f"'{words[0]}' is no node of ha.cf", f"one of {', '.join(nodes)}")
+                raise source.refuse(first_line, f"'{words[0]}' is not a node in ha.cf", f"one of {', '.join(nodes)}")
             if len(words) == 1:
                 raise source.refuse(first_line, f"{words[0]} has no resources")
             groups.append(Group(first_line, node, tuple(_parse_resource(word) for word in words[1:])))

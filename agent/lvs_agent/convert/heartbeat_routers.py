@@ -37,7 +37,9 @@ def convert_groups(source: Source, cluster: Cluster, groups: list[Group], names:
     """The virtual routers, each with its `directors`: the owner first."""
     pings = cluster.pings[:MAX_PINGS] if cluster.ipfail else []
     if cluster.ipfail and len(cluster.pings) > MAX_PINGS:
-        source.warn(LOST, 1, f"only the first {MAX_PINGS} ping nodes of ha.cf are tracked", "ping_node takes more")
+        source.warn(
+            LOST, 1, f"only the first {MAX_PINGS} ping nodes of ha.cf are tracked", "use ping_node to track more"
+        )
     scripts: list[Settings] = [
         {
             "name": f"ping_{at}",
@@ -76,7 +78,7 @@ def _convert_group(
 ) -> Settings | None:
     addresses = [_convert_address(resource, names) for resource in group.resources if resource.name in ADDRESSES]
     if not addresses:
-        source.warn(LOST, group.line, "a group without an address is nothing for a virtual router")
+        source.warn(LOST, group.line, "a group without an address cannot become a virtual router")
         return None
     interfaces = [match[1] for match in (re.search(r" dev (\S+)", text) for text in addresses) if match]
     interface = (interfaces or ["eth0"])[0]
@@ -86,7 +88,7 @@ def _convert_group(
         )
         source.warn(OPEN, group.line, message, "set interface to the one that `ip route get ADDRESS` shows")
     if any("/" not in text.partition(" ")[0] for text in addresses):
-        message = "heartbeat takes a missing prefix length from the routing table; here the address stands alone"
+        message = "heartbeat takes a missing prefix length from the routing table; here it becomes a host address"
         source.note(DIFFERENT, group.line, message, "write ADDRESS/LENGTH if the network's route depends on it")
     number = FIRST_ID + at
     source.warn(
@@ -99,9 +101,11 @@ def _convert_group(
     router["advert_int"] = advert_int = max(1, int(deadtime / MISSED_ADVERTS))
     if advert_int > SLOW_ADVERT_INT:
         remedy = "advert_int 1 notices it after 4 s"
-        source.warn(OPEN, group.line, f"a dead director is noticed after about {deadtime:g} s, as by heartbeat", remedy)
+        source.warn(
+            OPEN, group.line, f"a dead director is noticed after about {deadtime:g} s, as with heartbeat", remedy
+        )
     if not cluster.failback and tracked:
-        remedy = "a backup with nopreempt leaves a master alone whose ping nodes are gone"
+        remedy = "a backup with nopreempt would not take over from a master that has lost its ping nodes"
         source.warn(DIFFERENT, group.line, "the address returns to its owner: auto_failback off is not kept", remedy)
     elif not cluster.failback:
         router.update(nopreempt=True, state="BACKUP")
@@ -180,8 +184,8 @@ def _convert_other_resources(source: Source, group: Group, router: Settings) -> 
         if resource.name in ADDRESSES or resource.name == "ldirectord":
             continue
         if resource.name in STORAGE:
-            remedy = "data needs fencing and an order: Pacemaker has them"
-            source.warn(LOST, group.line, f"{resource.name} is no matter of virtual routers", remedy)
+            remedy = "shared data needs fencing and a start order: use Pacemaker for it"
+            source.warn(LOST, group.line, f"{resource.name} cannot be managed by a virtual router", remedy)
         elif resource.name == "LVSSyncDaemonSwap":
             interface = resource.arguments[1] if len(resource.arguments) > 1 else router["interface"]
             router["lvs_sync"] = f"{interface} {router['name']}"
@@ -190,8 +194,9 @@ def _convert_other_resources(source: Source, group: Group, router: Settings) -> 
     if not scripts:
         return
     source.warn(
-        DIFFERENT, group.line, "scripts start and stop with the state; their result counts for nothing",
-        f"check their paths: heartbeat takes a script from {RESOURCE_D} if it is there, and keep those when it goes",
+        DIFFERENT, group.line, "scripts start and stop with the state; their exit status is ignored",
+        f"check their paths: heartbeat takes a script from {RESOURCE_D} if it is there;"
+        " keep those files when you uninstall heartbeat",
     )  # fmt: skip
     start = "; ".join(shlex.join([*script, "start"]) for script in scripts)
     stop = "; ".join(shlex.join([*script, "stop"]) for script in reversed(scripts))

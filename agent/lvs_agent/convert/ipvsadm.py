@@ -38,13 +38,15 @@ def convert_table(source: Source, names: Names) -> Settings:
     try:
         table = read_table("\n".join(lines))
     except SaveError as error:
-        raise source.refuse(line_numbers[error.line - 1], error.message, "save the table anew: ipvsadm -S -n") from None
+        raise source.refuse(
+            line_numbers[error.line - 1], error.message, "save the table again: ipvsadm -S -n"
+        ) from None
     if not any(entry.destinations for entry in table.values()):
         raise source.refuse(1, "no service has a real server, so there is nothing to convert", "add them", code=OPEN)
     if any(entry.destinations and _is_checked(entry) for entry in table.values()):
         saved = all(line.lstrip()[:1] in ("-", "#", "") for line in source.lines)
         source.warn(
-            OPEN, 1, "a table of ipvsadm has no checks: TCP_CHECK is added where a connection can be taken",
+            OPEN, 1, "a table of ipvsadm has no checks: TCP_CHECK is added where the service has a TCP port",
             "servers that were out when it was saved are missing, and so are thresholds and timeouts" if saved
             else "use a stricter check if the service has one",
         )  # fmt: skip

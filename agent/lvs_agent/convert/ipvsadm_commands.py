@@ -61,7 +61,7 @@ def read_rules(source: Source, names: Names) -> tuple[list[Rule], Settings]:
         table.run(command)
     _report_unconverted(source, commands, table.lines, _report_remarks(source, commands, remarks))
     if table.incomplete:
-        raise RefusedError("only a run can tell the table")
+        raise RefusedError("the table cannot be determined without running the script")
     _report_sourced_files(source, commands)
     table_rules = [rule for service, servers in table.services.values() for rule in (service, *servers.values())]
     if not table_rules:
@@ -118,7 +118,7 @@ def _report_unconverted(source: Source, commands: list[Command], converted_lines
     for command in commands:
         writes_sysctl = _SYSCTL_FILE.search(source.lines[command.line - 1].partition(" #")[0])
         if writes_sysctl or any(word.rpartition("/")[2] in _HOST_COMMANDS for word in command.words[:2]):
-            help_text = "a VIP belongs into vrrp_instances or the host's network settings"
+            help_text = "a VIP belongs in vrrp_instances or the host's network settings"
             source.warn(LOST, command.line, "addresses, routes, filter rules and sysctls are not converted", help_text)
 
 
@@ -194,13 +194,13 @@ class _Table:
         if not is_address(host):
             address = self.names.host(host, 4) or self.names.host(host, 6)
             if address is None:
-                raise self.source.refuse(at, f"the name '{host}' has no address here", remedy)
-            self.source.warn(MEANING, at, f"'{host}' is {address} here and now", remedy)
+                raise self.source.refuse(at, f"the name '{host}' cannot be resolved on this host", remedy)
+            self.source.warn(MEANING, at, f"'{host}' currently resolves to {address} on this host", remedy)
             host = address
         if port is not None and parse_port(port) is None:
             port_number = self.names.port(port, protocol)
             if port_number is None:
-                raise self.source.refuse(at, f"'{port}' is no port")
+                raise self.source.refuse(at, f"'{port}' is not a valid port")
             port = str(port_number)
         return format_host(host) if port is None else format_endpoint(host, port)
 
@@ -224,7 +224,7 @@ class _Table:
         elif (key in self.services) == (action == "-A"):
             if not removes:
                 self._report_failure(
-                    at, "the service is there already" if action == "-A" else "the service is not there"
+                    at, "the service already exists" if action == "-A" else "the service does not exist"
                 )
         elif action in ("-A", "-E"):
             servers = self.services[key][1] if action == "-E" else {}
@@ -245,7 +245,7 @@ class _Table:
         if action == "-d":
             servers.pop(name, None)
         elif (name in servers) == (action == "-a"):
-            self._report_failure(at, "the server is there already" if action == "-a" else "the server is not there")
+            self._report_failure(at, "the server already exists" if action == "-a" else "the server does not exist")
         else:
             servers[name] = Rule(at, {"-a": "", **options, **({"-r": name} if server_option else {})})
 

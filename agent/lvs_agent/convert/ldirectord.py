@@ -152,7 +152,7 @@ class _Reader:
             if line[0] in " \t":
                 remedy = "indent the section's lines by a tab or four blanks, without an empty line between them"
                 masked_line = without_secret(line.strip())
-                raise self.source.refuse(at, f"ldirectord takes '{masked_line}' for no part of a section", remedy)
+                raise self.source.refuse(at, f"ldirectord does not read '{masked_line}' as part of a section", remedy)
             section = self._read_global_line(at, line)
         self._refuse_repeated()
         return Configuration(self.options, self.lines, self.fallbacks, tuple(self.sections))
@@ -209,11 +209,11 @@ class _Reader:
 
     def _refuse_unknown(self, at: int, word: str, line: str, where: str) -> Exception:
         if where:
-            return self.source.refuse(at, f"ldirectord knows no '{word}' {where}")
+            return self.source.refuse(at, f"ldirectord does not recognize '{word}' {where}")
         remedy = "quotes are needed" if word in GLOBAL_QUOTED | SECTION_QUOTED else ""
         if line.count('"') % 2 and "#" in self.source.lines[at - 1]:
             remedy = "# begins a comment for ldirectord, also between quotes: use a value without it"
-        return self.source.refuse(at, f"ldirectord knows no '{without_secret(line.strip())[:60]}'", remedy)
+        return self.source.refuse(at, f"ldirectord does not recognize '{without_secret(line.strip())[:60]}'", remedy)
 
     def _store_directive(self, at: int, word: str, value: str, into: dict[str, str], kinds: tuple[object, ...]) -> bool:
         """Store a directive's value if it has a valid form; return whether it has."""
@@ -258,7 +258,7 @@ class _Reader:
         if port is None or not host:
             mark = re.match(r"\d+", value)
             if not mark:
-                raise self.source.refuse(at, f"'{value}' is no ADDRESS:PORT and no firewall mark")
+                raise self.source.refuse(at, f"'{value}' is neither ADDRESS:PORT nor a firewall mark")
             if not value.partition("#")[0].strip().isdigit():
                 self.source.warn(
                     MEANING, at, f"without a port '{value}' is the firewall mark {mark[0]} to ldirectord",
@@ -275,13 +275,17 @@ class _Reader:
     def _host(self, at: int, host: str, *, is_ipv6: bool) -> str:
         if is_address(host):
             if (":" in host) != is_ipv6:
-                raise self.source.refuse(at, f"{host} is of the other family")
+                raise self.source.refuse(at, f"{host} belongs to the other address family")
             return host
         address = self.names.host(host, 6 if is_ipv6 else 4)
         if address is None:
             remedy = "convert on the director, or write the address"
-            raise self.source.refuse(at, f"the name '{host}' has no address here, and ldirectord looks it up", remedy)
-        self.source.note(MEANING, at, f"'{host}' is {address} here and now, and stays that")
+            raise self.source.refuse(
+                at, f"the name '{host}' cannot be resolved on this host, and ldirectord looks it up", remedy
+            )
+        self.source.note(
+            MEANING, at, f"'{host}' currently resolves to {address} on this host; the result keeps that address"
+        )
         return address
 
     def _port(self, at: int, port: str, protocol: str) -> int:
@@ -304,17 +308,17 @@ class _Reader:
         template = self._server(at, start + rest[len(last[0]) if last else 0 :], section)
         count = int(IPv4Address(end)) - int(IPv4Address(start)) + 1
         if not 0 < count <= MAX_RANGE_SIZE:
-            raise self.source.refuse(at, f"{start}->{end} is no range of 1 to {MAX_RANGE_SIZE} servers")
+            raise self.source.refuse(at, f"{start}->{end} is not a range of 1 to {MAX_RANGE_SIZE} servers")
         return [Server(**{**vars(template), "address": str(IPv4Address(start) + step)}) for step in range(count)]
 
     def _server(self, at: int, value: str, section: Section, *, fallback: bool = False) -> Server:
         match = re.match(r"(\[[^\]]*\]|[^\s:]+)(?::(\S*))?(?:\s+(.*))?$", value.rstrip(), re.DOTALL)
         if not match:
-            raise self.source.refuse(at, f"'{value.strip()}' is no server")
+            raise self.source.refuse(at, f"'{value.strip()}' is not a valid server")
         host, port, rest = match[1].strip("[]"), match[2], (match[3] or "").strip()
         forward = next((method for method in FORWARDS if re.match(rf"{method}\b", rest)), "")
         if not forward and (rest or not fallback):
-            raise self.source.refuse(at, "how packets are sent is missing: gate, masq or ipip")
+            raise self.source.refuse(at, "the forwarding method is missing: gate, masq or ipip")
         if port is not None and port.startswith(":"):
             self.source.warn(
                 MEANING, at, f"two colons: ldirectord takes '{port.strip(':')}' for the server, without a port",
@@ -349,8 +353,8 @@ class _Reader:
         options: dict[str, object] = {"weight": int(weight[1]) if weight else 1}
         if texts and texts[0].startswith("/"):
             self.source.warn(
-                MEANING, at, "ldirectord drops a server's own request that begins with '/', and what stands behind it",
-                "its section's request is asked; write the request without the slash to have it asked",
+                MEANING, at, "ldirectord drops a server's own request that begins with '/', and the rest of the line",
+                "its section's request is sent instead; to send this one, remove the slash",
             )  # fmt: skip
             return options
         unparsed = _unparsed_rest(f" {rest}")
@@ -362,7 +366,9 @@ class _Reader:
         if lower:
             options["lower"] = int(lower[1])
         if upper and lower and upper.start() < lower.start():
-            self.source.warn(MEANING, at, f"ldirectord drops u:{upper[1]}, as it stands before l:", "write l: first")
+            self.source.warn(
+                MEANING, at, f"ldirectord drops u:{upper[1]}, because it comes before l:", "write l: first"
+            )
         elif upper:
             options["upper"] = int(upper[1])
         return options

@@ -108,13 +108,15 @@ class Checks:
 
     def _dns(self, options: dict[str, str], base: Settings) -> Check:
         name = options.get("request", "").strip("/")
-        self._warn_once(DIFFERENT, "receive", "the address or name that the answer has is not compared")
+        self._warn_once(DIFFERENT, "receive", "the address or name in the answer is not compared")
         if self.section.protocol == "tcp":
             self._warn_once(DIFFERENT, "service", "the query goes by UDP, not by TCP")
         if not is_address(name):
             return {"DNS_CHECK": {"type": "A", "name": name, **base} if name else base}
         self._warn_once(
-            DIFFERENT, "request", "DNS_CHECK has no type PTR: a UDP_CHECK sends the query and wants no error back"
+            DIFFERENT,
+            "request",
+            "DNS_CHECK has no type PTR: a UDP_CHECK sends the query and passes unless an error comes back",
         )
         labels = ip_address(name).reverse_pointer.split(".")
         question = "".join(f"{len(label):02x}{label.encode().hex()}" for label in labels)
@@ -139,7 +141,10 @@ class Checks:
             if "service" not in options:
                 remedy = "name the service, or check that a connection is accepted: TCP_CHECK"
                 self._warn_once(
-                    MEANING, "checktype", "ldirectord checks nothing here: it knows no service by this port", remedy
+                    MEANING,
+                    "checktype",
+                    "ldirectord checks nothing here: it has no default check for this port",
+                    remedy,
                 )
             return []
         base: Settings = {**self.port, **self._times(self.negotiate_timeout)}
@@ -161,8 +166,10 @@ class Checks:
                 )
             check = {"UDP_CHECK": {**({"payload": payload} if payload else {}), "require_reply": "", **base}}
         elif service == "oracle" or (self.keepalived and service in AGENT_CHECKS):
-            remedy = "a script in a MISC_CHECK can ask more"
-            self._warn_once(LOST, "service", f"only a connection is tried, where ldirectord asked by {service}", remedy)
+            remedy = "a script in a MISC_CHECK can test more"
+            self._warn_once(
+                LOST, "service", f"only a connection is tried, whereas ldirectord used the {service} protocol", remedy
+            )
             check = (
                 {"PING_CHECK": {**self._times(self.check_timeout)}}
                 if self.section.protocol == "udp"
@@ -194,10 +201,10 @@ class Checks:
         if host:
             url["virtualhost"] = host
         if options.get("httpmethod", "GET").upper() == "HEAD":
-            self._warn_once(DIFFERENT, "httpmethod", "the page is asked for by GET, not by HEAD")
+            self._warn_once(DIFFERENT, "httpmethod", "the page is requested with GET, not with HEAD")
         self._warn_once(
             DIFFERENT, "service", "ldirectord follows redirects, this check does not: 301 is a failure",
-            "ask for the page that is answered with 200, or add its status_code",
+            "request a page that returns 200, or add its status_code",
         )  # fmt: skip
         return {"SSL_GET" if service == "https" else "HTTP_GET": {**base, "urls": [url]}}
 

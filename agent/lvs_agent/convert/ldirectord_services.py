@@ -17,7 +17,7 @@ METHODS = {"gate": "DR", "masq": "NAT", "ipip": "TUN"}
 FLAGS = {name: name.replace("-", "_") for name in ("sh-port", "sh-fallback", "mh-port", "mh-fallback")}
 FLAGS.update({f"flag-{number}": f"flag_{number}" for number in (1, 2, 3)})
 UNSUPPORTED = {
-    "autoreload": "a reload is asked for: lvs-agent reload, or the play that writes the file",
+    "autoreload": "to reload, run lvs-agent reload, or the play that writes the file",
     "callback": "the play writes the file on every director",
     "execute": "write the other file's services here, or use include",
     "maintenancedir": "only lvs-agent has maintenance_dir: convert without --engine keepalived",
@@ -35,7 +35,7 @@ def convert_configuration(source: Source, configuration: Configuration, *, keepa
     settings: Settings = {}
     for word, at in configuration.lines.items():
         if word in SERVICE_MANAGER_DIRECTIVES:
-            source.note(UNUSED, at, f"{word} is the service manager's matter")
+            source.note(UNUSED, at, f"{word} is left to the service manager")
         elif word == "maintenancedir" and configuration.options[word] and not keepalived:
             settings["maintenance_dir"] = configuration.options[word]
         elif word in UNSUPPORTED and configuration.options.get(word, "") not in ("", "no", "0"):
@@ -92,7 +92,9 @@ def _convert_service(source: Source, configuration: Configuration, section: Sect
     if int(options.get("checkinterval", interval)) != interval:
         source.warn(MEANING, section.lines["checkinterval"], "without fork=yes ldirectord ignores this interval")
     if options.get("persistent") == "0":
-        source.warn(MEANING, section.lines["persistent"], "ipvsadm takes no persistence of 0 s: it is left out")
+        source.warn(
+            MEANING, section.lines["persistent"], "ipvsadm does not accept a persistence of 0 s: it is left out"
+        )
     elif options.get("persistent"):
         block["persistence_timeout"] = int(options["persistent"])
         if options.get("netmask") and options["netmask"] != "255.255.255.255":

@@ -67,7 +67,7 @@ def _connect(check: OldCheck) -> Result:
 def _ping(check: OldCheck) -> Result:
     words = ["ping", "-c", "1", "-W", str(check.timeout), "-q", check.address]
     good = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, check=False).returncode == 0
-    return Result(good, "answers pings" if good else "answers no ping")
+    return Result(good, "answers pings" if good else "does not answer pings")
 
 
 def _command(check: OldCheck) -> Result:
@@ -99,7 +99,9 @@ def _http(check: OldCheck) -> Result:
         target = urlsplit(urljoin(f"{'https' if check.kind == 'https' else 'http'}://{host}{path}", location))
         same_port = target.port in (None, check.port)
         if proxy or target.hostname not in (host, check.address) or not same_port:
-            return Result(None, f"status {reply.status}: ldirectord follows to {location}, where nobody is asked here")
+            return Result(
+                None, f"status {reply.status}: ldirectord follows to {location}, which this comparison does not contact"
+            )
         path = target._replace(scheme="", netloc="").geturl() or "/"
     return Result(False, f"more than {MAX_REDIRECTS} redirects")
 

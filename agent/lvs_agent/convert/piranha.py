@@ -87,13 +87,13 @@ def _read_setting(source: Source, at: int, text: str, block: Block) -> None:
     match = re.fullmatch(r"(\w+)\s+=\s+(.*)", text)
     if not match:
         remedy = "blanks are needed around =" if "=" in text else ""
-        raise source.refuse(at, f"piranha knows no '{text[:60]}'", remedy)
+        raise source.refuse(at, f"piranha does not recognize '{text[:60]}'", remedy)
     word, value = match[1], match[2]
     if value[:1] in ("'", '"'):
         value = value[1:].partition(value[0])[0]
     elif "#" in value:
         raise source.refuse(
-            at, "piranha takes a comment behind a value for more values", "write it in a line of its own"
+            at, "piranha reads a comment after a value as further values", "write it in a line of its own"
         )
     block.words[word], block.lines[word] = value, at
 
@@ -107,7 +107,7 @@ def convert_configuration(source: Source, root: Block, names: Names, *, keepaliv
         if not block.has("active"):
             source.warn(MEANING, block.line, f"{block.kind} {block.name} is off: it has no active = 1")
         if block.kind == "failover":
-            source.warn(LOST, block.line, "a failover service is no matter of LVS", "notify_master can start it")
+            source.warn(LOST, block.line, "a failover service is not an LVS service", "notify_master can start it")
     services = root.active_blocks("virtual")
     for service in (each for each in services if not each.active_blocks("server")):
         source.warn(LOST, service.line, f"virtual {service.name} has no active server, so it is left out")
@@ -203,7 +203,7 @@ def _convert_service(source: Source, block: Block, method: str, *, keepalived: b
     if words.get("sorry_server"):
         service["sorry_server"] = f"{words['sorry_server'].split()[0]} {service.get('port', 0)}"
     if words.get("load_monitor", "none") != "none":
-        source.warn(LOST, block.lines["load_monitor"], "nothing here does what load_monitor does")
+        source.warn(LOST, block.lines["load_monitor"], "load_monitor has no equivalent, and is not converted")
     reentry = block.number("reentry", DEFAULT_REENTRY)
     if reentry > timeout:
         message = f"a server returns at its first good check, not after {reentry} s of good checks (reentry)"
@@ -248,7 +248,7 @@ def _convert_check(source: Source, block: Block, server: tuple[str, int], *, kee
     url = _url(send, expect) if not block.has("use_regex") else None
     if url:
         if not send.startswith("GET") or expect.count(" ") > 1:
-            source.warn(DIFFERENT, at, "the page is asked for by GET, and only the status code is compared")
+            source.warn(DIFFERENT, at, "the page is requested with GET, and only the status code is compared")
         return {"HTTP_GET": {**times, "urls": [url]}}
     if not expect:
         if send:
@@ -285,7 +285,7 @@ def _resolve(source: Source, block: Block, names: Names) -> None:
         elif word in NUMBERS and block.number(word, -1) < 0:
             port = names.port(value, block.words.get("protocol", "tcp")) if word == "port" else None
             if port is None:
-                raise source.refuse(at, f"{word}: '{value}' is no {'port' if word == 'port' else 'number'}")
+                raise source.refuse(at, f"{word}: '{value}' is not a valid {'port' if word == 'port' else 'number'}")
             block.words[word] = str(port)
         elif word == "network" and value not in METHODS:
             raise source.refuse(at, f"network must be one of {', '.join(METHODS)}")

@@ -107,7 +107,7 @@ class Reach:
         calls = bool(program) or not ("/" in name or name in _TAKES_NO_FUNCTION)
         input_text = f" $arguments\n{stdin}" if program == "xargs" else f"\n{stdin}" if program else ""
         if _CHANGES.search(self.expand_code(code + input_text, variables, calls=calls)):
-            return f"what is an argument of {(program or name).replace(UNKNOWN, '')}"
+            return f"the argument of {(program or name).replace(UNKNOWN, '')}"
         return ""
 
     def _affects_flow(self, name: str, code: str, variables: Variables) -> bool:

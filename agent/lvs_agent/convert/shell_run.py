@@ -68,10 +68,10 @@ def read_script(text: str) -> tuple[list[Command], list[Remark]]:
         run = _Run(Reach(script))
         run.follow(script, 0)
     except RecursionError:
-        raise ShellError(1, "too many commands are inside one another") from None
+        raise ShellError(1, "too many commands are nested") from None
     for line, words, _condition, _stdin in run.commands:  # a trap sees the variables of a later time
         if words[0] == "trap":
-            run.skip(line, " ".join(words[1:]), "what is an argument of trap")
+            run.skip(line, " ".join(words[1:]), "the argument of trap")
     return run.commands, run.remarks
 
 
@@ -113,7 +113,7 @@ class _Run:
                 self.remark(node.line, "abort", "this exit")
             if "$(" in word or "`" in word:
                 for code in list_substitutions(word):
-                    self.skip(node.line, code, "what is inside a command substitution")
+                    self.skip(node.line, code, "the code in a command substitution")
 
     def follow(self, node: Node, condition: int) -> bool | None:
         """Follow one command. Returns whether it succeeds, None if only a run can tell."""

@@ -81,7 +81,7 @@ class _Parser:
         line, parts = self.token.line, []
         self.depth += 1
         if self.depth > MAX_DEPTH:
-            raise ShellError(line, f"more than {MAX_DEPTH} commands are inside one another")
+            raise ShellError(line, f"more than {MAX_DEPTH} commands are nested")
         self.skip(*_SEPARATORS)
         while self.token.kind != "end" and self.token.text not in ends:
             node = self.chain()

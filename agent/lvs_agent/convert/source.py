@@ -12,6 +12,8 @@ import re
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, NOTE, WARNING, Finding
 
+from ..text import format_count
+
 REFUSED = "old-refused"
 MEANING = "old-meaning"
 DIFFERENT = "carried-differently"
@@ -54,9 +56,9 @@ class Source:
         if not changed:
             return
         what = "a carriage return (CRLF)" if self.lines[changed[0] - 1].endswith("\r") else "a space or tab"
-        others = f", and {len(changed) - 1} more lines with white space" if changed[1:] else ""
+        others = f", and {format_count(len(changed) - 1, 'more line')} with white space" if changed[1:] else ""
         remedy = f"{tool} does not accept that in every line: check that this is the file in use"
-        self.note(UNUSED, changed[0], f"the line ends with {what}{others}; it is converted without", remedy)
+        self.note(UNUSED, changed[0], f"the line ends with {what}{others}; the conversion ignores that", remedy)
         self.lines = stripped
 
     def refuse(self, line: int, message: str, remedy: str = "", *, code: str = REFUSED) -> RefusedError:

@@ -121,7 +121,7 @@ class Service:
         try:
             messages = self._parser.feed(data)
         except (ValueError, KeyError, IndexError, AssertionError) as error:
-            self._connection.give_up(f"it sent what is no message: {error}")
+            self._connection.give_up(f"it sent an invalid message: {error}")
             return
         for message in messages:
             self._on_message(message)
@@ -141,7 +141,9 @@ class Service:
 
     def _on_name_result(self, *, owned: bool) -> None:
         if not owned:
-            log.warning("D-Bus: somebody else has the name %s; it comes here when they leave", self._name)
+            log.warning(
+                "D-Bus: another process owns the name %s; the agent gets it when that process releases it", self._name
+            )
         self._serves = True
         self._report()
         self._send(objects.signal(self._objects, "VrrpStarted"))

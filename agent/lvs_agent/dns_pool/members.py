@@ -235,5 +235,5 @@ def _parse_time(value: Any) -> float | None:
     if value is None:
         return None
     if not math.isfinite(value):
-        raise ValueError(f"{value} is no time")
+        raise ValueError(f"{value} is not a valid time")
     return float(value)

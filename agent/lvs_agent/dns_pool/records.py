@@ -59,7 +59,7 @@ class Source(NamedTuple):
         if address in self.reserved:
             return "is a VIP"
         if parsed.is_multicast or parsed.is_unspecified:
-            return "is no address of a host"
+            return "is not a host address"
         return ""
 
 

@@ -36,11 +36,11 @@ def hint(change: Change, number: int) -> str:
     if number == errno.ENOENT and verb in _SERVICE:
         return _missing_module(change)
     if number == errno.ENOENT:
-        return "somebody else has removed the destination; the next reconcile sees the table as it is"
+        return "another program removed the destination; the table is read again at the next repair"
     if number == errno.ESRCH:
-        return "its service is not in the kernel: making it failed above, or somebody else has removed it"
+        return "its service is not in the kernel: creating it failed, or another program removed it"
     if number == errno.EEXIST:
-        return "somebody else has made it meanwhile; the next reconcile sees the table as it is"
+        return "another program created it meanwhile; the table is read again at the next repair"
     if number in (errno.EPERM, errno.EACCES):
         return "CAP_NET_ADMIN in this network namespace is needed"
     if number == errno.ERANGE and verb in _DESTINATION:
@@ -51,7 +51,7 @@ def hint(change: Change, number: int) -> str:
         return _invalid(change)
     if number == errno.ENOMEM:
         return "the kernel has no memory left"
-    return "not expected of the kernel here"
+    return "unexpected error from the kernel"
 
 
 def _missing_module(change: Change) -> str:
@@ -66,7 +66,7 @@ def _invalid(change: Change) -> str:
     if destination is None:
         if change.service.flags & F_ONEPACKET:
             return "one-packet scheduling is for UDP and marks"
-        return "the scheduler, its flags or the netmask do not go with this service"
+        return "the scheduler, its flags or the netmask are not valid for this service"
     if destination.family != change.service.key.family and destination.forward is not Forward.TUN:
         return "a destination of another address family can only be reached by TUN"
     if destination.family != change.service.key.family:

@@ -105,7 +105,7 @@ def _add_line(
     key = service_key(options)
     if "-A" in options:
         if key in services:
-            raise _OptionError("-A", "this service is there already")
+            raise _OptionError("-A", "this service already exists")
         services[key] = _service(key, options)
         destinations[key] = {}
     elif key not in services:
@@ -113,7 +113,7 @@ def _add_line(
     else:
         destination = _destination(options)
         if destination.key in destinations[key]:
-            raise _OptionError("-r", "this destination is there already")
+            raise _OptionError("-r", "this destination already exists")
         destinations[key][destination.key] = destination
 
 
@@ -129,7 +129,7 @@ def _parse_options(line: str, columns: dict[str, int]) -> dict[str, str]:
             words.append("".join(shlex.split(word)) if _QUOTED.search(word) else word)
         except ValueError:
             columns["?"] = places[-1]
-            raise _OptionError("?", f"{match.group()}: a quotation without an end") from None
+            raise _OptionError("?", f"{match.group()}: the closing quote is missing") from None
     rest = iter(range(len(words)))
     for position in rest:
         option = LONG.get(words[position], words[position])
@@ -144,7 +144,7 @@ def _parse_options(line: str, columns: dict[str, int]) -> dict[str, str]:
             columns[option] = places[next(rest)]
         options[option] = following if takes else ""
     if ("-A" in options) == ("-a" in options):
-        raise _OptionError("", "one service (-A) or one destination (-a) is wanted")
+        raise _OptionError("", "expected one service (-A) or one destination (-a)")
     return options
 
 
@@ -153,14 +153,14 @@ def _number(options: dict[str, str], option: str, default: int, maximum: int) ->
     if value is None:
         return default
     if not re.fullmatch(r"\d{1,10}", value) or int(value) > maximum:
-        raise _OptionError(option, f"{option} {value}: a number up to {maximum} is wanted")
+        raise _OptionError(option, f"{option} {value}: expected a number up to {maximum}")
     return int(value)
 
 
 def _name(options: dict[str, str], option: str, default: str) -> str:
     value = options.get(option, default)
     if not value.isascii() or len(value) > MAX_NAME_LENGTH:
-        raise _OptionError(option, f"{option} {value}: the kernel has {MAX_NAME_LENGTH} bytes for it")
+        raise _OptionError(option, f"{option} {value}: the kernel allows at most {MAX_NAME_LENGTH} bytes")
     return value
 
 
@@ -171,7 +171,7 @@ def _endpoint(options: dict[str, str], option: str) -> tuple[str, int]:
         r"\[(?P<six>[0-9A-Fa-f:.]+)\](?::(?P<port6>\d+))?|(?P<four>[0-9.]+)(?::(?P<port4>\d+))?", value
     )
     if match is None:
-        raise _OptionError(option, f"{value!r} is no numeric address:port")
+        raise _OptionError(option, f"{value!r} is not a numeric address:port")
     port = int((match["port6"] or match["port4"] or "0")[:6])
     if port > 65535:
         raise _OptionError(option, f"port {port} is above 65535")
@@ -185,11 +185,11 @@ def service_key(options: dict[str, str]) -> ServiceKey:
     """The key of the service in ipvsadm's options such as {"-t": "192.0.2.1:80"}. Raises ValueError with the reason."""
     names = [option for option in (*SERVICE_PROTOCOLS, "-f") if option in options]
     if len(names) != 1:
-        raise _OptionError("", "exactly one of -t, -u, --sctp-service and -f is wanted")
+        raise _OptionError("", "exactly one of -t, -u, --sctp-service and -f is required")
     if names == ["-f"]:
         mark = _number(options, "-f", 0, 0xFFFFFFFF)
         if not mark:
-            raise _OptionError("-f", "-f 0: a firewall mark is above 0")
+            raise _OptionError("-f", "-f 0: a firewall mark must be above 0")
         return ServiceKey(AF_INET6 if "-6" in options else AF_INET, fwmark=mark)
     address, port = _endpoint(options, names[0])
     return ServiceKey(AF_INET6 if ":" in address else AF_INET, SERVICE_PROTOCOLS[names[0]], address, port)
@@ -233,7 +233,7 @@ def _destination(options: dict[str, str]) -> Destination:
     forward = next((FORWARDS[option] for option in FORWARDS if option in options), Forward.DR)
     kind = options.get("--tun-type", "ipip")
     if kind.upper() not in Tunnel.__members__:
-        raise _OptionError("--tun-type", f"--tun-type {kind}: ipip, gue or gre is wanted")
+        raise _OptionError("--tun-type", f"--tun-type {kind}: expected ipip, gue or gre")
     return Destination(
         address,
         port,

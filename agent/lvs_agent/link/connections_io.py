@@ -17,6 +17,7 @@ from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 from ..system import addresses_io, netlink, netlink_io
+from ..text import format_count
 from . import connections as wire
 
 if TYPE_CHECKING:
@@ -47,7 +48,7 @@ def reset_connections(name: str, addresses: frozenset[bytes]) -> str:
     stranded = [connection for connection in listed if connection.address not in present]
     if not stranded:
         return ""
-    log.info("(%s) resets %d connections", name, len(stranded))
+    log.info("(%s) resets %s", name, format_count(len(stranded), "connection"))
     start = time.monotonic()
     failure = _tickle(stranded)
     refusal = _destroy(stranded)

@@ -68,7 +68,7 @@ def make_text_response(status: int, line: str, *headers: str) -> Response:
     return Response(status, octets(f"{line}\n"), headers=headers)
 
 
-_BUSY = make_text_response(503, "too many others wait for their responses; try again")
+_BUSY = make_text_response(503, "too many requests are waiting; try again")
 
 
 class _Client:
@@ -101,7 +101,7 @@ class _Client:
         self.has_request = True
         self.listener.loop.watch(self.sock.fileno(), select.EPOLLHUP, self.ready)
         if len(words) != 3 or not words[2].startswith(b"HTTP/1."):
-            self.answer(make_text_response(400, "this is no request"))
+            self.answer(make_text_response(400, "this is not a valid HTTP request"))
         elif words[0] not in _METHODS:
             self.answer(make_text_response(405, "GET, HEAD and OPTIONS only", "Allow: GET, HEAD, OPTIONS"))
         else:

@@ -68,7 +68,7 @@ def _of_parent(status: Status) -> Iterator[Finding]:
             yield make_finding("process-starting", name, f"the {name} process is starting")
         if process["deaths"]:
             times = "once" if process["deaths"] == 1 else f"{process['deaths']} times"
-            text = f"the {name} child died {times}; journalctl -u lvs-agent says why"
+            text = f"the {name} child died {times}; see journalctl -u lvs-agent for the reason"
             yield make_finding("process-died", name, text)
     for name, watcher in (status.get("watchers") or {}).items():
         if watcher.get("trouble"):
@@ -112,7 +112,8 @@ def _of_link(status: Status) -> Iterator[Finding]:
     held = vrrp.get("returning") if vrrp else None
     if held and peers.get("waits_for"):
         left = max(each["seconds_left"] for each in held.values())
-        text = f"{', '.join(held)}: holds back, for {left:.0f} s at most; it waits for {', '.join(peers['waits_for'])}"
+        awaited = ", ".join(peers["waits_for"])
+        text = f"{', '.join(held)}: delays its takeover for up to {left:.0f} s; it waits for {awaited}"
         yield make_finding("return-waits", "", text)
     for name, director in (peers.get("directors") or {}).items():
         if not director["answers"]:
@@ -126,7 +127,7 @@ def _of_link(status: Status) -> Iterator[Finding]:
             yield make_finding("revision-differs", name, text)
         for router in director.get("both_master", ()):
             text = f"the director {name} is MASTER of {router} too: adverts do not arrive"
-            yield make_finding("two-masters", router, f"{text}; lvs-agent segment shows where")
+            yield make_finding("two-masters", router, f"{text}; run lvs-agent segment to see where they are lost")
     if peers.get("key", "ok") != "ok":
         yield make_finding("link-no-key", "", f"there is no link to the other directors: {peers['key']}")
     if peers.get("port", "ok") != "ok":
@@ -174,10 +175,10 @@ def _of_announcements(announced: Announced) -> Iterator[Finding]:
     for router, state in announced.get("routers", {}).items():
         if state != "Established":
             text = f"the router {router} gets no routes: its BGP session is in state {state}"
-            yield make_finding("bgp-session-down", router, f"{text}; birdc show protocols all")
+            yield make_finding("bgp-session-down", router, f"{text}; for details, run birdc show protocols all")
     for address, state in announced.get("addresses", {}).items():
         if state == "withdrawn":
-            reason = "until lvs-agent announce" if announced["withdrawn"] else "until its services can serve"
+            reason = "until you run lvs-agent announce" if announced["withdrawn"] else "until its services can serve"
             text = f"{address} is withdrawn {reason}: clients fail unless another director advertises it"
             yield make_finding("not-announced", address, text)
         elif state != "announced":

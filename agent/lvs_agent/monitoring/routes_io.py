@@ -86,7 +86,7 @@ def _answer_safely(answers: Answers, request: Request) -> Response:
         return answers(request)
     except Exception as error:  # noqa: BLE001 - as above
         log.error("bug in the answer to %s: %r; please report it", request.path, error)
-        return make_text_response(500, "a bug in lvs-agent; its log has more")
+        return make_text_response(500, "a bug in lvs-agent; see its log for details")
 
 
 def import_renderers() -> None:
@@ -128,9 +128,9 @@ class Routes:
         elif request.path.startswith(PROBE_PREFIX):
             self._probe.add(request, reply)
         elif not self._has_page:
-            reply(make_text_response(404, "there are /metrics and /master/NAME"))
+            reply(make_text_response(404, "the available paths are /metrics and /master/NAME"))
         elif request.path not in ("/", "/status.json"):
-            reply(make_text_response(404, "there are /, /status.json, /metrics and /master/NAME"))
+            reply(make_text_response(404, "the available paths are /, /status.json, /metrics and /master/NAME"))
         elif self._cached_answers is not None:
             reply(_answer_safely(self._cached_answers, request))
         else:

@@ -44,7 +44,7 @@ class Fifo:
         descriptor = os.open(self.path, os.O_RDWR | os.O_NONBLOCK | os.O_CLOEXEC | os.O_NOFOLLOW)
         if not stat.S_ISFIFO(os.fstat(descriptor).st_mode):
             os.close(descriptor)
-            raise OSError("it is no pipe")
+            raise OSError("it is not a FIFO")
         self._descriptor = descriptor
         if user is not None and os.geteuid() == 0:
             entry = pwd.getpwuid(int(user)) if user.isdigit() else pwd.getpwnam(user)
@@ -83,4 +83,4 @@ class Fifo:
             try:
                 os.unlink(self.path)
             except OSError as error:
-                log.warning("notify pipe %s stays: %s", self.path, error.strerror)
+                log.warning("notify pipe %s cannot be removed: %s", self.path, error.strerror)

@@ -195,7 +195,7 @@ def _send_mail(client: smtplib.SMTP, mail: Mail, written_at: float) -> str:
         code, answer = client.data(message(mail, date_of(written_at)))
         return refusal if code == 250 else _text(code, answer)
     client.rset()
-    return refusal or "nobody took it"
+    return refusal or "no recipient was accepted"
 
 
 def _text(code: int, answer: bytes) -> str:
@@ -261,7 +261,7 @@ def _send_batch(batch: Sequence[tuple[Mail, float]]) -> None:
     signal.alarm(SESSION_TIMEOUT + max(1, server.timeout) * (1 + len(batch) // 10))
     try:
         for refusal, number in deliver(batch).items():
-            log.error("%d mails not taken by %s port %s: %s", number, server.host, server.port, refusal)
+            log.error("%d mails were not accepted by %s port %s: %s", number, server.host, server.port, refusal)
     except (OSError, ValueError) as error:  # ValueError: text that cannot be sent as ASCII, or an invalid port
         log.error("%d mails not sent by %s port %s: %s", len(batch), server.host, server.port, describe_error(error))
 

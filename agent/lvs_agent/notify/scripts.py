@@ -77,7 +77,7 @@ class Scripts:
                 _close_all_but(helper_socket.fileno())
                 Helper(helper_socket, self._forbidden).run()
             except Exception:
-                log.exception("the helper that runs scripts broke")
+                log.exception("the helper that runs scripts failed")
                 os._exit(1)
             finally:  # the owner's code must never continue in the fork
                 os._exit(0)
@@ -123,10 +123,10 @@ class Scripts:
             self.launch()
         data = pickle.dumps(job)
         if len(data) > MAX_MESSAGE_SIZE and job.mail is not None:
-            log.error("a mail of %d bytes is not sent: %d are the most", len(data), MAX_MESSAGE_SIZE)
+            log.error("a mail of %d bytes is not sent: the limit is %d", len(data), MAX_MESSAGE_SIZE)
             return
         if len(data) > MAX_MESSAGE_SIZE:
-            error = f"with its words it has {len(data)} bytes, {MAX_MESSAGE_SIZE} are the most"
+            error = f"with its arguments it has {len(data)} bytes, and the limit is {MAX_MESSAGE_SIZE}"
             data = pickle.dumps(replace(job, argv=job.argv[:1], error=error))
         if job.ident and job.timeout:
             self.awaited[job.ident] = PendingScript(job.argv[0], job.timeout)

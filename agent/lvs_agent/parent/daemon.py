@@ -182,7 +182,7 @@ class Parent:
                 self.server = unix.Server(self.loop, self.options.socket_path, self.answer)
                 self.server.admit(self._callbacks.socket_group(self.config.document))
             elif self.server.renew():
-                log.warning("the control socket %s was deleted and is made again", self.server.path)
+                log.warning("the control socket %s was deleted; creating it again", self.server.path)
                 self.handover.write_handover()
             self._socket_error = ""
             if self.handover.error:
@@ -464,7 +464,7 @@ class Parent:
             text = f"{self.options.file} has nothing to run, so this director serves nothing"
             problems.append(make_finding("nothing-configured", "", text))
         if self.handover.error:
-            text = f"{self.handover.error}; lvs-agent restart is refused until there is room"
+            text = f"{self.handover.error}; lvs-agent restart is refused until that file can be written"
             problems.append(make_finding("state-not-saved", self.handover.path, text))
         if not os.path.exists(logging.__file__):
             text = f"the library of the running Python, {os.path.dirname(logging.__path__[0])}, has been removed"

@@ -66,9 +66,7 @@ def take_lock(socket_path: str, identity: Identity | None) -> None:
 
 def describe_agent(pid: int) -> str:
     """The message that this agent is in the way."""
-    return (
-        f"lvs-agent serves here already (process {pid}: {command_line(pid)}); `lvs-agent reload` has it read its file"
-    )
+    return f"lvs-agent serves here already (process {pid}: {command_line(pid)}); `lvs-agent reload` applies changes"
 
 
 def _find_holder(descriptor: int) -> int | None:

@@ -58,7 +58,7 @@ class Handover:
     def end_idle(self) -> None:
         """End the old children that the new file does not need."""
         for name, orphan in self._orphans.items():
-            log.info("the %s process %d of the agent before this one has nothing to do in this file", name, orphan.pid)
+            log.info("the %s process %d of the previous agent is not needed for this configuration", name, orphan.pid)
             handover_file.end(orphan, keep=False)
         self._orphans = {}
 
@@ -94,7 +94,7 @@ class Handover:
             if loop.now() < ends:
                 loop.wake("table", ends, lambda _now: self.let_begin())
                 return
-            log.warning("the kernel's table is not there after %g s: virtual routers begin without it", TABLE_TIMEOUT)
+            log.warning("the IPVS table is not ready after %g s: VRRP starts without it", TABLE_TIMEOUT)
         child.prepared = False
         child.send(Begin(after_another=before is not None))
 
@@ -120,11 +120,11 @@ class Handover:
         except OSError as error:
             before, self.error = self.error, f"cannot write {self.path}: {error.strerror}"
             if self.error != before:
-                log.warning("%s; a restart will not be without a gap", self.error)
+                log.warning("%s; a restart will interrupt service", self.error)
         else:
             self.error = ""
 
 
 def _end(name: str, orphan: handover_file.Orphan, *, keep: bool) -> None:
-    log.info("the %s process %d of the agent before this one is succeeded", name, orphan.pid)
+    log.info("the %s process %d of the previous agent is being replaced", name, orphan.pid)
     handover_file.end(orphan, keep=keep)

@@ -56,7 +56,7 @@ def when_loaded(
             return
         handover.write_handover()
         if handover.error:
-            refuse(f"{handover.error}; make room there, or stop and start the service")
+            refuse(f"{handover.error}; free some space there, or stop and start the service")
             return
         answer({"ok": True, "findings": findings})
         restart()

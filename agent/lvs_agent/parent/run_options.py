@@ -115,7 +115,7 @@ def _long(name: str) -> Option:
     matching = matching or [option for option in OPTIONS if option.long.startswith(name)]
     if len(matching) != 1:
         many = ", ".join(f"--{option.long}" for option in matching)
-        raise OptionError(f"--{name} may be {many}" if matching else f"unknown option --{name}")
+        raise OptionError(f"--{name} is ambiguous: it may be {many}" if matching else f"unknown option --{name}")
     return matching[0]
 
 
@@ -155,7 +155,7 @@ def parse(arguments: Sequence[str]) -> SimpleNamespace:
             elif option.long != "flush-log-file":
                 options.ignored.append(f"--{option.long}")
     except OptionError as error:
-        print(f"lvs-agent run: {error}; --help lists them", file=sys.stderr)
+        print(f"lvs-agent run: {error}; --help lists the options", file=sys.stderr)
         sys.exit(USAGE_ERROR)
     return options
 

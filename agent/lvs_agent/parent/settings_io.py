@@ -64,7 +64,7 @@ def run(name: str, script: model.Script | None, limit: float, umask: int = -1) -
         log.error("%s %s: %s", name, script.argv[0], error)
         return
     if status:
-        log.error("%s %s: %s", name, script.argv[0], f"exit status {status}" if status > 0 else "ended after its time")
+        log.error("%s %s: %s", name, script.argv[0], f"exit status {status}" if status > 0 else "timed out")
 
 
 def _group(name: str) -> int:

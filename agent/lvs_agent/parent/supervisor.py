@@ -170,7 +170,9 @@ class Supervisor:
         if not child.needed:
             if status and not child.keeps_settings:
                 log.error(
-                    "%s child did not stop well (%s): what it held is taken away", child.name, _describe_exit(status)
+                    "%s child did not stop cleanly (%s): removing what it left behind",
+                    child.name,
+                    _describe_exit(status),
                 )
                 self._sweep(child, child.served)
             return

@@ -253,7 +253,7 @@ def find_veto(unit: Unit, holder: Ability, grantor: Ability, thirds: Iterable[Ab
     # Between two last resorts no priority would bring the VIPs back when the lease ends.
     is_last_resort = has_any_role(unit, holder, Role.FAILING) and not serves_nothing
     if is_last_resort or may_lose_application(unit, holder, grantor):
-        return "it fails what it tracks"
+        return "it has a failing tracked object"
     may_try_again = has_role(unit, holder, Role.READY) and (serves_nothing or has_role(unit, grantor, Role.IMPAIRED))
     if has_any_role(unit, holder, Role.IMPAIRED) and not may_try_again:
         return "it is impaired"

@@ -70,7 +70,7 @@ class Session:
         self._inbox += data
         if not self._secret:
             if not WORD.startswith(bytes(self._inbox[: len(WORD)])):
-                raise RefusedError("it does not speak the language of this link")
+                raise RefusedError("it does not speak the peer link protocol")
             if len(self._inbox) < OPENING:
                 return []
             self._derive_key(bytes(self._inbox[:OPENING]))
@@ -79,7 +79,9 @@ class Session:
         while len(self._inbox) >= _LENGTH.size:
             (size,) = _LENGTH.unpack_from(self._inbox)
             if size > (LONGEST if self.proved else LONGEST_UNPROVED):
-                raise RefusedError("a message longer than any" if self.proved else "it has not got our key")
+                raise RefusedError(
+                    "a message exceeds the size limit" if self.proved else "it does not have the same peer_key"
+                )
             end = _LENGTH.size + size + _TAG
             if len(self._inbox) < end:
                 break
@@ -88,7 +90,9 @@ class Session:
             if not hmac.compare_digest(
                 self._tag(not self._caller, self._received, body), bytes(self._inbox[end - _TAG : end])
             ):
-                raise RefusedError("a message was changed on the way" if self.proved else "it has not got our key")
+                raise RefusedError(
+                    "a message was altered in transit" if self.proved else "it does not have the same peer_key"
+                )
             self.proved = True
             del self._inbox[:end]
             bodies.append(body)

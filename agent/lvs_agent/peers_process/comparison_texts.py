@@ -19,7 +19,7 @@ _UNFIT = {
     Role.STANDBY: "is in standby",
     Role.CUT_OFF: "reaches fewer ping nodes",
     Role.IMPAIRED: "is impaired",
-    Role.FAILING: "fails what it tracks",
+    Role.FAILING: "has a failing tracked object",
     Role.YIELDING: "still yields after a failure",
 }
 

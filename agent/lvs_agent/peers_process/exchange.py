@@ -100,7 +100,7 @@ class Exchange:
                 if self.receiver is not None:
                     self.receiver.timeouts = ipvs.timeouts()
         except OSError as error:
-            log.debug("no sync daemon to be seen: %s", error)
+            log.debug("the state of the sync daemon cannot be read: %s", error)
             daemon = None
         self._daemon = daemon
         return -1 if daemon is None else daemon.syncid
@@ -244,7 +244,7 @@ class Exchange:
         try:
             stream.send(wire.encode(wire.Sample(samples.sample(self.connections()))))
         except OSError as error:
-            log.debug("no list of connections: %s", error)
+            log.debug("the connections cannot be listed: %s", error)
 
     def connections(self) -> TextIO:
         """Open the kernel's list of connections. Raises OSError."""

@@ -65,7 +65,9 @@ class PlannedStandby:
         streams = {name: self._streams.find_stream(name) for name in self._find_answering()}
         self.pending = {name: stream for name, stream in self.pending.items() if streams.get(name) is stream}
         if self.pending and now >= self._deadline:
-            log.warning("the standby goes on before %s confirmed the newest connections", ", ".join(self.pending))
+            log.warning(
+                "the standby proceeds, although %s did not confirm the newest connections", ", ".join(self.pending)
+            )
             self.pending = {}
         self._loop.wake(self, now + CHECK_INTERVAL if self.pending else None, self._check)
         if not self.pending:

@@ -48,4 +48,4 @@ def _request_fetch(directors: Directors, number: int, is_released: Callable[[], 
         return [name for name in asked if find_stream(name) is asked[name] and (name, number) not in directors.fetches]
 
     if not directors.loop.run_until(lambda: is_released() or not find_pending(), STOP_FETCH_TIMEOUT):
-        log.warning("the stop goes on before %s confirmed the newest connections", ", ".join(find_pending()))
+        log.warning("the stop proceeds, although %s did not confirm the newest connections", ", ".join(find_pending()))

@@ -145,7 +145,7 @@ class Streams:
         except OSError as error:
             before, self.port_error = self.port_error, error.strerror or str(error)
             if self.port_error != before:
-                log.warning("port %d for other directors: %s; tried again", plan.port, self.port_error)
+                log.warning("port %d for other directors cannot be opened: %s; retrying", plan.port, self.port_error)
             self._loop.wake("listen", self._loop.now() + LISTEN_RETRY_INTERVAL, self._listen)
             return
         self.port_error = ""

@@ -263,18 +263,18 @@ def _endpoint(real: Real, declared: Any) -> Endpoint:
 def unsupported_settings(real: Real, declared: object) -> Iterator[str]:
     """The reasons why this agent cannot run a checker block as written."""
     if not isinstance(declared, RUN):
-        yield f"{getattr(declared, 'keyword', type(declared).__name__)} is not run by this version"
+        yield f"{getattr(declared, 'keyword', type(declared).__name__)} is not supported by this version"
     if isinstance(declared, model.FileCheck) and _file(real.document, declared) is None:
         yield f"FILE_CHECK: there is no track_file {declared.track_file} with a file"
     if isinstance(declared, model.DnsCheck):
         try:
             encode_query(0, "A", declared.name or ".")
         except (UnicodeError, ValueError):
-            yield f"{declared.name} is not a name of the DNS"
+            yield f"{declared.name} is not a valid DNS name"
     if not isinstance(declared, model.HttpGet):
         return
     if not declared.http2 and (declared.http_protocol or "").upper().endswith("K"):
-        yield f"http_protocol {declared.http_protocol} is not done by this version"
+        yield f"http_protocol {declared.http_protocol} is not supported by this version"
     check = _http(real, declared)
     for name in filter(None, dict.fromkeys(check.server_name(step) for step in range(check.steps))):
         try:

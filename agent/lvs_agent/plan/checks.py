@@ -443,4 +443,4 @@ def unsupported(document: model.Document, path: str) -> list[Finding]:
 
 
 def _finding(path: str, level: str, message: str) -> Finding:
-    return Finding(level, "unsupported", message, "engine keepalived does it; or leave it out", path, 1, 0, "")
+    return Finding(level, "unsupported", message, "remove it, or use the engine keepalived", path, 1, 0, "")

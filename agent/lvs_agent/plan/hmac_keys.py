@@ -44,5 +44,5 @@ def key_bytes(name: str, value: str) -> bytes:
     except ValueError as error:
         raise ValueError(f"{name} is neither hexadecimal nor ASCII") from error
     if not 32 <= len(key) <= 64:
-        raise ValueError(f"{name} has {len(key)} bytes, 32 to 64 are wanted")
+        raise ValueError(f"{name} has {len(key)} bytes, but needs 32 to 64")
     return key

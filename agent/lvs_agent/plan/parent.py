@@ -110,13 +110,13 @@ def due(line: str, now: float) -> Due | str:
             raise ValueError
         moment = datetime.strptime(text, form)  # noqa: DTZ007 - the zone follows
     except ValueError:
-        return f"{line.strip()!r} is no time: write HH:MM:SS or YYYY-MM-DD HH:MM:SS, with a Z for UTC"
+        return f"{line.strip()!r} is not a valid time: write HH:MM:SS or YYYY-MM-DD HH:MM:SS, with a Z for UTC"
     dated = len(text) > 8
     if not dated:
         moment = moment.replace(year=today.year, month=today.month, day=today.day)
     moment = moment.replace(tzinfo=zone)
     if moment.timestamp() <= now:
         if dated:
-            return f"{line.strip()} is over"
+            return f"{line.strip()} is in the past"
         moment += timedelta(days=1)
     return Due(moment.timestamp(), dated)

@@ -73,7 +73,7 @@ def _locator(text: str) -> bytes:
     """Four groups of hexadecimal digits: the first half of an IPv6 address."""
     groups = [int(group, 16) for group in text.strip().split(":")]
     if len(groups) != 4 or not all(0 <= group <= 0xFFFF for group in groups):
-        raise ValueError(f"{text} is no locator of four groups, such as 2001:db8:0:1")
+        raise ValueError(f"{text} is not a locator of four groups, such as 2001:db8:0:1")
     return struct.pack("!4H", *groups)
 
 

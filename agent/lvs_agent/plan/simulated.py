@@ -186,7 +186,7 @@ def _build_service(service: Service, *, drained: bool) -> servers.Service:
 
 def _notes(service: Service) -> Iterable[str]:
     if service.services[0].timeout:
-        yield "persistence_timeout: the results are for clients whose time is over; the others stay with their server"
+        yield "persistence_timeout: the results are for clients whose timeout has expired; others keep their server"
     if any(each.upper for each in service.destinations.values()):
         yield "uthreshold: not counted; the results are for servers below it"
 

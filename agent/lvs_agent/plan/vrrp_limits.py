@@ -40,7 +40,7 @@ def unsupported(document: model.Document, path: str) -> list[Finding]:
         refusals += [(ERROR, text) for text in track_checks.unsupported(document)]
     if not any(level == ERROR for level, _text in refusals):
         refusals += _long_names(document)
-    help_text = "engine keepalived does it; or leave it out"
+    help_text = "remove it, or use the engine keepalived"
     return [Finding(level, "unsupported", text, help_text, path, 1, 0, "") for level, text in refusals]
 
 
@@ -112,7 +112,10 @@ def _static(document: model.Document) -> Iterator[tuple[str, str]]:
 
 def _line(line: object, translate: Callable[[], object]) -> Iterator[tuple[str, str]]:
     for word in plan_routes.leftover_words(line):
-        yield WARNING if word in _OPTIONAL_WORDS else ERROR, f"{word} of a route or rule is not done by this version"
+        yield (
+            WARNING if word in _OPTIONAL_WORDS else ERROR,
+            f"{word} of a route or rule is not supported by this version",
+        )
     try:
         translate()
     except (ValueError, KeyError) as error:

@@ -194,7 +194,7 @@ def _why_script_cannot_run(check: MiscCheck, secure: bool) -> str:
     if check.user not in (None, "root", "0"):
         return f"the script runs as {check.user}, who cannot be given a network of its own"
     if os.geteuid() != 0 or shutil.which("unshare") is None:
-        return "a script is proven in a network of its own, which takes root and unshare"
+        return "a script is tested in its own network namespace, which needs root and unshare"
     refusal = Machine().runs(model.Script(check.argv), model.UserGroup(check.user or "0"), secure=secure)
     return f"the agent leaves the check out: {refusal.reason}" if isinstance(refusal, Refusal) else ""
 

@@ -26,7 +26,7 @@ def place(text: str) -> Place:
     if colon and kind == "unix":
         return Place("unix", rest)
     if colon and kind in ("udp", "udp6", "dtls", "dtlsudp", "tls", "tlstcp", "ssh"):
-        raise ValueError(f"{kind} is no way to a master agent: write a socket's path, or tcp:HOST:PORT")
+        raise ValueError(f"{kind} is not a supported AgentX transport: write a socket's path, or tcp:HOST:PORT")
     if colon and kind in ("tcp", "tcp6"):
         text = rest
     else:
@@ -44,5 +44,5 @@ def _port(port: str, text: str) -> int:
     if not port:
         return PORT
     if not port.isdigit() or not 0 < int(port) < 65536:
-        raise ValueError(f"{text}: {port} is no port")
+        raise ValueError(f"{text}: {port} is not a valid port")
     return int(port)

@@ -94,7 +94,7 @@ class Session:
         subtree, error = self._pending.pop(message.packet, ()), agentx.error(message)
         if not self.opened:
             if error:
-                raise LostError(f"it opens no session: error {error}")
+                raise LostError(f"it refuses to open a session: error {error}")
             self.opened, self._number = True, message.session
             return b"".join(self._request(Pdu.REGISTER, agentx.registration(each), each) for each in self._subtrees)
         if subtree and error:

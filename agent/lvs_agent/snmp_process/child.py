@@ -255,4 +255,4 @@ class Subagent:
 
 
 def _meaning(error: int) -> str:
-    return " (another agent or keepalived has it; tried again)" if error == 263 else ""
+    return " (another agent or keepalived has registered it; retrying)" if error == 263 else ""

@@ -104,7 +104,7 @@ def initialise(name: str, path: str, value: int, *, overwrite: bool) -> None:
     except FileExistsError:
         return
     except OSError as error:
-        log.error("track_file %s: %s cannot be made: %s", name, path, error.strerror)
+        log.error("track_file %s: %s cannot be created: %s", name, path, error.strerror)
 
 
 class Texts:

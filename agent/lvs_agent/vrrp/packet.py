@@ -179,7 +179,7 @@ def encode(
         if len(source) != 4:
             raise ValueError("version 2 is for IPv4 only")
         if advert.interval % 100 or not 1 <= advert.interval // 100 <= 255:  # RFC 3768 5.3.7
-            raise ValueError(f"version 2 cannot say an interval of {advert.interval} centiseconds")
+            raise ValueError(f"version 2 cannot encode an interval of {advert.interval} centiseconds")
         head = struct.pack(
             "!BBBBBB", 0x21, advert.vrid, advert.priority, count, advert.auth_type, advert.interval // 100
         )
@@ -187,7 +187,7 @@ def encode(
         covered = b""
     else:
         if not 1 <= advert.interval <= 4095:  # RFC 9568 5.2.7
-            raise ValueError(f"version 3 cannot say an interval of {advert.interval} centiseconds")
+            raise ValueError(f"version 3 cannot encode an interval of {advert.interval} centiseconds")
         head = struct.pack("!BBBBH", 0x31, advert.vrid, advert.priority, count, advert.interval)
         covered = b"" if checksum_as_v2 and len(source) == 4 else pseudo_header(source, destination, 8 + len(body))
     return head + struct.pack("!H", checksum(covered + head + b"\0\0" + body)) + body

@@ -74,7 +74,7 @@ def suggest_remedy(series: Series, plan: Instance, own: bytes) -> str:
             return f"they go to {destination}, and this instance uses {text(own)}: set unicast_src_ip on each director"
         return f"they go to {destination}: compare unicast_peer and the multicast groups there and here"
     if series.cause is Discard.SOURCE:
-        return "that address is no unicast_peer here: add it, or set unicast_src_ip there"
+        return "that address is not a unicast_peer here: add it, or set unicast_src_ip there"
     if series.cause is Discard.TTL:
         return "look for a router between the directors, and compare unicast_ttl there with min_ttl and max_ttl here"
     return (

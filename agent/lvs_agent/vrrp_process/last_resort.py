@@ -38,7 +38,7 @@ class LastResort:
             self._impairments[source] = impairment
             log.error("this director yields to any other: %s", impairment)
         else:
-            log.info("no longer true: %s", self._impairments.pop(source))
+            log.info("resolved: %s", self._impairments.pop(source))
         with self._arbiter.gather():
             for name in self._routers:
                 self.detect(name)

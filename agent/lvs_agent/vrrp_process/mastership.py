@@ -37,7 +37,7 @@ POLL_INTERVAL = 0.01
 DIRECTOR = ""
 """In the published requests, the name for a standby of the whole director, which also applies to later instances."""
 _REASONS = {"takeover": Reason.TAKEOVER, "standby": Reason.STANDBY}
-_FORCING = "to move it all the same, run lvs-agent takeover there first"
+_FORCING = "to move it anyway, run lvs-agent takeover there first"
 _NOT_TAKEN = "nobody took over; it stays MASTER here, with its own priority"
 _GIVEN_BACK = (
     f"the director that took over is impaired or in standby (priority 1), so this one does not stand by; {_FORCING}"

@@ -82,7 +82,7 @@ class Filter:
             self._later(self._wait, self._again)
             self._wait = min(_LONGEST, 2 * self._wait)
         if status and what != self._logged:
-            log.error("no_accept: %s, instances that do not accept stay in FAULT until it works", what)
+            log.error("no_accept: %s; instances with no_accept stay in FAULT until it works", what)
         self._logged = what if status else ""
         self._publish(int(status == 0))
 

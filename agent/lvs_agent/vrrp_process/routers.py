@@ -260,7 +260,7 @@ class Routers:
             self.loop.cancel(("vrrp", name))
         for name, router in before.items():
             if names[name] != name:
-                log.info("(%s) has the name %s now", name, names[name])
+                log.info("(%s) was renamed to %s", name, names[name])
             self.routers[names[name]] = router
             self._wake(names[name])
         self.arbiter.rename(names)

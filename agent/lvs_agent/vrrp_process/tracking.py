@@ -263,7 +263,7 @@ class Tracking:
         if name in self._running:
             if name not in self._late:
                 self._late.add(name)
-                log.warning("script %s is still running, its turns are left out", name)
+                log.warning("script %s is still running, so its next runs are skipped", name)
             return
         self._running.add(name)
         ident = f"{name}\0{self._generations[name]}"

@@ -41,9 +41,9 @@ class Case(NamedTuple):
 LOGIN = ("login check", "passwd secret")
 CASES = {
     "greeting": Case(("@lvs_agent MYSQL_CHECK {",), False, "greets: "),
-    "login": Case(("@lvs_agent MYSQL_CHECK {", *LOGIN), False, "takes the login"),
+    "login": Case(("@lvs_agent MYSQL_CHECK {", *LOGIN), False, "accepts the login"),
     "wrong login": Case(("@lvs_agent MYSQL_CHECK {", "login check", "passwd other"), False, "login: 1045 "),
-    "login, connects": Case(("@lvs_agent MYSQL_CHECK {", *LOGIN, "connects 4"), False, "takes the login"),
+    "login, connects": Case(("@lvs_agent MYSQL_CHECK {", *LOGIN, "connects 4"), False, "accepts the login"),
     "greeting, connects": Case(("@lvs_agent MYSQL_CHECK {", "connects 4"), True, "greeting: 1129 "),
     "TCP": Case(("TCP_CHECK {",), True, "connected"),
 }

@@ -226,7 +226,7 @@ def test_healthy_servers_and_wrong_answers(watch: Watch) -> None:
 def test_a_verified_certificate_that_ends_soon_is_said_once_a_check(watch: Watch) -> None:
     names = sorted(text.partition(": ")[0] for text in watch.warnings)
     assert set(names) == {f"{name}-{family}" for family in FAMILIES for name, case in CASES.items() if case.up and {"tls_verify", VERIFY} & set(case.lines)}  # fmt: skip
-    assert {text.partition(": ")[2] for text in watch.warnings} == {"the certificate ends in 10 days"}
+    assert {text.partition(": ")[2] for text in watch.warnings} == {"the certificate expires in 10 days"}
 
 
 class Page(Conversation):

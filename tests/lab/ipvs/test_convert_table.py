@@ -17,7 +17,7 @@ from test_ipvs_kernel import ADDRESSES, EVERY_KIND
 pytestmark = pytest.mark.uml(limit=200)
 
 SERVICES, SERVERS = 100, 100
-SAME = "the kernel's table is what the result makes\n"
+SAME = "the kernel's table already matches the converted configuration\n"
 
 
 def agent(host, *words):

@@ -151,11 +151,11 @@ def test_restore_changes_what_is_named_and_with_clear_the_rest_too(hosts, tmp_pa
 
 
 BAD = {
-    b"-A -t 192.0.2.9:80 -s rr\n-a -t 192.0.2.9:80 -r www:80 -g\n": "2:23: error: 'www:80' is no numeric address:port",
+    b"-A -t 192.0.2.9:80 -s rr\n-a -t 192.0.2.9:80 -r www:80 -g\n": "2:23: error: 'www:80' is not a numeric address:port",
     b"-A -t 192.0.2.9:80 -s rr\n\n  -D -t 192.0.2.1:80\n": "3:3: error: unknown option '-D'",
-    b"-A -f 9 -s rr\n# \xff\n": "2:3: error: this is no UTF-8 text",
-    b"-A -f 9 -s rr\n-A -f 9 -s wrr\n": "2:1: error: this service is there already",
-    b"-A -f 9 -s rr\n-a -f 9 -r 10.0.0.1 -w many": "2:24: error: -w many: a number up to 2147483647 is wanted",
+    b"-A -f 9 -s rr\n# \xff\n": "2:3: error: this is not valid UTF-8",
+    b"-A -f 9 -s rr\n-A -f 9 -s wrr\n": "2:1: error: this service already exists",
+    b"-A -f 9 -s rr\n-a -f 9 -r 10.0.0.1 -w many": "2:24: error: -w many: expected a number up to 2147483647",
     b"-A -f 9 -s rr\n\x00\n": "2:1: error: unknown option '\\x00'",
 }
 

@@ -67,7 +67,7 @@ def test_a_weight_survives_a_reload_and_a_start_with_a_prepared_table(director):
 def test_a_reset_gives_the_weight_of_the_file(director):
     await_status(director)
     assert director.status()["weights"] == [{"server": "10.0.0.1", "weight": 7}]
-    assert director.agent("weight", "--reset", "10.0.0.1") == "lvs-agent: 10.0.0.1 has the weight of the file\n"
+    assert director.agent("weight", "--reset", "10.0.0.1") == "lvs-agent: 10.0.0.1 has its configured weight\n"
     assert weights(director) == {"10.0.0.1:80": 2, "10.0.0.2:80": 2}
 
 

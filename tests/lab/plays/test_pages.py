@@ -185,7 +185,7 @@ def test_what_serves_is_described_by_the_commands_for_moving(cluster, user):
         user.type(f"cd; {line}")
     assert "192.0.2.80" in user.type("grep -r . ~/adopted")
     output = cluster.ssh("d1", "; ".join([*typed("from-ipvsadm", "saved"), "cat lvs_cluster.yml"])).stdout
-    assert "the kernel's table is what the result makes" in output
+    assert "the kernel's table already matches the converted configuration" in output
     assert "192.0.2.11" in output
 
 

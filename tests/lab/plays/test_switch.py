@@ -72,7 +72,7 @@ def test_ldirectord_alone_and_the_way_back(tmp_path):
         assert asked.figures["failed"] == {}
         assert lines(cluster) == before
         proof = cluster.ssh("d1", *typed("from-ldirectord", "--prove")).stdout
-        assert "the kernel's table is what the result makes" in proof
+        assert "the kernel's table already matches the converted configuration" in proof
 
         user.type(typed("from-ldirectord", "ansible-playbook")[0] + " -e director_state=absent")
         cluster.ssh("d1", "systemctl enable --now ldirectord")

@@ -120,7 +120,10 @@ def test_a_dry_run_changes_nothing_and_says_what_it_would_do(lab):
     for director in lab.directors:
         assert wait(lambda director=director: "10.9.0.14" not in weights(director), 60, 0.2) is not None
         assert weights(director, 81) == dict.fromkeys(REPLIES, 100)
-        assert "[10.9.0.12]:tcp:80 of [10.9.0.100]:tcp:81 would have weight 0 by its agent" in director.log()
+        assert (
+            "[10.9.0.12]:tcp:80 of [10.9.0.100]:tcp:81 would have weight 0 according to its load agent"
+            in director.log()
+        )
         out = "would take the server out: down: full"
         assert wait(lambda director=director, out=out: out in director.log(), 30, 0.2) is not None
         dry = director.status()["checker"]["services"][1]["servers"]

@@ -178,7 +178,7 @@ def test_an_address_that_the_kernel_refuses_is_said_once(pair) -> None:
         time.sleep(4)  # it tries again after 0.5, 1, 2 and 4 s
         log_lines = pair.log().splitlines()
         assert len([line for line in log_lines if "the kernel refuses fd00::99" in line]) == 1
-        assert not [line for line in log_lines if "were taken" in line or "addresses are gone" in line]
+        assert not [line for line in log_lines if "setting them again" in line or "addresses are gone" in line]
     finally:
         pair.ours.sysctl(**{"net/ipv6/conf/eth1/disable_ipv6": 0})
     assert wait(lambda: pair.ours.has("fd00::99"), 20) is not None, "it is still asked for"

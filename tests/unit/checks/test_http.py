@@ -113,7 +113,7 @@ def test_answers(url: Url, answer: bytes, ok: bool, text: str, cut: int):
 
 
 def test_a_header_without_an_end_is_given_up():
-    assert ask(Url("/"), b"HTTP/1.1 200 OK\r\n" + b"x" * 70000, 4096)[:2] == (False, "header without an end")
+    assert ask(Url("/"), b"HTTP/1.1 200 OK\r\n" + b"x" * 70000, 4096)[:2] == (False, "the response header is too long")
 
 
 @pytest.mark.parametrize(

@@ -120,9 +120,9 @@ def test_ber_lengths():
         assert ldap.decode_element(data[:-1], size) is None
         with pytest.raises(ValueError, match=f"{size} bytes"):
             ldap.decode_element(data, size - 1)
-    with pytest.raises(ValueError, match="no length"):
+    with pytest.raises(ValueError, match="invalid length"):
         ldap.decode_element(b"\x30\x80\x00\x00", 10)
-    with pytest.raises(ValueError, match="cut"):
+    with pytest.raises(ValueError, match="truncated"):
         list(ldap.elements(b"\x02\x02\x00"))
 
 
@@ -141,7 +141,7 @@ def test_mysql_scrambles_as_the_manual_says():
     once = bytes(one ^ other for one, other in zip(answer, hashlib.sha1(nonce + stored).digest()))
     assert hashlib.sha1(once).digest() == stored
     assert mysql.scramble_password("mysql_native_password", "", nonce) == b""
-    with pytest.raises(ValueError, match="wants dialog"):
+    with pytest.raises(ValueError, match="requires dialog"):
         mysql.scramble_password("dialog", "secret", nonce)
 
 

@@ -189,7 +189,7 @@ def test_words_that_are_not_done_are_errors():
     )
     findings = plan_checks.unsupported(model.Document(virtual_servers=(block,)), "file")
     assert [(finding.level, finding.message.split(": ")[-1]) for finding in findings] == [
-        ("error", "http_protocol 1.1K is not done by this version"),
+        ("error", "http_protocol 1.1K is not supported by this version"),
     ]
 
 

@@ -36,7 +36,7 @@ def talk(receive: str, *pieces: bytes):
         ("x", (b"-" * MAX_ANSWER_SIZE, b"-"), False, "no match in 65536 bytes"),
         ("\\xff", (b"\xff",), True, "the response matches"),
         ("^[[:digit:]]{3} ", (b"220 ready\r\n",), True, "the response matches"),
-        (r"^(\w+\s?)*$", (b"x" * 30 + b"!",), False, "the search for a match is given up: match limit exceeded"),
+        (r"^(\w+\s?)*$", (b"x" * 30 + b"!",), False, "the search for a match was aborted: match limit exceeded"),
     ],
 )
 def test_answers(receive, pieces, ok, text):

@@ -17,9 +17,14 @@ GOOD = ["220 mail.example ESMTP Postfix\r\n", "250 mail.example\r\n", "221 2.0.0
 @pytest.mark.parametrize(
     ("replies", "commands", "ok", "text"),
     [
-        (GOOD, ["HELO me\r\n", "QUIT\r\n"], True, "greets and takes HELO"),
-        (["220\n", "250\n", "221\n"], ["HELO me\r\n", "QUIT\r\n"], True, "greets and takes HELO"),
-        (["220-mail.example\r\n220 ready\r\n", *GOOD[1:]], ["HELO me\r\n", "QUIT\r\n"], True, "greets and takes HELO"),
+        (GOOD, ["HELO me\r\n", "QUIT\r\n"], True, "greets and accepts HELO"),
+        (["220\n", "250\n", "221\n"], ["HELO me\r\n", "QUIT\r\n"], True, "greets and accepts HELO"),
+        (
+            ["220-mail.example\r\n220 ready\r\n", *GOOD[1:]],
+            ["HELO me\r\n", "QUIT\r\n"],
+            True,
+            "greets and accepts HELO",
+        ),
         (["554 no\r\n"], [], False, "greeting: 554 no"),
         (["2200 mail\r\n"], [], False, "greeting: 2200 mail"),
         (["HTTP/1.0 400 Bad Request\r\n"], [], False, "greeting: HTTP/1.0 400 Bad Request"),
@@ -47,4 +52,4 @@ def test_visit(replies, commands, ok: bool, text: str, cut: int):
 
 def test_a_reply_without_an_end_is_given_up():
     talk = SmtpCheck(Endpoint("192.0.2.1", 25)).converse(0)
-    assert talk.received(b"2" * (MAX_REPLY_SIZE + 1))[1] == Outcome(False, "reply without an end")
+    assert talk.received(b"2" * (MAX_REPLY_SIZE + 1))[1] == Outcome(False, "the reply is too long")

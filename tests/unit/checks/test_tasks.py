@@ -70,11 +70,11 @@ def test_what_somebody_should_see_to_is_logged_once_a_day(loop, caplog, monkeypa
     monkeypatch.setattr(loop, "now", lambda: now[0])
     for seconds, lines in ((0.0, 1), (86399.0, 1), (1.0, 2)):
         now[0] += seconds
-        runner.context.warn("key", "SSL_GET", "the certificate ends in 3 days")
+        runner.context.warn("key", "SSL_GET", "the certificate expires in 3 days")
         assert [record.message for record in caplog.records].count(
-            "SSL_GET of ? for ?: the certificate ends in 3 days"
+            "SSL_GET of ? for ?: the certificate expires in 3 days"
         ) == lines
-    runner.context.warn("other", "SSL_GET", "the certificate ends in 3 days")
+    runner.context.warn("other", "SSL_GET", "the certificate expires in 3 days")
     assert len(caplog.records) == 3
 
 
@@ -148,7 +148,7 @@ def test_a_tls_server_name_that_cannot_be_sent_is_a_failed_check(loop, name: str
         end = Endpoint("127.0.0.1", server.getsockname()[1])
         outcome = verdict(loop, HttpCheck(end, (Url("/"),), None, "1.0", Tls(True, name)))
     assert not outcome.ok
-    assert outcome.text.startswith("cannot be asked: ")
+    assert outcome.text.startswith("the request cannot be sent: ")
 
 
 def test_a_script_without_a_pidfd_is_judged_and_ended_all_the_same(loop, monkeypatch):

@@ -35,4 +35,4 @@ def test_the_expiry_is_still_told(tmp_path):
             server.do_handshake()
         data = check.received(outgoing.read())[0]
     outcome = check.ended()
-    assert (outcome.ok, outcome.warning) == (True, "the certificate ends in 3 days")
+    assert (outcome.ok, outcome.warning) == (True, "the certificate expires in 3 days")

@@ -159,7 +159,7 @@ def test_a_refused_start_is_said_on_a_terminal(capfd, monkeypatch) -> None:
         (["-T", "--help"], 0, "lvs-agent genhash"),
         (["-l", "--genhash", "--help"], 0, "lvs-agent genhash"),
         (["-Z"], 1, "unknown option -Z"),
-        (["--log"], 1, "--log may be --log-console, --log-detail, --log-facility, --log-file"),
+        (["--log"], 1, "--log is ambiguous: it may be --log-console, --log-detail, --log-facility, --log-file"),
         (["--signum=X"], 1, "no signal X; there are STOP"),
     ],
 )
@@ -358,4 +358,4 @@ def test_an_interrupted_wait_says_that_the_drain_goes_on(capfd, monkeypatch) -> 
     monkeypatch.setattr("lvs_agent.control.unix.ask", lambda *_arguments: answer)
     monkeypatch.setattr("time.sleep", interrupt)
     assert cli.main(["drain", "192.0.2.11", "--wait", "60"]) == 130
-    assert "the drain goes on" in capfd.readouterr().err
+    assert "the server stays drained" in capfd.readouterr().err

@@ -100,7 +100,7 @@ def test_who_asks_amid_a_crowd_waits_his_turn(tmp_path) -> None:
         busy.listen(0)
         with socket.socket(socket.AF_UNIX) as first:
             first.connect(str(tmp_path / "busy"))
-            with pytest.raises(TimeoutError, match="takes no connection"):
+            with pytest.raises(TimeoutError, match="does not accept the connection"):
                 unix.ask({"command": "ping"}, str(tmp_path / "busy"), 0.3)
 
             def serve() -> None:

@@ -207,7 +207,7 @@ def test_others_can_neither_write_nor_read_it(place, capsys):
     assert place.prepared.stat().st_mode & 0o777 == 0o600
     place.prepared.chmod(0o620)
     assert not prepared_table_io.send(words(place.path))
-    assert "others than root" in capsys.readouterr().err
+    assert "users other than root" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(

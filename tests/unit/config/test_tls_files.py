@@ -43,7 +43,7 @@ def load_with(directory, files, check=GET, port=443):
 @pytest.mark.parametrize(
     ("files", "check", "keyword", "reason"),
     [
-        ("certificate DIR/new.crt\nkey DIR/old.key", GET, "certificate", "do not belong together"),
+        ("certificate DIR/new.crt\nkey DIR/old.key", GET, "certificate", "does not match the certificate"),
         ("certificate DIR/absent\nkey DIR/old.key", GET, "certificate", "absent: No such file"),
         ("certificate DIR/old.crt\nkey DIR", GET, "certificate", "not a regular file"),
         ("certificate DIR/old.crt", GET, "certificate", "PEM"),

@@ -71,7 +71,7 @@ def test_a_pipe_that_nobody_reads(pipe):
     kept = before.decode().splitlines()
     assert dropped > 0
     assert kept == [f"line {number}" for number in range(LINES * 4 - dropped)]
-    assert after.decode() == f"{dropped} log records were dropped: nobody took them\nagain\n"
+    assert after.decode() == f"{dropped} log records were dropped, because the log's reader did not keep up\nagain\n"
     assert os.get_blocking(writer)
 
 
@@ -90,7 +90,7 @@ def test_a_stream_socket_that_nobody_reads(pair):
     dropped, before, after = stalled(Stream(writer.fileno()), LINES, drain)
     assert dropped > 0
     assert before.decode().splitlines() == [f"line {number}" for number in range(LINES - dropped)]
-    assert after.decode() == f"{dropped} log records were dropped: nobody took them\nagain\n"
+    assert after.decode() == f"{dropped} log records were dropped, because the log's reader did not keep up\nagain\n"
     assert writer.getblocking()
 
 
@@ -112,7 +112,10 @@ def test_a_syslog_that_nobody_reads(tmp_path):
     assert dropped > 0
     # 17 (local1) * 8 + 6 (info) and 4 (warning): RFC 5424 6.2.1.
     assert before.decode().splitlines() == [f"<142>line {number}" for number in range(LINES - dropped)]
-    assert after.decode() == f"<140>{dropped} log records were dropped: nobody took them\n<142>again"
+    assert (
+        after.decode()
+        == f"<140>{dropped} log records were dropped, because the log's reader did not keep up\n<142>again"
+    )
 
 
 def test_a_syslog_that_comes_back(tmp_path):
@@ -123,7 +126,7 @@ def test_a_syslog_that_comes_back(tmp_path):
         reader.bind(path)
         say(handler, "here")
         assert [reader.recv(4096), reader.recv(4096)] == [
-            b"<132>1 log records were dropped: nobody took them",
+            b"<132>1 log records were dropped, because the log's reader did not keep up",
             b"<134>here",
         ]
 
@@ -221,7 +224,10 @@ def test_a_journald_that_does_not_read_is_not_waited_for(journald):
     for number in range(LINES - dropped):
         assert fields(journald.recv(65536))["MESSAGE"] == f"line {number}"
     say(handler, "again")
-    assert fields(journald.recv(65536))["MESSAGE"] == f"{dropped} log records were dropped: nobody took them"
+    assert (
+        fields(journald.recv(65536))["MESSAGE"]
+        == f"{dropped} log records were dropped, because the log's reader did not keep up"
+    )
     assert fields(journald.recv(65536))["MESSAGE"] == "again"
 
 

@@ -31,8 +31,8 @@ def test_read(request_, message) -> None:
 @pytest.mark.parametrize(
     ("more", "word"),
     [
-        ({"names": "VI_1"}, "names is a list"),
-        ({"names": [1]}, "names is a list"),
+        ({"names": "VI_1"}, "names must be a list"),
+        ({"names": [1]}, "names must be a list"),
         ({"seconds": 0}, "from 1 to 604800"),
         ({"seconds": True}, "from 1 to"),
         ({"seconds": "1"}, "from 1 to"),
@@ -48,12 +48,12 @@ def test_nonsense(more, word) -> None:
 @pytest.mark.parametrize(
     ("fields", "message"),
     [
-        ({}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
-        ({"server": None}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
-        ({"server": 5}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
+        ({}, "server must be ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
+        ({"server": None}, "server must be ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
+        ({"server": 5}, "server must be ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
         ({"server": "web1"}, "'web1' is not a valid server: write ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT"),
         ({"server": "192.0.2.1", "floor": None}, "floor is how many servers each virtual_server keeps: 0 or more"),
-        ({"server": "192.0.2.1", "deadline": 0}, "deadline is a number from 1 to 604800"),
+        ({"server": "192.0.2.1", "deadline": 0}, "deadline must be a number from 1 to 604800"),
     ],
 )
 def test_a_refused_drain_names_the_field_and_its_form(fields, message) -> None:

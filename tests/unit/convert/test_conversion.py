@@ -96,18 +96,18 @@ def test_what_heartbeat_makes_of_nice_failback(text: str, failback: bool) -> Non
     ("files", "says"),
     [
         (["crm yes\nnode a\n"], "Pacemaker"),
-        (["Node a\ndeadtime 3\n"], "knows no 'Node'"),
-        ([HA_CF, "lisa 10.0.0.1\n"], "no node of ha.cf"),
+        (["Node a\ndeadtime 3\n"], "has no directive 'Node'"),
+        ([HA_CF, "lisa 10.0.0.1\n"], "not a node in ha.cf"),
         (["IP Virtual Server version 1.2.1 (size=4096)\n"], "a listing"),
         (["vrrp_instance VI_1 {\n}\n"], "keepalived.conf already"),
-        (["hello\n"], "no tool is known"),
+        (["hello\n"], "is not recognized"),
         (["\n"], "the file is empty"),
         (
             ["---\nlvs_cluster:\n  virtual_servers:\n    - address: 192.0.2.80\n"],
             "a cluster configuration in YAML already",
         ),
-        (["-A -t 10.0.0.1:80 -s rr\n-a -t 10.0.0.1:80 -r web1:80 -g\n"], "has no address here"),
-        ([LVS_CF.replace("port = 80", "port=80")], "knows no 'port=80'"),
+        (["-A -t 10.0.0.1:80 -s rr\n-a -t 10.0.0.1:80 -r web1:80 -g\n"], "cannot be resolved"),
+        ([LVS_CF.replace("port = 80", "port=80")], "does not recognize 'port=80'"),
     ],
 )
 def test_what_is_refused(files: list, says: str) -> None:

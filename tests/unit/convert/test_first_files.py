@@ -57,7 +57,7 @@ def convert(text: str, name: str = "file", **options) -> conversion.Conversion:
 def test_a_file_of_another_program_is_refused(name):
     result = convert(FOREIGN[name])
     assert result.status == conversion.EXIT_REFUSED
-    assert "no tool is known" in result.findings[-1].message
+    assert "is not recognized" in result.findings[-1].message
 
 
 @pytest.mark.parametrize(

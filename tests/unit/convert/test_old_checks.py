@@ -102,5 +102,5 @@ def test_what_is_not_asked() -> None:
     answer = old_checks_io.run_check(OldCheck("ldap", "127.0.0.1", 1, 1))
     assert answer.ok is None
     assert compare([("saved", "-A -t 10.0.0.1:80 -s rr\n")], keepalived=False).lines == [
-        "no file has checks that can be made"
+        "the files have no checks that can be run"
     ]

@@ -180,7 +180,7 @@ def test_the_command(tmp_path, capfd) -> None:
     assert cli.main(["convert", str(file)]) == 2
     file.write_text("vrrp_instance V {\n  virtual_router_id 999\n}\n")
     assert cli.main(["convert", "--to", "yaml", str(file)]) == 1
-    assert "2:21: warning[carried-differently]: a start passes over this: " in capfd.readouterr().err
+    assert "2:21: warning[carried-differently]: this is ignored at startup: " in capfd.readouterr().err
 
 
 def describe(text: str) -> conversion.Conversion:

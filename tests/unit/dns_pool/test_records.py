@@ -47,7 +47,7 @@ def test_accepted_records(source, records, servers):
         (SOURCE, Record("10.0.1.1"), "none of the networks"),
         (SOURCE, Record("::ffff:10.0.0.1"), "none of the networks"),
         (SOURCE, Record("10.0.0.80"), "is a VIP"),
-        (SOURCE, Record("224.0.0.1"), "no address of a host"),
+        (SOURCE, Record("224.0.0.1"), "not a host address"),
         (SOURCE, srv(1, port=0), "port 0"),
         (DIRECT, srv(1, port=8080), "only NAT"),
     ],

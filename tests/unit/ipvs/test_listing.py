@@ -120,20 +120,20 @@ WEB = "-A -t 192.0.2.1:80 -s wrr\n"
     [
         (WEB, errno.ENOENT, "modprobe ip_vs_wrr"),
         (WEB.replace("wrr", "rr --pe sip"), errno.ENOENT, "ip_vs_rr or ip_vs_pe_sip"),
-        (WEB, errno.EEXIST, "somebody else has made it"),
+        (WEB, errno.EEXIST, "another program created it"),
         (WEB, errno.EPERM, "CAP_NET_ADMIN"),
         ("-A -t 192.0.2.1:80 -s wrr -o\n", errno.EINVAL, "one-packet"),
         ("-A -f 1\n-a -f 1 -r 2001:db8::1 -g", errno.EINVAL, "only be reached by TUN"),
         ("-A -f 1\n-a -f 1 -r 2001:db8::1 -i", errno.EINVAL, "sync daemon"),
         ("-A -f 1\n-a -f 1 -r 224.0.0.1 -i", errno.EINVAL, "unicast"),
         ("-A -f 1\n-a -f 1 -r 10.0.0.1", errno.ESRCH, "its service is not in the kernel"),
-        ("-A -f 1\n-a -f 1 -r 10.0.0.1", errno.ENOENT, "somebody else has removed"),
+        ("-A -f 1\n-a -f 1 -r 10.0.0.1", errno.ENOENT, "another program removed"),
         ("-A -f 1\n-a -f 1 -r 10.0.0.1 -x 1 -y 2", errno.ERANGE, "lower threshold"),
         ("-A -f 1 -6", errno.EAFNOSUPPORT, "built without this address family"),
         (WEB, errno.EPROTONOSUPPORT, "address family or protocol"),
         (WEB, errno.EINVAL, "the netmask"),
         (WEB, errno.ENOMEM, "no memory"),
-        (WEB, errno.ERANGE, "not expected"),  # a service has no weight
+        (WEB, errno.ERANGE, "unexpected error"),  # a service has no weight
     ],
 )
 def test_failures_say_how_to_mend(want, number, words):

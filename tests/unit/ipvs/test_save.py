@@ -100,23 +100,23 @@ def test_destination_lines(line, destination):
     ("line", "words"),
     [
         ("-A -t 192.0.2.9:80 --frob", "2:20: unknown option '--frob'"),
-        ("-t 192.0.2.9:80", "2:1: one service (-A) or one destination (-a) is wanted"),
-        ("-A -s rr", "2:1: exactly one of -t, -u, --sctp-service and -f is wanted"),
+        ("-t 192.0.2.9:80", "2:1: expected one service (-A) or one destination (-a)"),
+        ("-A -s rr", "2:1: exactly one of -t, -u, --sctp-service and -f is required"),
         ("-A -t 192.0.2.9:80 -s", "2:20: -s needs a value"),
-        ("-A -t www:80", "2:7: 'www:80' is no numeric address:port"),
+        ("-A -t www:80", "2:7: 'www:80' is not a numeric address:port"),
         ("-A -t 192.0.2.999:80", "2:7: '192.0.2.999' does not appear to be an IPv4 or IPv6 address"),
         ("-A -t 192.0.2.9:65536", "2:7: port 65536 is above 65535"),
-        ("-A -f 0", "2:7: -f 0: a firewall mark is above 0"),
+        ("-A -f 0", "2:7: -f 0: a firewall mark must be above 0"),
         ("-A -f 2 -s sh -b mh-port", "2:18: -b mh-port: scheduler sh has sh-fallback, sh-port, flag-3"),
-        ("-A -f 1", "2:1: this service is there already"),
+        ("-A -f 1", "2:1: this service already exists"),
         ("-a -f 2 -r 10.0.0.1", "2:1: its service has no -A line above"),
         ("-a -f 1", "2:1: a destination needs -r address:port"),
-        ("-a -f 1 -r 10.0.0.1 -w -1", "2:24: -w -1: a number up to 2147483647 is wanted"),
-        ("  -a -f 1 -r 10.0.0.1 -A", "2:3: one service (-A) or one destination (-a) is wanted"),
-        ("-A -f 2 -s a-very-long-scheduler", "2:12: -s a-very-long-scheduler: the kernel has 15 bytes for it"),
+        ("-a -f 1 -r 10.0.0.1 -w -1", "2:24: -w -1: expected a number up to 2147483647"),
+        ("  -a -f 1 -r 10.0.0.1 -A", "2:3: expected one service (-A) or one destination (-a)"),
+        ("-A -f 2 -s a-very-long-scheduler", "2:12: -s a-very-long-scheduler: the kernel allows at most 15 bytes"),
         ("-A -f 2 -p 5 -M 255.255", "2:17: Expected 4 octets in '255.255'"),
-        ("-A -f 2 -s 'rr", "2:12: 'rr: a quotation without an end"),
-        ("-a -f 1 -r 10.0.0.1 -i --tun-type vxlan", "2:35: --tun-type vxlan: ipip, gue or gre is wanted"),
+        ("-A -f 2 -s 'rr", "2:12: 'rr: the closing quote is missing"),
+        ("-a -f 1 -r 10.0.0.1 -i --tun-type vxlan", "2:35: --tun-type vxlan: expected ipip, gue or gre"),
     ],
 )
 def test_what_cannot_be_read(line, words):
@@ -127,7 +127,7 @@ def test_what_cannot_be_read(line, words):
 
 
 def test_a_destination_twice():
-    with pytest.raises(SaveError, match="3:12: this destination is there already"):
+    with pytest.raises(SaveError, match="3:12: this destination already exists"):
         read("-A -f 1\n-a -f 1 -r 10.0.0.1\n-a -f 1 -r 10.0.0.1 -m\n")
 
 

@@ -55,4 +55,4 @@ def test_a_stop_goes_on_without_an_answer(pair, monkeypatch, caplog, other_one) 
     sent = []
     planned_stop.hand_over(stops, sent.append, lambda: bool(sent))
     assert sent == [messages.MayYield()]
-    assert ("the stop goes on before 127.0.0.1 confirmed" in caplog.text) is (other_one == "is older")
+    assert ("the stop proceeds, although 127.0.0.1 did not confirm" in caplog.text) is (other_one == "is older")

@@ -62,7 +62,7 @@ def test_repeated_left_out_and_turned_round() -> None:
     first, second = caller.seal(b"one"), caller.seal(b"two")
     assert "key" in refused(pair()[1], second)  # the first one is missing
     assert called.receive(first) == [b"one"]
-    assert "changed" in refused(called, first)
+    assert "altered" in refused(called, first)
     caller, called = pair()
     mirrored = caller.seal(b"one")
     assert "key" in refused(caller, mirrored)
@@ -82,7 +82,7 @@ def test_another_key() -> None:
 def test_itself_and_strangers() -> None:
     ours = opening(b"a" * NAME, b"1" * NUMBER)
     assert "own address" in refused(Session(KEY, ours, caller=True), opening(b"a" * NAME, b"2" * NUMBER))
-    assert "language" in refused(Session(KEY, ours, caller=False), b"GET / HTTP/1.1\r\n")
+    assert "protocol" in refused(Session(KEY, ours, caller=False), b"GET / HTTP/1.1\r\n")
     assert Session(KEY, ours, caller=False).receive(ours[:20]) == []
     assert len(ours) == OPENING == 64
 
@@ -94,7 +94,7 @@ def test_lengths() -> None:
         caller.seal(bytes(LONGEST + 1))
     caller, called = pair()
     called.receive(caller.seal(b""))
-    assert "longer" in refused(called, (LONGEST + 1).to_bytes(4, "big"))
+    assert "size limit" in refused(called, (LONGEST + 1).to_bytes(4, "big"))
     with pytest.raises(ValueError, match="before the other side"):
         Session(KEY, opening(b"a" * NAME, b"1" * NUMBER), caller=True).seal(b"early")
 

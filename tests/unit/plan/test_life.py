@@ -28,10 +28,10 @@ NOW = 1_800_000_000.0  # 2027-01-15 08:00:00 UTC
         ("07:59:59Z", (NOW + 86399, False)),
         ("2027-01-15 08:00:01Z", (NOW + 1, True)),
         ("27-01-16 08:00:00Z", (NOW + 86400, True)),
-        ("2027-01-15 07:00:00Z", "2027-01-15 07:00:00Z is over"),
-        (" 09:00:00Z", "'09:00:00Z' is no time"),
-        ("25:00:00Z", "'25:00:00Z' is no time"),
-        ("", "'' is no time"),
+        ("2027-01-15 07:00:00Z", "2027-01-15 07:00:00Z is in the past"),
+        (" 09:00:00Z", "'09:00:00Z' is not a valid time"),
+        ("25:00:00Z", "'25:00:00Z' is not a valid time"),
+        ("", "'' is not a valid time"),
     ],
 )
 def test_the_line_of_a_timetable(line: str, due: object) -> None:
@@ -71,7 +71,7 @@ def test_a_script_is_ended_after_its_time_with_what_it_started(tmp_path, caplog)
     settings_io.run("startup_script", script, 3)
     assert time.monotonic() - began < 20
     assert (tmp_path / "ran").exists()
-    assert "ended after its time" in caplog.text
+    assert "timed out" in caplog.text
     settings_io.run("startup_script", conf.model.Script(("/nonexistent",)), 0.5)
     assert "No such file" in caplog.text
 

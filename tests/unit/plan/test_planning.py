@@ -63,7 +63,9 @@ def test_an_address_with_a_peer(line: str, prefixlen: int, peer: bytes) -> None:
 def test_a_umask_that_is_none_is_ignored_with_a_word(value: str, mask: int) -> None:
     document = conf.read(f"global_defs {{\n umask {value}\n}}\n", "x").document
     assert plan_process.umask(document.global_defs) == mask
-    assert planning.ignored(document) == ([] if mask is not None else [f"umask {value} is no mask: it is ignored"])
+    assert planning.ignored(document) == (
+        [] if mask is not None else [f"umask {value} is not a valid mask, so it is ignored"]
+    )
 
 
 def test_a_plan_that_fails_is_a_refused_file_and_names_the_line(tmp_path, monkeypatch) -> None:

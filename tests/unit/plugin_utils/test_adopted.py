@@ -153,7 +153,7 @@ def test_keepalived_keeps_its_file() -> None:
 def test_what_cannot_be_adopted() -> None:
     with pytest.raises(ValueError, match="no host has an IPVS table"):
         run_adopt()
-    with pytest.raises(ValueError, match="knows no"):
+    with pytest.raises(ValueError, match="does not recognize"):
         run_adopt(d1=view("10.9.0.1", files={"/etc/ha.d/ldirectord.cf": LDIRECTORD + "hello\n"}))
 
 

@@ -175,7 +175,7 @@ def test_clients_of_one_address_have_one_server(simulate):
 @pytest.mark.parametrize(
     ("arguments", "says"),
     [
-        (["--event", "drain=r9"], "--event drain=r9: nothing says which server r9 is: add --servers r9=ADDRESS"),
+        (["--event", "drain=r9"], "--event drain=r9: the server name r9 is unknown: add --servers r9=ADDRESS"),
         (["--event", "stop=10.0.0.1"], "--event stop=10.0.0.1: an event is drain=SERVER, fail=SERVER, add="),
         (["--event", "drain"], "--event drain: an event is"),
         (["--event", "drain=10.0.0.1,5"], "an event is"),

@@ -149,5 +149,5 @@ def test_the_masters_place_is_written_as_net_snmp_has_it(text: str, wanted: tupl
 
 @pytest.mark.parametrize("text", ["udp:localhost:705", "tcp:localhost:agentx", "localhost:99999"])
 def test_a_place_that_is_none_is_told(text: str) -> None:
-    with pytest.raises(ValueError, match=r"no way to a master agent|no port"):
+    with pytest.raises(ValueError, match=r"not a supported AgentX transport|not a valid port"):
         place(text)

@@ -37,7 +37,7 @@ def test_bytes(words: str, kind: int, attributes: str) -> None:
     [
         ("encap mpls 2000000", "a label is a number"),
         ("encap mpls all", "invalid literal"),
-        ("encap ila 1:2", "no locator of four groups"),
+        ("encap ila 1:2", "not a locator of four groups"),
         ("encap ip id -1", "-1 is out of range"),
         ("encap ip dst ::1", "encap ip has no address ::1"),
     ],

@@ -64,7 +64,7 @@ class Dialogue(Conversation):
             if self._consumed + start <= MAX_REPLY_SIZE and self._ends_reply(turn, line):
                 self._buffer, self._consumed = self._buffer[start:], 0
                 return self._answer(turn, line)
-        return b"", Outcome(False, "reply without an end")
+        return b"", Outcome(False, "the reply is too long")
 
     def ended(self) -> Outcome:
         """The server closed the connection: a failure, unless only the answer to QUIT or LOGOUT is missing."""

@@ -49,7 +49,7 @@ class FtpCheck(TlsCheck):
             turns.append(Turn("SIZE", octets(f"SIZE {self.file}\r\n"), _LAST, _code("213")))
         turns.append(Turn("QUIT", b"QUIT\r\n", _LAST, ANY))
         secret = None if self.passwd == _ANONYMOUS else self.passwd
-        return _Session(tuple(turns), "takes the login" if self.file is None else "has the file", secret)
+        return _Session(tuple(turns), "accepts the login" if self.file is None else "has the file", secret)
 
 
 class _Session(Dialogue):

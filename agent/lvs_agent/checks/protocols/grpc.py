@@ -124,4 +124,4 @@ def _decode_varint(data: bytes, start: int) -> tuple[int, int]:
         number |= (byte & 0x7F) << 7 * count
         if byte < 0x80:
             return number, start + count + 1
-    raise ValueError("a number without an end")
+    raise ValueError("truncated varint")

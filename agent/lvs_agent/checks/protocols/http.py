@@ -211,7 +211,7 @@ class HttpConversation(Conversation):
             header, end, rest = data.partition(b"\r\n\r\n")
             header += end
             if self.header_size + len(header) > MAX_HEADER_SIZE:
-                return Outcome(False, "header without an end")
+                return Outcome(False, "the response header is too long")
             if not end:
                 self._header = header
                 return None

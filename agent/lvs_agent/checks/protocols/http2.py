@@ -68,7 +68,7 @@ class Http2Conversation(Conversation):
             if self._body:
                 connection.send_data(_STREAM, self._body, end_stream=True)
         except H2Error as error:  # its text may have the value of a header
-            return b"", Outcome(False, f"cannot be asked by HTTP/2: {type(error).__name__}")
+            return b"", Outcome(False, f"the HTTP/2 request cannot be sent: {type(error).__name__}")
         return connection.data_to_send(), None
 
     def received(self, data: bytes) -> Step:

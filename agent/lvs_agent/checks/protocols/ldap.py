@@ -60,7 +60,7 @@ def decode_element(data: bytes, max_size: int) -> tuple[Element, bytes] | None:
     if size & 0x80:
         count = size & 0x7F
         if not 0 < count <= 4:
-            raise ValueError("no length that LDAP has")
+            raise ValueError("invalid length field")
         if len(data) < 2 + count:
             return None
         size, start = int.from_bytes(data[2 : 2 + count], "big"), 2 + count
@@ -76,7 +76,7 @@ def elements(data: bytes) -> Iterator[Element]:
     while data:
         decoded = decode_element(data, len(data))
         if decoded is None:
-            raise ValueError("an element is cut")
+            raise ValueError("an element is truncated")
         item, data = decoded
         yield item
 
@@ -199,5 +199,5 @@ class _Session(Conversation):
             if expression is not None and expression.search(self._entries[0]) is None:
                 return b"", Outcome(False, "the entry does not match")
         except ValueError as error:
-            return b"", Outcome(False, f"the search for a match is given up: {error}")
+            return b"", Outcome(False, f"the search for a match was aborted: {error}")
         return message(3, element(_UNBIND)), Outcome(True, "binds and finds the entry")

@@ -105,9 +105,9 @@ class _Session(Conversation):
 
 def _outcome(line: bytes) -> Outcome:
     answer = parse_answer(line)
-    warning = f"words that mean nothing here: {' '.join(answer.unknown)[:100]}" if answer.unknown else ""
+    warning = f"unknown words: {' '.join(answer.unknown)[:100]}" if answer.unknown else ""
     if answer.unknown and answer._replace(unknown=()) == AgentAnswer():
-        return Outcome(False, "not a word of it is known", warning=warning)
+        return Outcome(False, "it has no known keyword", warning=warning)
     return Outcome(
         not answer.out, answer.out or line.decode("utf-8", "backslashreplace"), warning=warning, answer=answer
     )

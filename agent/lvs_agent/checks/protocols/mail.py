@@ -47,7 +47,7 @@ class ImapCheck(TlsCheck):
         else:
             turns.append(_tagged("CAPABILITY", 1, "CAPABILITY"))
         turns.append(Turn("LOGOUT", b"a2 LOGOUT\r\n", re.compile(rb"a2 "), ANY))
-        return Dialogue(tuple(turns), "greets" if self.login is None else "takes the login", self.passwd)
+        return Dialogue(tuple(turns), "greets" if self.login is None else "accepts the login", self.passwd)
 
 
 @dataclass(frozen=True)
@@ -68,7 +68,7 @@ class PopCheck(TlsCheck):
             turns.append(Turn("USER", octets(f"USER {self.login}\r\n"), _STATUS, _OK))
             turns.append(Turn("PASS", octets(f"PASS {self.passwd or ''}\r\n"), _STATUS, _OK))
         turns.append(Turn("QUIT", b"QUIT\r\n", _STATUS, ANY))
-        return Dialogue(tuple(turns), "greets" if self.login is None else "takes the login", self.passwd)
+        return Dialogue(tuple(turns), "greets" if self.login is None else "accepts the login", self.passwd)
 
 
 def _tagged(name: str, number: int, words: str) -> Turn:

@@ -36,7 +36,7 @@ _QUIT, _QUERY = b"\x01", b"\x03"
 _PROBE_USER = "lvs-agent"
 _NOT_ABOUT_USER = {1040, 1053, 1129}
 """Errors that do not concern the user: too many connections, shutting down, this host is blocked."""
-_HINTS = {1129: "this host is blocked (max_connect_errors): FLUSH HOSTS there; docs/checks.md says why"}
+_HINTS = {1129: "this host is blocked (max_connect_errors): run FLUSH HOSTS on the server; docs/checks.md says why"}
 _NATIVE, _SHA2 = "mysql_native_password", "caching_sha2_password"
 
 
@@ -76,7 +76,7 @@ def scramble_password(plugin: str, passwd: str, nonce: bytes) -> bytes:
         once = hashlib.sha256(octets(passwd)).digest()
         mask = hashlib.sha256(hashlib.sha256(once).digest() + nonce).digest()
     else:
-        raise ValueError(f"the server wants {plugin}, which this check has not")
+        raise ValueError(f"the server requires {plugin}, which this check does not support")
     return bytes(one ^ other for one, other in zip(once, mask))
 
 
@@ -168,7 +168,7 @@ class _Session(Conversation):
         if kind == _AUTH_MORE:
             if content[1] == _FAST:
                 return b"", None
-            text = "login: caching_sha2_password wants TLS once; log in by another client before"
+            text = "login: caching_sha2_password requires TLS for the first login; log in once with another client"
             self._known_outcome = self._known_outcome or Outcome(False, text)
             return encode_packet(number + 1, b"\0"), None
         if kind != _OK:
@@ -176,7 +176,7 @@ class _Session(Conversation):
         if self._known_outcome is not None:
             return encode_packet(0, _QUIT), self._known_outcome
         if self._check.query is None:
-            return encode_packet(0, _QUIT), Outcome(True, "takes the login")
+            return encode_packet(0, _QUIT), Outcome(True, "accepts the login")
         self._handle = self._result
         return encode_packet(0, _QUERY + octets(self._check.query)), None
 

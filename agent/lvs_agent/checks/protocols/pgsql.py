@@ -195,7 +195,7 @@ class _Session(Conversation):
             return message(b"Q", octets(query) + b"\0"), None
         if query is not None and not self._rows:
             return _TERMINATE, NO_ROW
-        return _TERMINATE, Outcome(True, "takes the login" if query is None else "the query gives a row")
+        return _TERMINATE, Outcome(True, "accepts the login" if query is None else "the query gives a row")
 
     def _authenticate(self, content: bytes) -> bytes:
         (method,) = struct.unpack_from("!I", content)
@@ -221,7 +221,7 @@ class _Session(Conversation):
         if method == _SASL_FINAL and self._scram is not None:
             self._scram.verify(rest)
             return b""
-        raise ScramError(f"the server wants authentication of kind {method}, which this check has not")
+        raise ScramError(f"the server requires authentication method {method}, which this check does not support")
 
 
 def _error(content: bytes, passwd: str) -> str:

@@ -56,7 +56,7 @@ class _Session(Conversation):
             if self._receive.search(self._answer[:MAX_ANSWER_SIZE]) is not None:
                 return b"", Outcome(True, "the response matches")
         except ValueError as error:
-            return b"", Outcome(False, f"the search for a match is given up: {error}")
+            return b"", Outcome(False, f"the search for a match was aborted: {error}")
         if len(self._answer) > MAX_ANSWER_SIZE:
             return b"", Outcome(False, f"no match in {MAX_ANSWER_SIZE} bytes")
         return b"", None

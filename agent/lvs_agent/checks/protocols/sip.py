@@ -126,7 +126,7 @@ class _StreamRequest(Conversation):
             if length:
                 self._start += int(length[1])
         if len(self._buffer) > MAX_HEADER_SIZE:
-            return b"", Outcome(False, "header without an end")
+            return b"", Outcome(False, "the response header is too long")
         return b"", None
 
     def ended(self) -> Outcome:

@@ -53,7 +53,7 @@ class _Session(Conversation):
         """Part of a reply."""
         self._buffer += data
         if self._consumed + len(self._buffer) > MAX_REPLY_SIZE:
-            return b"", Outcome(False, "reply without an end")
+            return b"", Outcome(False, "the reply is too long")
         start = 0
         while True:
             end = self._buffer.find(b"\n", start)
@@ -77,6 +77,6 @@ class _Session(Conversation):
         if code and not (has_code and int(line[:3]) == code):
             return b"", Outcome(False, f"{name}: {line[:80].decode('ascii', 'replace')}")
         if self._index == len(self._commands):
-            return b"", Outcome(True, "greets and takes HELO")
+            return b"", Outcome(True, "greets and accepts HELO")
         self._index += 1
         return self._commands[self._index - 1], None
