@@ -124,10 +124,10 @@ def route(line: model.Route) -> Route:
     else:
         hops = ()
     if any(hop.gateway and len(hop.gateway) != (16 if is_ipv6 else 4) for hop in hops):
-        raise ValueError(f"a gateway is of another family than {line.to}")
+        raise ValueError(f"a gateway has a different address family from {line.to}")
     for word, other in (("src", line.src), ("from", line.from_)):
         if other and (":" in other) is not is_ipv6:
-            raise ValueError(f"{word} {other} is of another family than {line.to}")
+            raise ValueError(f"{word} {other} has a different address family from {line.to}")
     return Route(
         destination=destination,
         prefixlen=prefixlen,

@@ -75,7 +75,8 @@ def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator
                 yield ERROR, f"track_{kind} {line.name}: nothing of this name is declared"
     others = [i.address for i in block.virtual_ipaddress if (":" in i.address) != (family == 6)]
     if others:
-        yield ERROR, f"{others[0]} is of another family than the first address; put it in virtual_ipaddress_excluded"
+        remedy = "put it in virtual_ipaddress_excluded"
+        yield ERROR, f"{others[0]} has a different address family from the first address; {remedy}"
 
 
 def _long_names(document: model.Document) -> Iterator[tuple[str, str]]:
@@ -100,7 +101,7 @@ def _own_interfaces(block: model.VrrpInstance, family: int) -> Iterator[tuple[st
     elif (
         block.use_ipvlan is not None and block.use_ipvlan.address and (":" in block.use_ipvlan.address) != (family == 6)
     ):
-        yield ERROR, f"use_ipvlan {block.use_ipvlan.address} is of another family than the VIPs"
+        yield ERROR, f"use_ipvlan {block.use_ipvlan.address} has a different address family from the VIPs"
 
 
 def _static(document: model.Document) -> Iterator[tuple[str, str]]:

@@ -103,7 +103,7 @@ def read(content: object, catalogue: Catalogue, name: str) -> Plan:
 
 
 def _explain_drills(item: object) -> InvalidValue:
-    message = f"{shape_of(item)} does not belong here" if item else "it is missing"
+    message = f"{shape_of(item)} does not belong here" if item else "this required key is missing"
     return InvalidValue(message, "a list of drills, such as - scenario: kill", code="missing-keyword")
 
 
@@ -273,7 +273,7 @@ def _mistakes(drill: Mapping[str, Any], catalogue: Catalogue) -> Mistakes:
     """What is wrong with the options of one drill, each with the name of the option."""
     scenario = catalogue.scenarios.get(drill.get("scenario", ""))
     if "scenario" not in drill:
-        yield "scenario", InvalidValue("it is missing", _EXPECTED["scenario"], code="missing-keyword")
+        yield "scenario", InvalidValue("this required key is missing", _EXPECTED["scenario"], code="missing-keyword")
     elif scenario is None:
         yield "scenario", _unknown("unknown-value", "there is no scenario", drill["scenario"], catalogue.scenarios)
     elif drill["engine"] not in scenario.get("engines", [drill["engine"]]):
@@ -288,7 +288,7 @@ def _mistakes(drill: Mapping[str, Any], catalogue: Catalogue) -> Mistakes:
 def _hosts(drill: Mapping[str, Any], catalogue: Catalogue, scenario: Mapping[str, Any]) -> Mistakes:
     if not drill.get("probe_host"):
         need = "the host that sends requests as a client: probe_host in the plan, or drill_probe_host in the inventory"
-        yield "probe_host", InvalidValue("it is missing", need, code="missing-keyword")
+        yield "probe_host", InvalidValue("this required key is missing", need, code="missing-keyword")
     for name in ("probe_host", "target", "directors", "real_servers"):
         value = drill.get(name) or []
         named_hosts = value if isinstance(value, list) else [value]
@@ -346,7 +346,7 @@ def _probe(drill: Mapping[str, Any]) -> Mistakes:
     """What the probe would refuse."""
     if not drill.get("address"):
         need = "the VIP to test: address in the plan, or drill_address in the inventory"
-        yield "address", InvalidValue("it is missing", need, code="missing-keyword")
+        yield "address", InvalidValue("this required key is missing", need, code="missing-keyword")
         return
     names = ("address", "port", "protocol", "path", "virtualhost", "interval", "udp_port", "mark_port")
     probe_settings = settings.Settings(log="", limit=1, **{name: drill[name] for name in names if name in drill})

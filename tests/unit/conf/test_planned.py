@@ -18,7 +18,7 @@ def test_documents_made_at_random_are_planned() -> None:
 def test_a_gateway_of_another_family_is_refused_with_the_reason() -> None:
     text = "static_routes {\n  inet6 default nexthop via 192.0.2.1 dev eth0\n}\n"
     (finding,) = planned.load.unsupported(planned.read(text, "a.conf").served, "a.conf")
-    assert "a gateway is of another family than default" in finding.message
+    assert "a gateway has a different address family from default" in finding.message
 
 
 @pytest.mark.parametrize(

@@ -40,11 +40,15 @@ def service(text):
     [
         (("interface eth0", "virtual_ipaddress_excluded {\n192.0.2.9\n}"), "warning", "advert without addresses"),
         (("unicast_src_ip 192.0.2.1", "unicast_peer {\n192.0.2.2\n}", ADDRESS), "error", "needs its `dev`"),
-        (("interface eth0", "use_ipvlan ipv0 2001:db8::1", ADDRESS), "error", "2001:db8::1 is of another family"),
+        (
+            ("interface eth0", "use_ipvlan ipv0 2001:db8::1", ADDRESS),
+            "error",
+            "2001:db8::1 has a different address family",
+        ),
         (
             ("interface eth0", ADDRESS, "virtual_routes {\ninet6 default src 10.0.0.1 dev eth0\n}"),
             "error",
-            "src 10.0.0.1 is of another family",
+            "src 10.0.0.1 has a different address family",
         ),
     ],
 )

@@ -75,7 +75,7 @@ def test_the_file_names_a_plan_without_a_name():
     [
         ("scenario: kil", "drills[0].scenario", "there is no scenario 'kil'", "did you mean 'kill'?"),
         ("scenario: earthquake", "drills[0].scenario", "there is no scenario 'earthquake'", "one of all_real_servers, "),
-        ("hold: 5", "drills[0].scenario", "it is missing", "the scenario, such as kill"),
+        ("hold: 5", "drills[0].scenario", "this required key is missing", "the scenario, such as kill"),
         ("{scenario: kill, hodl: 5}", "drills[0].hodl", "'hodl' is not a valid key here", "did you mean 'hold'?"),
         ("{scenario: kill, drill_hold: 5}", "drills[0].drill_hold", "there is no 'drill_hold' here", "write hold"),
         ("{scenario: kill, dest: /tmp}", "drills[0].dest", "it does not belong in a plan", "set drill_dest"),
@@ -134,7 +134,7 @@ def test_a_mistake_in_a_drill(drill, path, message, help_text):
     [
         ("- scenario: kill", "top level: error[bad-value]: a list does not belong here\n  help: a mapping with the key drills"),
         ("", "top level: error[missing-keyword]: the plan is empty\n  help: a mapping with the key drills"),
-        ("name: x", "drills: error[missing-keyword]: it is missing"),
+        ("name: x", "drills: error[missing-keyword]: this required key is missing"),
         ("drills: {scenario: kill}", "drills: error[missing-keyword]: a mapping does not belong here"),
         ("drils: []", "drils: error[unknown-option]: 'drils' is not a valid key here\n  help: did you mean 'drills'?"),
         ("{holt: 5, drills: [{scenario: kill}]}", "holt: error[unknown-option]: 'holt' is not a valid key here\n  help: did you mean 'hold'?"),

@@ -59,7 +59,9 @@ def test_the_file_of_keepalived_does_not_change():
 def test_earlier_agents_know_the_keyword():
     assert "@lvs_agent" not in render(name="shop")
     for path in (Path(__file__).parents[2] / "vectors/offered").glob("programs-*.json"):
-        assert json.dumps(json.loads(path.read_text())).count('"snmp_name"') == 2
+        keywords = json.loads(path.read_text())["keywords"]
+        assert "snmp_name" in keywords["virtual_server"]
+        assert "snmp_name" in keywords["virtual_server / real_server"]
 
 
 def name_after(host):

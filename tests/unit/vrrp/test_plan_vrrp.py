@@ -328,7 +328,7 @@ def test_nothing_is_said_about_the_classic_file() -> None:
 
 def test_addresses_of_the_other_family_are_refused() -> None:
     assert [
-        level for level, text in findings_of(addresses="192.0.2.100\n 2001:db8::1") if "another family" in text
+        level for level, text in findings_of(addresses="192.0.2.100\n 2001:db8::1") if "address family" in text
     ] == ["error"]
 
 

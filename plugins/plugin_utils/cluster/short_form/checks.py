@@ -53,7 +53,7 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
         if name:
             reading.refuse("bad-value", f"{path}.type", f"{name!r} is not a type of service", remedy)
         else:
-            reading.refuse("missing-keyword", f"{path}.type", "it is missing", remedy)
+            reading.refuse("missing-keyword", f"{path}.type", "this required key is missing", remedy)
         return None
     kind = TYPES[name]
     for key in keys.OF_CHECK:
@@ -88,7 +88,9 @@ def _require_primary_check(reading: Reading, kind: ServiceType, written: Block, 
         remedy = f"use director_engine: agent, or {ways}a MISC_CHECK that passes only on the primary"
         reading.refuse("agent-only", path, message, remedy)
     elif "login" not in written and ("password" in written or "database" in written):
-        reading.refuse("missing-keyword", f"{path}.login", "it is missing", "add the account's name as `login`")
+        reading.refuse(
+            "missing-keyword", f"{path}.login", "this required key is missing", "add the account's name as `login`"
+        )
     elif not own and "login" not in written and not is_on(written.get("patroni")):
         remedy = (
             f"add {ways}the `login` and `password` of any account. If every server may get writes, add"
