@@ -118,6 +118,10 @@ another RFC. *Active* is that RFC's word for the master, and the *owner* is the 
 
 - **DEVIATES** means that the program broke the requirement in two runs. **ok with SETTING** means that the program
   deviates by default, and conforms with that setting.
+- The text after a result is what the test saw. *The same* repeats the cell to its left, apart from MAC addresses.
+- *Accepted: it stepped down and announced anew* means that a master acted on an advert that it should have
+  discarded. It became backup, and later took over again. *It is not heard* means the opposite: the program under
+  test (the *speaker*) ignored a valid advert.
 - *Silenced* means that a master sends no adverts while invalid packets arrive. The program discards those packets,
   but each one restarts its advert timer (Adver_Timer), although a discarded packet must not affect a timer.
 - All programs run with their defaults, except that a new master announces its addresses only once. keepalived and
@@ -128,5 +132,9 @@ another RFC. *Active* is that RFC's word for the master, and the *owner* is the 
   T18, and in whether invalid packets silence a master.
 - FRR reads an advert's reserved bits as part of its interval (R21). An advert with an interval of 0 silences an FRR
   master (R14).
+- S19 has two tests. A time after **ok** is that of the required answer to priority 0. A time after **DEVIATES** is
+  that of an answer to priority 1, which the master should have ignored.
+- In A04, the remark after **ok** comes from the control test, in which the program is master and must forward
+  frames. It says that those frames were sent to the physical MAC address.
 
 These are the totals for each program:"""

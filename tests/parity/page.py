@@ -38,14 +38,23 @@ Each test case gives keepalived and `lvs-agent` the same configuration file and 
 compares what an operator can see: VRRP states, addresses, routes, rules, the IPVS table, notify scripts, mails,
 exit status, and who is served. `tests/parity/rows` has the file and the events of each case.
 
-The tables show only what differs between two programs:
+The tables show only what differs between two programs, in a short notation. For example, when somebody deletes
+the VIP, keepalived's cell says "starts", because it becomes BACKUP and then MASTER again. The agent's cell says
+"nothing", because it restores the VIP and stays master.
 
 | in the tables | means |
 |---|---|
 | `→` | the next event at which they differ |
 | V MASTER | the instance or group V entered this state |
 | starts | V became BACKUP, then MASTER |
-| serves | it also set the VIP 10.0.0.100/24 on eth0 |
+| serves | V became BACKUP, then MASTER, and set the VIP 10.0.0.100/24 on eth0 |
+| V MASTER_PRIORITY, V BACKUP_PRIORITY | V reported a new priority, and stayed in that state |
+| nothing | nothing changed at this event; for example, a master stayed master |
+| nothing else | the program did only what the other one did too |
+| exit 2 | the program exited with this status |
+| `VS ... UP`, `RS ... DOWN` | the program reported this state of a virtual or real server |
+| -A -t ... | a virtual server in the IPVS table, in the syntax of `ipvsadm` |
+| calls, mails | the program ran these notify scripts, or sent mails with these subjects |
 | `+`, gone, back | an address, route, rule, interface or real server was added, was removed, or returned |
 
 Of {count} cases, {same} have the same result and {different} differ. The agent is compared with keepalived {old} from Debian 12 and

@@ -114,7 +114,8 @@ _ROWS: tuple[Row, ...] = (
         ),
         files=LOW,
         differs=OnPurpose(
-            "a master that cannot send leaves the address to the one that it hears", ("states", "addresses", "lost")
+            "a master that cannot send adverts gives up the VIP when it hears another master",
+            ("states", "addresses", "lost"),
         ),
     ),
     Row(

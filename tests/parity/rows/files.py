@@ -39,7 +39,7 @@ $BLOCK= ~SEQ(ID,1,3) $VI
 """
 
 OTHER_BLOCK = OnPurpose(
-    "refused, with the line: keepalived gives the lines behind it to another block, or to none",
+    "the agent refuses the file and names the line; keepalived puts the following lines into the wrong block, or into none",
     ("states", "addresses", "status"),
 )
 
@@ -106,7 +106,7 @@ ROWS = (
         "\ufeff" + vrrp(),
         plain=True,
         differs=OnPurpose(
-            "refused with the reason; keepalived takes the first word for an unknown one and runs without any instance",
+            "the agent refuses the file and says why; keepalived does not recognise the first keyword, and runs without any instance",
             ("status", "said"),
         ),
     ),
@@ -121,7 +121,7 @@ ROWS = (
         "auth_type AH with version 3",
         vrrp("authentication {\nauth_type AH\nauth_pass abcd\n}"),
         differs=OnPurpose(
-            "refused: keepalived serves without the authentication that the file asks for",
+            "the agent refuses the file; keepalived serves without the authentication that the file asks for",
             ("states", "addresses", "status"),
         ),
     ),

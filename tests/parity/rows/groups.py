@@ -96,10 +96,10 @@ ROWS = (
     ),
     Row(
         "group-address-deleted",
-        "Somebody deletes one member's address",
+        "Somebody deletes the VIP of one member of a sync group",
         group() + vrrp() + inside(),
         ("start", "ip addr del 10.1.0.100/24 dev eth1"),
-        differs=OnPurpose("what somebody took away is set again, and a master stays one", ("states", "lost")),
+        differs=OnPurpose("the agent restores what was deleted, and stays master", ("states", "lost")),
     ),
     Row(
         "track-group",

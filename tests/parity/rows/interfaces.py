@@ -68,7 +68,7 @@ ROWS = (
         "ip addr flush: all addresses of the interface go, the link stays up",
         vrrp(),
         ("start", "ip addr flush dev eth0 scope global", "ip addr add 10.0.0.1/24 dev eth0"),
-        differs=OnPurpose("it reaches the same state without the states between", ("states",)),
+        differs=OnPurpose("the agent goes to the final state directly", ("states",)),
     ),
     Row(
         "no-own-address",
@@ -82,7 +82,7 @@ ROWS = (
         "Somebody deletes the VIP",
         vrrp(),
         ("start", "ip addr del 10.0.0.100/24 dev eth0"),
-        differs=OnPurpose("what somebody took away is set again, and a master stays one", ("states",)),
+        differs=OnPurpose("the agent restores what was deleted, and stays master", ("states",)),
     ),
     Row(
         "address-deleted-no-track",
@@ -124,7 +124,7 @@ ROWS = (
     ),
     Row(
         "track-interface-missing",
-        "track_interface names one that is not there",
+        "track_interface names an interface that does not exist",
         vrrp(tracked("interface", "eth7")),
         differs=OnPurpose("it waits in FAULT for an interface that may come later, as at boot", ("states", "status")),
     ),
@@ -195,7 +195,7 @@ ROWS = (
         "Somebody deletes the virtual route",
         vrrp("virtual_routes {\n10.9.0.0/24 via 10.0.0.9\n}"),
         ("start", "ip route del 10.9.0.0/24"),
-        differs=OnPurpose("what somebody took away is set again", ("routes",)),
+        differs=OnPurpose("the agent restores what was deleted", ("routes",)),
     ),
     Row(
         "route-beside-own",
@@ -205,7 +205,7 @@ ROWS = (
     ),
     Row(
         "primary-address",
-        "The VIP is the first of its network, the host gets another there, and the engine stops",
+        "The VIP is the host's first address in a network, the host gets a second address there, and the engine stops",
         vrrp(addresses="10.9.0.100/24"),
         (
             "for each in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$each/promote_secondaries; done; start",
@@ -259,7 +259,7 @@ ROWS = (
         vrrp("use_vmac"),
         ("start", "ip link del vrrp.51"),
         quiet=3,
-        differs=OnPurpose("what somebody took away is set again, and a master stays one", ("states",)),
+        differs=OnPurpose("the agent restores what was deleted, and stays master", ("states",)),
     ),
     Row(
         "up-down-delays",

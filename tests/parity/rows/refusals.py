@@ -26,7 +26,7 @@ ROWS = (
     Row("track-misspelt", "A block that looks like track_script", vrrp(block("track_sip", "chk"))),
     Row(
         "sign-before-block",
-        "A stray sign before a block",
+        "A stray character stands before a block",
         block("global_defs", block("% notification_email", "a@b")) + vrrp(),
         differs=OTHER_BLOCK,
     ),
@@ -52,13 +52,18 @@ ROWS = (
         "A misspelt check",
         virtual(servers=real(21, check="SMTP_CHEKC {\n}")),
         guest=True,
-        differs=OnPurpose("refused: keepalived serves without the check", ("states", "ipvs", "status")),
+        differs=OnPurpose(
+            "the agent refuses the file; keepalived serves without the check", ("states", "ipvs", "status")
+        ),
     ),
     Row(
         "servers-not-included",
         "The included file with all real servers is missing",
         virtual(servers="include /run/none"),
         guest=True,
-        differs=OnPurpose("refused, as nothing is left to serve; keepalived runs with an empty table", ("status",)),
+        differs=OnPurpose(
+            "the agent refuses the file, because nothing is left to serve; keepalived runs with an empty table",
+            ("status",),
+        ),
     ),
 )

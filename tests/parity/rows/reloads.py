@@ -29,7 +29,7 @@ ROWS = (
         "fifo_write_vrrp_states_on_reload",
         block("global_defs", "fifo_write_vrrp_states_on_reload") + vrrp(),
         ("start", "reload"),
-        differs=OnPurpose("the state of a master is written too", ("states",)),
+        differs=OnPurpose("at a reload, the agent also writes the state of a master to the FIFO", ("states",)),
     ),
     change("address-more", "An address more", vrrp(), vrrp(addresses="10.0.0.100/24\n10.0.0.101/24"), quick=True),
     change("address-less", "An address less", vrrp(addresses="10.0.0.100/24\n10.0.0.101/24"), vrrp(), quick=True),
@@ -113,7 +113,7 @@ ROWS = (
         "A reload adds unicast_peer",
         vrrp(),
         vrrp("unicast_src_ip 10.0.0.1\nunicast_peer {\n10.0.0.9\n}"),
-        differs=OnPurpose("it is the same virtual router", ("lost", "states")),
+        differs=OnPurpose("the instance is still the same virtual router, so it stays master", ("lost", "states")),
     ),
     change(
         "vmac",

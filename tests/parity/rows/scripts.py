@@ -199,7 +199,7 @@ ROWS = (
     Row("script-no-command", "A vrrp_script without a script", ROOT + block("vrrp_script chk", "interval 1") + TRACK),
     Row(
         "scripts-two",
-        "Two scripts, one with a weight: the other decides on FAULT",
+        "Two scripts are tracked, and only the one without a weight can cause FAULT",
         ROOT
         + PRIORITIES
         + script("/usr/bin/test -e /run/one", "weight -20", name="one")

@@ -69,7 +69,7 @@ _ROWS: tuple[Row, ...] = (
     ),
     Row(
         "omega",
-        "omega: notices at the stop",
+        "With omega, notify scripts run at the stop",
         ROOT + virtual("omega", QUORUM, servers=real(21, NOTIFY)),
         (f"{BOTH}start", "stop"),
     ),
@@ -146,7 +146,9 @@ _ROWS: tuple[Row, ...] = (
         "HTTP_GET with an invalid digest",
         virtual(servers=real(21, check="HTTP_GET {\nconnect_timeout 1\nurl {\npath /\ndigest 0123\n}\n}")),
         (f"{ONE}\nstart",),
-        differs=OnPurpose("refused: keepalived takes any page for the right one then", ("states", "ipvs", "status")),
+        differs=OnPurpose(
+            "the agent refuses the file; keepalived lets any page pass the check", ("states", "ipvs", "status")
+        ),
     ),
     Row(
         "ssl-check-plain",
@@ -203,14 +205,16 @@ _ROWS: tuple[Row, ...] = (
         "lower-threshold",
         "lthreshold without uthreshold",
         virtual(servers=real(21, "lthreshold 50", check="") + real(22, check="")),
-        differs=OnPurpose("the server is served, with a warning; under keepalived the kernel refuses it", ("ipvs",)),
+        differs=OnPurpose(
+            "the agent warns and adds the server; under keepalived the kernel refuses that server", ("ipvs",)
+        ),
     ),
     Row(
         "scheduler-unknown",
         "An unknown scheduler",
         virtual(servers=real(21, check="")).replace("lvs_sched rr", "lvs_sched none"),
         differs=OnPurpose(
-            "refused unless the kernel has it: keepalived uses wlc, which moves the clients of a hashing scheduler",
+            "the agent refuses a scheduler that the kernel lacks; keepalived uses wlc instead, which moves clients if a hashing scheduler was meant",
             ("states", "ipvs", "status"),
         ),
     ),
@@ -262,7 +266,7 @@ _ROWS: tuple[Row, ...] = (
     ),
     Row(
         "table-cleared",
-        "Somebody clears the table",
+        "Somebody clears the IPVS table",
         virtual(),
         (f"{BOTH}start", "ipvsadm -C"),
         differs=OnPurpose("it compares the table with the file every 10 s, and restores what is missing", ("ipvs",)),

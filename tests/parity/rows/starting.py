@@ -27,10 +27,12 @@ ROWS = (
     Row("killed", "The first process is killed", vrrp(), ("start", "signal KILL"), quick=True),
     Row(
         "killed-and-started",
-        "The first process is killed, and another is started",
+        "The main process is killed, and the engine is started again",
         vrrp(),
         ("start", "signal KILL; sleep 1; start", "stop"),
-        differs=OnPurpose("its processes serve on until those of the new one are ready", ("lost", "states")),
+        differs=OnPurpose(
+            "the old agent's other processes go on serving until those of the new agent are ready", ("lost", "states")
+        ),
         quick=True,
     ),
     Row(
@@ -99,7 +101,7 @@ ROWS = (
     ),
     Row(
         "test-no-file",
-        "-t with a file that is not there",
+        "The exit status of -t for a file that does not exist",
         "",
         ('rm "$conf"; $ENGINE -t >/dev/null 2>&1; echo $?',),
         differs=OnPurpose("a file that cannot be read is not valid", ("said",)),
@@ -159,9 +161,9 @@ ROWS = (
     ),
     Row(
         "net-namespace-missing",
-        "net_namespace names one that is not there",
+        "net_namespace names a namespace that does not exist",
         "net_namespace blue\n" + vrrp(),
-        differs=OnPurpose("an exit without service is an error", ("status",)),
+        differs=OnPurpose("the agent could not serve, so its exit status reports an error", ("status",)),
     ),
     Row(
         "namespace-option",

@@ -74,7 +74,7 @@ ROWS = (
         "A tracked file's directory appears later",
         PRIORITIES + block("track_file f", 'file "/run/far/number"', "weight 1") + vrrp(FILE),
         ("start", "mkdir /run/far; echo 7 >/run/far/number"),
-        differs=OnPurpose("a directory that comes later is noticed", ("states",)),
+        differs=OnPurpose("the agent finds the file even if its directory is created after the start", ("states",)),
     ),
     Row(
         "process",
@@ -116,7 +116,7 @@ ROWS = (
         "unicast_src_ip that the host does not have",
         vrrp("unicast_src_ip 10.0.0.11\nunicast_peer {\n10.0.0.9\n}"),
         differs=OnPurpose(
-            "FAULT is told once; keepalived 2.3.3 becomes a second master, which its peers' adverts cannot reach",
+            "the agent reports FAULT only once; keepalived 2.3.3 becomes a second master, which its peers' adverts cannot reach",
             ("states",),
         ),
     ),
