@@ -75,12 +75,13 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
     ingress = "" if server["method"] == "TUN" or own[server["address"]] == "lo" else own[server["address"]]
     if _may_translate(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port, iif=ingress)):
         return []
-    if address not in own and not is_within(address, host.local):
-        return [Finding(ERROR, "address-missing", f"it does not have the VIP {address}", _RUN_SITE)]
-    findings = (
-        [*_check_tunnel(host, service), *_check_outer(host, service, server)] if server["method"] == "TUN" else []
-    )
-    if server["method"] == "TUN" or has_other_route:
+    findings = []
+    has_address = address in own or is_within(address, host.local)
+    if not has_address:  # its ports are examined too, because a play adds the VIP but starts no application
+        findings.append(Finding(ERROR, "address-missing", f"it does not have the VIP {address}", _RUN_SITE))
+    elif server["method"] == "TUN":
+        findings += [*_check_tunnel(host, service), *_check_outer(host, service, server)]
+    if has_address and (server["method"] == "TUN" or has_other_route):
         findings += _check_path_filter(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port))
     port_ranges = [(port, port)] if port else service["ports"]
     for first, last in port_ranges:
@@ -91,7 +92,7 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
             for one in check_port(host, address, protocol, first, ingress)
             if one.code != "no-listener" or not is_optional
         ]
-        if protocol == "udp" and address != server["address"]:
+        if has_address and protocol == "udp" and address != server["address"]:
             findings += _check_reply_source(host, address, first)
     return findings
 

@@ -126,10 +126,14 @@ def _check_new_servers(survey: Survey) -> Iterator[Problem]:
         for service, server in _list_joining(survey, host):
             member = Member.of(service, server)
             reason = report["reasons"].get(str(member), "")
-            if member in paths:  # its own report is better, because the play may still open its firewall
+            if member in paths:
                 _name, path = paths[member]
                 findings = survey.list_findings(path["findings"])
-                reason = "; ".join(finding.cause for finding in findings if finding.code in _NOT_LISTENING)
+                is_closed = any(finding.code == "port-closed" for finding in findings)
+                if is_closed or not services.is_checked_like_clients(service, server):
+                    reason = ""  # the play may still open its firewall
+                # A server reports no missing listener on a checked port, so there the director's attempt decides.
+                reason = "; ".join(finding.cause for finding in findings if finding.code in _NOT_LISTENING) or reason
             if reason:
                 cause = f"{member.service} will send clients to the new server {member.endpoint} ({reason})"
                 yield Problem(host, Finding(WARNING, "dead-server", cause, remedy))

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.health import director_checks, present_file
+from ansible_collections.lvs.cluster.plugins.module_utils.health import director_checks, present_file, server_checks
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import preflight
 
@@ -125,6 +125,25 @@ def test_a_new_server_without_its_application_gets_a_warning(present, extra, cod
     )
     cluster.path("r2")["findings"] = [Finding(ERROR, code, "so it is", "")]
     assert check(cluster, without=[] if code else ["r2"]) == ["d1 warning dead-server"] * is_warned
+
+
+@pytest.mark.parametrize("local", [[], [VIP]], ids=["unprepared", "has the VIP"])
+@pytest.mark.parametrize(
+    ("listeners", "is_warned"), [([], True), ([("192.0.2.12", 80)], True), ([("0.0.0.0", 80)], False)]
+)
+def test_the_warning_follows_from_what_the_new_server_really_reports(local, listeners, is_warned):
+    cluster = Cluster()
+    (web,) = cluster.expected["services"]
+    server = web["servers"][1]
+    server["check_port"] = 80
+    cluster.director("d1").update(
+        running={WEB: {"is_local": True, "active": ["192.0.2.11"]}},
+        reasons={} if listeners else {f"{WEB} 192.0.2.12:80": "port 80: connection refused"},
+        new_servers=[f"{WEB} 192.0.2.12:80"],
+    )
+    host = server_checks.Host({"eth0": {"addresses": ["192.0.2.12/24"]}}, local, {"tcp": listeners}, [], {})
+    cluster.path("r2")["findings"] = server_checks.check_server(host, web, server)
+    assert check(cluster) == ["d1 warning dead-server"] * is_warned
 
 
 def test_the_advised_option_keeps_what_is_ignored_already():
