@@ -195,14 +195,12 @@ def _judge(
     }
     lines, warnings = [], []
     for name, judged in verdicts.items():
-        headline = judged.lines[0]
-        findings = [line for problem in judged.problems for line in problem.render().splitlines()]
-        extent = f" ({judged.extent})" if judged.extent else ""
-        if judged.serves is False and name in required:  # the first line of an error is all that some programs show
-            headline += f": {findings[0]}{extent}"
+        summary = judged.lines
+        if judged.serves is False and name in required:
+            summary = judged.summarise_failure()
         elif judged.serves is False:
-            warnings.append(f"{headline}: {findings[0]}{extent}")
-        lines += [headline, *judged.lines[1:], *findings]
+            warnings.append(judged.summarise_failure()[0])
+        lines += [*summary, *(line for problem in judged.problems for line in problem.render().splitlines())]
     return {
         "serves": bool(verdicts) and all(one.serves for one in verdicts.values()),
         "dark": [name for name, one in verdicts.items() if one.serves is False],

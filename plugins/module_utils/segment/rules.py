@@ -113,7 +113,7 @@ def explain_deaf_rival(director: str, rival: str, vrid: int) -> Explanation:
     return Explanation(
         f"split brain: {director} and {rival} are both master of VRID {vrid}, although the adverts of {rival} arrive:"
         " adverts are lost one way, or the files differ",
-        f"on {rival}: let IP protocol 112 in, look for IGMP snooping between them; compare version, advert_int,"
+        f"let IP protocol 112 reach {rival}, and look for IGMP snooping on the way; compare version, advert_int,"
         " authentication and unicast_peer of both files",
     )
 

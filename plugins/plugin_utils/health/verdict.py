@@ -50,6 +50,13 @@ class Verdict(NamedTuple):
     extent: str = ""
     """The line that says how many services serve, if only some do."""
 
+    def summarise_failure(self) -> list[str]:
+        """Return the lines with the first problem and the extent in the headline. Some programs show only that."""
+        headline = f"{self.lines[0]}: {self.problems[0].render().splitlines()[0]}"
+        if self.extent:
+            headline += f" ({self.extent})"
+        return [headline, *(line for line in self.lines[1:] if line != self.extent)]
+
 
 def judge_cluster(survey: Survey, *, after_change: bool = False, had_services: bool = False) -> Verdict:
     """The verdict on one cluster.

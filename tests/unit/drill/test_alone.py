@@ -72,6 +72,7 @@ def test_healthy(healthy) -> None:
         (view((), [*BOTH, (VIP, STRANGE, "reply")], [advert()], [HEARD]), "unknown-holder", "", "ip address del"),
         (view(((OTHER, "eth0"),)), "no-holder", "", "nobody answers for 10.1.0.100"),
         (view(MASTER, BOTH, [SENT, advert()], [HEARD]), "split-brain", PEER, "both master of VRID 51"),
+        (view(MASTER, BOTH, [SENT, advert()], [HEARD]), "split-brain", PEER, f"let IP protocol 112 reach {PEER}"),
         (view(MASTER, BOTH, [SENT, advert()]), "split-brain", "dir1", "into the firewall of dir1"),
         (view((), BOTH, [advert()]), "adverts-lost", "dir1", "are not delivered to dir1"),
         (view(MASTER, (), [SENT, advert(addresses=(OTHER,))], [HEARD]), "vrid-clash", "dir1", "for 10.1.0.101;"),

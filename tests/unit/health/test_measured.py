@@ -332,6 +332,10 @@ def test_the_verdict_says_how_many_services_do_serve():
     text = router() + service() + service(head=f"{VIP} 81") + service(head=f"{VIP} 82")
     verdict = judge_cluster(survey_of(Cluster(text), d2=measurement(0)))
     assert verdict.lines[:2] == ["the cluster DOES NOT SERVE", "2 of its 3 services do serve"]
+    headline, *details = verdict.summarise_failure()
+    assert headline.startswith("the cluster DOES NOT SERVE: error[probe-failed]")
+    assert headline.endswith("(2 of its 3 services do serve)")
+    assert details == verdict.lines[2:]
 
 
 def test_a_change_is_reverted_for_a_server_that_only_the_master_has_asked():
