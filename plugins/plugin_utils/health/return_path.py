@@ -57,8 +57,9 @@ def check_nat(survey: Survey, host: str, path: Path, server: Server, serving: li
     way = f"go to {gateway}{', an address of its own,' if is_own else ''}" if gateway else "have no gateway"
     cause = f"its responses {way} and do not pass {' or '.join(serving)}, as NAT needs"
     remedy = (
-        f"the directors need a VIP without services in the network of {server['address']} as the gateway,"
-        f" and this host needs {server['address']} in its lvs_address; then run lvs.cluster.site"
+        f"the directors need a VIP without services in the network of {server['address']} as the gateway"
+        f" (`gateway` in the short form), and this host needs {server['address']} in its lvs_address;"
+        " then run lvs.cluster.site"
     )
     return [Finding(ERROR, "no-way-back", cause, remedy)]
 

@@ -179,6 +179,13 @@ def test_the_way_back_of_nat(gateway, routes, masquerades, serves):
     assert judge(cluster) == (serves, [] if serves else ["r1 error no-way-back"])
 
 
+def test_the_remedy_for_a_missing_way_back_names_the_key_of_the_short_form():
+    cluster = Cluster(router() + service("NAT"))
+    cluster.path("r1")["gateway"] = "192.0.2.254"
+    (problem,) = judge_cluster(cluster.survey()).problems
+    assert "`gateway`" in problem.finding.remedy
+
+
 def test_a_missing_way_back_is_a_warning_while_the_server_is_down():
     cluster = Cluster(router() + service("NAT"))
     cluster.path("r1")["gateway"] = "192.0.2.254"

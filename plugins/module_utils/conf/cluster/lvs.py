@@ -197,7 +197,7 @@ def check_gateways(cluster: Cluster) -> None:
             )
             help_text = (
                 "add an instance with the gateway address of the real servers, and put "
-                "both instances into one sync group"
+                "both instances into one sync group; in the short form, write `gateway` beside `vip`"
             )
             cluster.warning("nat-without-gateway", director, ("virtual_servers", at), message, help_text)
 
