@@ -7,3 +7,4 @@ bugfixes:
   - >-
     segment - no longer advises deleting the VIP from a second master, finds one with another VRID, with ``use_vmac`` or
     with IPv6 behind a switch that loses multicast, and ignores proxy ARP.
+  - agent - the peer link and SNMP no longer load ``ip_vs`` on a host that has only a floating IP.

@@ -39,11 +39,14 @@ class NoIpvsError(OSError):
 class IpvsSocket:
     """One generic netlink socket of the network namespace that it was opened in.
 
-    A context manager. Opening it raises NoIpvsError if ip_vs is not loaded. Every method raises OSError with the
-    kernel's errno if it refuses, and TimeoutError if it does not answer.
+    A context manager. Opening it makes the kernel load ip_vs, unless `may_load` is False, and raises NoIpvsError if the
+    module stays unloaded. Every method raises OSError with the kernel's errno if it refuses, and TimeoutError if it
+    does not answer.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, *, may_load: bool = True) -> None:
+        if not may_load and not os.path.exists("/proc/thread-self/net/ip_vs"):
+            raise NoIpvsError(errno.ENOENT, "the module ip_vs is not loaded")
         self._socket = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, NETLINK_GENERIC)
         self._sequence = 0
         try:

@@ -26,7 +26,7 @@ class Statistics:
             if self._ipvs is None or namespace != self._namespace:
                 self.close()
                 with inside(namespace):
-                    self._ipvs = Ipvs()
+                    self._ipvs = Ipvs(may_load=False)
             self._counters = index_counters(self._ipvs.stats())
         except OSError:
             self.close()

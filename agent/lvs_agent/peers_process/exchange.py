@@ -92,7 +92,7 @@ class Exchange:
         """Find this kernel's backup sync daemon, which accepts connections. Returns its syncid, or -1."""
         daemon = None
         try:
-            with self._inside(), Ipvs() as ipvs:
+            with self._inside(), Ipvs(may_load=False) as ipvs:
                 daemons = [one for one in ipvs.daemons() if not one.is_placeholder]
                 daemon = next((one for one in daemons if one.state == STATE_BACKUP and not is_deaf(one)), None)
                 if daemon is not None:

@@ -40,7 +40,9 @@ def show_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_requ
     elif dark and is_required:
         headline = "clients are not served"
         if not texts.get("is_strict"):
-            lines.append("lvs_require_serving ends the run here: a play that installs the application must come first")
+            lines.append(
+                "lvs_require_serving ends the run here. If a later play installs the application, run it first"
+            )
     elif texts.get("is_strict") and not verdict.get("serves"):
         headline = "it is not known that clients are served"
     else:

@@ -144,7 +144,7 @@ class Monitor(Descriptor):
 
 
 class Ipvs:
-    def __init__(self):
+    def __init__(self, **_options):
         self._kernel, self._director = running.process.kernel, running.process.director
         self._check_module()
 

@@ -45,7 +45,7 @@ def pair(monkeypatch: pytest.MonkeyPatch, reserve_port) -> Iterator[Callable[...
             directors.append((one, outbox, kernel, plan))
         return (loop, *directors)
 
-    def ipvs() -> Any:
+    def ipvs(**_options: object) -> Any:
         return current[0]
 
     current: list[Any] = []

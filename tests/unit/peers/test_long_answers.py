@@ -46,7 +46,7 @@ class MulticastKernel(Kernel):
 def director(monkeypatch):
     kernel = MulticastKernel()
     readings = mock.Mock(side_effect=kernel.connections)
-    monkeypatch.setattr(exchange, "Ipvs", lambda: kernel)
+    monkeypatch.setattr(exchange, "Ipvs", lambda **_options: kernel)
     monkeypatch.setattr(exchange, "is_deaf", lambda _daemon: False)
     monkeypatch.setattr(exchange, "MAX_QUICK_LINES", COUNT - 1, raising=False)
     monkeypatch.setattr(exchange.Exchange, "connections", readings)
