@@ -9,7 +9,7 @@ from contextlib import closing
 
 import pytest
 from existing_pair import VIP, holders
-from netns import wait
+from netns import becomes, wait
 from pages import typed
 from recipe_clients import ANSWER_TIMEOUT, Database
 from recipe_hosts import (
@@ -85,5 +85,5 @@ def test_the_address_follows_the_promotion(user):
     for _run in range(4):
         start_databases(user.cluster)
         assert wait(lambda: holders(user.cluster) == ["d1"], 20, 0.5) is not None
-        assert wait(lambda: read_status(user.cluster, "d2")["problems"] == [], 20, 0.5) is not None
+        becomes(lambda: read_status(user.cluster, "d2")["problems"], [], 20)
         measure(user.cluster, "agent")
