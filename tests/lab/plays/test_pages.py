@@ -139,7 +139,8 @@ def test_a_description_in_vars_of_the_import_is_not_taken_for_unchanged(user):
     variables["lvs_cluster"]["services"][0]["delay_loop"] = 17
     (user.folder / "own.yml").write_text(yaml.safe_dump([{"import_playbook": "lvs.cluster.site", "vars": variables}]))
     assert "delay_loop 17" in user.type("ansible-playbook -i inventory.yml own.yml --check --diff --limit d1")
-    assert "Install" not in user.type(f"{SITE} --limit d1"), "an unchanged director is still skipped"
+    output = user.type("ansible-playbook -i inventory.yml site.yml -e @scripts.yml --limit d1")
+    assert "Apply the revision" not in output, "an unchanged director is still skipped"
 
 
 def test_the_drills_of_the_page_run(cluster, user):
