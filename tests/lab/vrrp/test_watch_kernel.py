@@ -227,7 +227,7 @@ def test_nobody_has_the_address(segment):
     [
         ("route replace default via 10.1.0.254", "through 10.1.0.254"),
         ("route del default", "nowhere"),
-        ("route replace 198.51.100.0/24 dev eth0", "straight"),
+        ("route replace 198.51.100.0/24 dev eth0", "directly"),
     ],
 )
 def test_wrong_way_back(segment, change, words):
