@@ -23,13 +23,15 @@ AT_ONCE = 2
 LIMIT = 900
 
 
-MODULES = ("ipv6", "ip_vs", "ip_vs_rr", "ip_vs_wrr", "ip_vs_wlc", "ip_vs_sh", "macvlan", "veth")
+MODULES = ("ip_vs", "ip_vs_rr", "ip_vs_wrr", "ip_vs_wlc", "ip_vs_sh", "macvlan", "veth")
 
 
 def prepare() -> None:
     """In a guest: its hosts have no way to the kernel's modules."""
     if os.environ.get("LAB") == "uml":
         subprocess.run(["modprobe", "-a", *MODULES], check=True)
+    if not Path("/proc/sys/net/ipv6").is_dir():
+        subprocess.run(["modprobe", "ipv6"], check=True)
 
 
 def wanted(row: Row) -> bool:

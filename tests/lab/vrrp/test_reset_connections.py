@@ -97,8 +97,11 @@ def test_waiting_clients_behind_a_firewall_are_reset_and_no_others(sessions, mov
     since = time.monotonic()
     assert [await_end(client) for client, _server in moving] == ["ConnectionResetError"] * 4
     print(f"reset after {time.monotonic() - since:.2f} s")
-    if "has no SOCK_DESTROY" not in hosts.d1.log():
-        assert [await_end(server) for _client, server in moving] == ["ConnectionAbortedError"] * 4
+    for _client, server in moving:
+        end = await_end(server)
+        if "has no SOCK_DESTROY" in hosts.d1.log():  # logged only after the clients have been reset
+            break
+        assert end == "ConnectionAbortedError"
     for client, server in staying:
         server.send(b"x")
         assert await_end(client) == "b'x'"
