@@ -57,7 +57,7 @@ def install_bird(cluster, name: str) -> None:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = plays.up(tmp_path_factory.mktemp("announce") / "lab", 1500)
+    cluster = plays.up(tmp_path_factory.mktemp("announce") / "lab")
     folder = tmp_path_factory.mktemp("router")
     (folder / "bird.conf").write_text(ROUTER)
     paths = ("-c", f"{folder}/bird.conf", "-s", f"{folder}/ctl", "-P", f"{folder}/pid")

@@ -48,7 +48,7 @@ class Lab:
     """The demo's cluster and a client in its namespace that Ansible takes for a host."""
 
     def __init__(self, folder: Path) -> None:
-        self.cluster = Cluster.up(folder / "lab", DEMO, ttl=7200)
+        self.cluster = Cluster.up(folder / "lab", DEMO)
         for name in ("r1", "r2"):
             self.cluster.ssh(name, "systemctl enable --now web")
         python = folder / "client-python"

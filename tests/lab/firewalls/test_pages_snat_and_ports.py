@@ -115,7 +115,7 @@ def read_states(site, names):
 
 @pytest.fixture(scope="module", params=FIREWALLS)
 def site(request, tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("arm") / "lab", HOSTS, ttl=1200 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("arm") / "lab", HOSTS)
     try:
         lab = SimpleNamespace(cluster=cluster, firewalls=FIREWALLS[request.param])
         for name in cluster.hosts:

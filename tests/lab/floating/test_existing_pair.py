@@ -24,7 +24,7 @@ NO_SHARED_CONNECTION = "ansible_ssh_args=-o BatchMode=yes\n"  # by default the p
 @pytest.fixture(scope="module")
 def cluster():
     with tempfile.TemporaryDirectory(prefix="pair") as folder:
-        cluster = Cluster.up(Path(folder, "lab"), PAIR, ttl=2400)
+        cluster = Cluster.up(Path(folder, "lab"), PAIR)
         try:
             for name, priority in (("d1", "110"), ("d2", "100")):
                 serve(cluster, name)

@@ -68,7 +68,7 @@ class Host:
 def host():
     with tempfile.TemporaryDirectory(prefix="unit") as name:
         topology = Topology((HostSpec("d1", (("lan", "10.7.0.1/24"),)),), (("lan", "10.7.0.10/24"),))
-        cluster = Cluster.up(Path(name, "lab"), topology, ttl=1800)
+        cluster = Cluster.up(Path(name, "lab"), topology)
         try:
             host = Host(cluster, Path(name))
             host.write("/etc/keepalived/keepalived.conf", CONFIG)

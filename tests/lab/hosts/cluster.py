@@ -32,6 +32,7 @@ from topology import DEMO, HostSpec, Topology, network
 
 HERE = Path(__file__).resolve().parent
 TTL = 3600  # s, after which a forgotten cluster ends by itself
+TEST_TTL = 4 * 3600  # s: enough for the longest file of tests on a busy machine
 PATH_LIMIT = 70  # characters of a cluster's folder: a Unix socket's path has 108, ssh adds 17 to a shared connection's
 BOOT_LIMIT = 400  # s from power on to sshd's banner
 LOGINS = {"inventory.ini": ("ansible_user=ops", "ansible_become=true"), "root.ini": ("ansible_user=root",)}
@@ -77,7 +78,7 @@ class Cluster:
         }
 
     @classmethod
-    def up(cls, folder: Path, topology: Topology = DEMO, ttl: int = TTL, tied: bool = True) -> Cluster:
+    def up(cls, folder: Path, topology: Topology = DEMO, ttl: int = TEST_TTL, tied: bool = True) -> Cluster:
         """Make a cluster, boot all its hosts at once, wait for their sshd; ends again what it began on failure.
 
         A tied cluster ends with the calling thread, however that dies; any ends after `ttl` seconds.

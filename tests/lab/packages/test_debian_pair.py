@@ -47,7 +47,7 @@ def packages(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory, packages):
-    cluster = Cluster.up(tmp_path_factory.mktemp("debian") / "lab", PAIR, ttl=1200 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("debian") / "lab", PAIR)
     for name, priority in (("d1", "150"), ("d2", "100")):
         serve(cluster, name)
         write(cluster, name, {path: text.replace("PRIORITY", priority) for path, text in FILES.items()})

@@ -9,7 +9,7 @@ import pytest
 from cluster import Cluster
 from director_plays import Load, serve
 from existing_pair import write
-from netns import SLOWER, becomes
+from netns import becomes
 from topology import HostSpec, Topology
 
 pytestmark = pytest.mark.hosts
@@ -36,7 +36,7 @@ STRANGER = "vrrp_instance X {\n interface eth1\n virtual_router_id 140\n virtual
 
 @pytest.fixture(scope="module")
 def user(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("derived") / "lab", HOSTS, ttl=600 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("derived") / "lab", HOSTS)
     try:
         serve(cluster, "r1")
         yield pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)

@@ -16,7 +16,7 @@ QUICK_START = pages.SITE / "quickstart.md"
 
 
 def test_both_real_servers_answer(tmp_path):
-    cluster = Cluster.up(tmp_path / "lab", DEMO, ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path / "lab", DEMO)
     try:
         for name in ("r1", "r2"):
             cluster.ssh(name, "systemctl enable --now web")

@@ -69,7 +69,7 @@ CLOUD_FILES = {
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("lasting") / "lab", HOSTS, ttl=900)
+    cluster = Cluster.up(tmp_path_factory.mktemp("lasting") / "lab", HOSTS)
     for name in NUMBERS:
         cluster.ssh(name, f"systemctl start web; {UDEV}")
     yield cluster

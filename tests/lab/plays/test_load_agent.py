@@ -42,7 +42,7 @@ with socket.create_connection((sys.argv[2], int(sys.argv[3])), 10, (sys.argv[1],
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("load") / "lab", ONE, ttl=400)
+    cluster = Cluster.up(tmp_path_factory.mktemp("load") / "lab", ONE)
     yield cluster
     cluster.down()
 

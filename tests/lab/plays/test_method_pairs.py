@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import plays
 import pytest
-from netns import SLOWER, becomes
+from netns import becomes
 
 pytestmark = pytest.mark.hosts
 
@@ -63,7 +63,7 @@ MARK_RULES = "".join(
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = plays.up(tmp_path_factory.mktemp("pairs") / "lab", 900 * SLOWER, ("d1", *PAIRS), PAIRS)
+    cluster = plays.up(tmp_path_factory.mktemp("pairs") / "lab", ("d1", *PAIRS), PAIRS)
     cluster.ssh("d1", f"printf %s {plays.quoted(MARK_RULES)} | tee -a /usr/local/sbin/lab-net | sh -e")
     yield cluster
     cluster.down()

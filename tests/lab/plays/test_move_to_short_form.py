@@ -8,7 +8,6 @@ import pages
 import pytest
 from cluster import Cluster
 from director_plays import Load, masters, serve
-from netns import SLOWER
 
 pytestmark = pytest.mark.hosts
 
@@ -40,7 +39,7 @@ KEPT = SHORT + "  virtual_router_id: 51\n"
 
 @pytest.fixture(scope="module")
 def user(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("short") / "lab", ttl=600 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("short") / "lab")
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

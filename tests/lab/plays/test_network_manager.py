@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import plays
 import pytest
-from netns import SLOWER, becomes
+from netns import becomes
 
 pytestmark = pytest.mark.hosts
 
@@ -42,7 +42,7 @@ ACTS = {
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
     kinds = {"d1": {"release": "bookworm"}, "d2": {"release": "trixie"}, "r1": {"release": "bookworm"}}
-    cluster = plays.up(tmp_path_factory.mktemp("manager") / "lab", 600 * SLOWER, (*DIRECTORS, *SERVERS), SERVERS, kinds)
+    cluster = plays.up(tmp_path_factory.mktemp("manager") / "lab", (*DIRECTORS, *SERVERS), SERVERS, kinds)
     try:
         for name in cluster.hosts:
             cluster.ssh(name, MANAGE.format(n=plays.number_of(name), routes=ROUTES if name in DIRECTORS else ""))

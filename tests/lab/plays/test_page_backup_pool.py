@@ -39,7 +39,7 @@ UNLINKED = shown(PAGE, "lvs_cluster:").replace("  peer_link: true\n", "")
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("backup") / "lab", HOSTS, ttl=3600)
+    cluster = Cluster.up(tmp_path_factory.mktemp("backup") / "lab", HOSTS)
     for name in ("r1", "r2", "r3"):
         cluster.ssh(name, "systemctl start web")
     yield cluster

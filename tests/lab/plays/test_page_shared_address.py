@@ -44,7 +44,7 @@ SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("shared") / "lab", HOSTS, ttl=7200)
+    cluster = Cluster.up(tmp_path_factory.mktemp("shared") / "lab", HOSTS)
     for name in ("r1", "r2"):
         cluster.ssh(name, "systemctl start web")
     yield cluster

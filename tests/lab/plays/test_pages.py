@@ -56,7 +56,7 @@ SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("pages") / "lab", mixed(HOSTS, "d2", "r2"), ttl=7200)
+    cluster = Cluster.up(tmp_path_factory.mktemp("pages") / "lab", mixed(HOSTS, "d2", "r2"))
     for name in ("r1", "r2"):
         cluster.ssh(
             name, "cd /etc/systemd/system; cp web.service nginx.service; systemctl start nginx"

@@ -16,7 +16,6 @@ import pytest
 import yaml
 from cluster import Cluster
 from director_plays import VIP, Load, serve, table
-from netns import SLOWER
 from pages import shown, typed
 from topology import DEMO, HostSpec
 
@@ -32,7 +31,7 @@ RATE = 20  # requests a second
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("servers") / "lab", HOSTS, ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("servers") / "lab", HOSTS)
     for name in ("r1", "r2", "r3"):
         serve(cluster, name)
     yield cluster

@@ -19,7 +19,7 @@ FILES = f"grep -rlI '{PATTERN}' /etc /var /usr/local /run /root /tmp /dev/shm 2>
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = plays.up(tmp_path_factory.mktemp("methods") / "lab", ttl=2400)
+    cluster = plays.up(tmp_path_factory.mktemp("methods") / "lab")
     yield cluster
     cluster.down()
 

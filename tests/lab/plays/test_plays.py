@@ -19,7 +19,7 @@ CASES = [(("DR",), "agent"), (("NAT",), "agent"), (("TUN",), "agent"), (("DR", "
 def case(request, tmp_path_factory):
     """(cluster, methods, inventory, engine, the hosts' state before the first play)."""
     methods, engine = request.param
-    cluster = plays.up(tmp_path_factory.mktemp("plays") / "lab", ttl=3000)
+    cluster = plays.up(tmp_path_factory.mktemp("plays") / "lab")
     before = {name: plays.state(cluster, name) for name in cluster.hosts}
     path = plays.inventory(tmp_path_factory.mktemp("inventory"), plays.description(methods))
     yield cluster, methods, path, engine, before

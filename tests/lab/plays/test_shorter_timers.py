@@ -10,7 +10,7 @@ import pages
 import pytest
 from cluster import Cluster
 from director_plays import Load, masters, serve
-from netns import SLOWER, becomes
+from netns import becomes
 
 pytestmark = pytest.mark.hosts
 
@@ -38,7 +38,7 @@ lvs_require_serving: true
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("timers") / "lab", ttl=600 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("timers") / "lab")
     yield cluster
     for name in DIRECTORS:
         print(cluster.ssh(name, "journalctl -u lvs-agent -o short-precise", check=False).stdout)

@@ -33,7 +33,7 @@ def adopt(cluster, home):
 
 
 def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
-    cluster = plays.up(tmp_path / "lab", 3600, ("d1", "r1", "r2"))
+    cluster = plays.up(tmp_path / "lab", ("d1", "r1", "r2"))
     try:
         old_tools.direct_routing(cluster)
         assert wait(lambda: cluster.run(old_tools.GET_DR, check=False).stdout in ("r1", "r2"), old_tools.READY, 0.5)
@@ -57,7 +57,7 @@ def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
 
 
 def test_ldirectord_alone_and_the_way_back(tmp_path):
-    cluster = plays.up(tmp_path / "lab", 3600, ("d1", "r1", "r2"))
+    cluster = plays.up(tmp_path / "lab", ("d1", "r1", "r2"))
     try:
         old_tools.ldirectord_alone(cluster)
         before = sorted(old_tools.TABLE.splitlines())
@@ -83,7 +83,7 @@ def test_ldirectord_alone_and_the_way_back(tmp_path):
 
 
 def test_heartbeat_ipfail_and_ldirectord_by_nat(tmp_path):
-    cluster = plays.up(tmp_path / "lab", 3600)
+    cluster = plays.up(tmp_path / "lab")
     try:
         old_tools.heartbeat_pair(cluster)
         assert wait(lambda: lines(cluster)[1:] and old_tools.served(cluster) == {"r1", "r2"}, 2 * old_tools.READY, 1)

@@ -18,7 +18,7 @@ SYNC = "eth1 V4"
 @pytest.fixture(scope="module", params=["agent", "keepalived"])
 def case(request, tmp_path_factory):
     """(cluster, folder, engine)."""
-    cluster = plays.up(tmp_path_factory.mktemp("two") / "lab", 1500, BOTH, BOTH)
+    cluster = plays.up(tmp_path_factory.mktemp("two") / "lab", BOTH, BOTH)
     yield cluster, tmp_path_factory.mktemp("inventory"), request.param
     cluster.down()
 

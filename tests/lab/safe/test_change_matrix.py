@@ -10,7 +10,6 @@ from __future__ import annotations
 import pytest
 from cluster import Cluster
 from director_plays import DIRECTORS, VIP, engine, serve
-from netns import SLOWER
 from transactions import Site
 
 pytestmark = pytest.mark.hosts
@@ -41,7 +40,7 @@ AGENT_CHANGES = {
 
 @pytest.fixture(scope="module", params=["keepalived", "agent"])
 def site(request, tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("matrix") / "lab", DIRECTORS, ttl=1800 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("matrix") / "lab", DIRECTORS)
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

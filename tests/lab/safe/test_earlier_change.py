@@ -11,7 +11,7 @@ import previous_release
 import pytest
 from cluster import Cluster
 from director_plays import INVENTORY, ROOT, STATE, serve, table
-from netns import SLOWER, wait
+from netns import wait
 from topology import DEMO
 from transactions import SETTLED, Site
 
@@ -21,7 +21,7 @@ pytestmark = [pytest.mark.hosts, pytest.mark.needs("history")]
 @pytest.fixture(scope="module", params=previous_release.COMMITS.values(), ids=previous_release.COMMITS)
 def case(request, tmp_path_factory):
     """The site, and the state of its hosts before it was set up."""
-    cluster = Cluster.up(tmp_path_factory.mktemp("taken") / "lab", DEMO, ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("taken") / "lab", DEMO)
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

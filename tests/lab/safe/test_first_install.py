@@ -15,7 +15,6 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.layout import TOP
 from cluster import Cluster
 from director_plays import serve
-from netns import SLOWER
 from topology import DEMO
 from transactions import Site
 
@@ -24,7 +23,7 @@ pytestmark = pytest.mark.hosts
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("first") / "lab", DEMO, ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("first") / "lab", DEMO)
     for name in ("r1", "r2"):
         serve(cluster, name)
     yield Site(cluster, globals={"script_user": "checker"})

@@ -9,7 +9,6 @@ import itertools
 import pytest
 from cluster import Cluster
 from director_plays import serve
-from netns import SLOWER
 from topology import DEMO
 from transactions import Site
 
@@ -26,7 +25,7 @@ ROUTER_IDS = itertools.count(52)
 
 @pytest.fixture(scope="module")
 def new_site(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("interrupted") / "lab", DEMO, ttl=1800 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("interrupted") / "lab", DEMO)
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

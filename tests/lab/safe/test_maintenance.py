@@ -23,7 +23,7 @@ HELD = 200
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("maintain") / "lab", ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("maintain") / "lab")
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

@@ -7,7 +7,6 @@ from __future__ import annotations
 import pytest
 from cluster import Cluster
 from director_plays import DIRECTORS, VIP, Load, serve
-from netns import SLOWER
 from transactions import RATE, Site
 
 pytestmark = pytest.mark.hosts
@@ -15,7 +14,7 @@ pytestmark = pytest.mark.hosts
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("missed") / "lab", DIRECTORS, ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("missed") / "lab", DIRECTORS)
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

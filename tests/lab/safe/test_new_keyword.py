@@ -8,7 +8,6 @@ import previous_release
 import pytest
 from cluster import Cluster
 from director_plays import ROOT, VIP, serve
-from netns import SLOWER
 from topology import DEMO
 from transactions import Site
 
@@ -21,7 +20,7 @@ POOL = {"name": "web.example.com", "networks": ["192.168.140.128/25"], "nameserv
 
 
 def test_the_new_agent_loads_the_file_that_the_old_one_refuses(tmp_path):
-    cluster = Cluster.up(tmp_path / "lab", DEMO, ttl=600 * SLOWER)
+    cluster = Cluster.up(tmp_path / "lab", DEMO)
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

@@ -8,7 +8,6 @@ import json
 
 import pytest
 from cluster import Cluster
-from netns import SLOWER
 from topology import HostSpec, Topology
 from transactions import Site
 
@@ -23,7 +22,7 @@ def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("installed")
     hosts = {"d1": {"lvs_cluster": {"vrrp_instances": [INSTANCE]}}}
     (folder / "inventory.json").write_text(json.dumps({"directors": {"hosts": hosts}}))
-    cluster = Cluster.up(folder / "lab", HOSTS, ttl=600 * SLOWER)
+    cluster = Cluster.up(folder / "lab", HOSTS)
     try:
         # Only what a program syncs is on the disk, as in the first half minute on any host.
         cluster.ssh("d1", "systemctl enable --now web; sync; sysctl vm.dirty_writeback_centisecs=0")

@@ -51,7 +51,7 @@ systemctl is-enabled keepalived; systemctl is-active keepalived; ls /var/lib/lvs
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("back") / "lab", HOSTS, ttl=1500)
+    cluster = Cluster.up(tmp_path_factory.mktemp("back") / "lab", HOSTS)
     text = base64.b64encode(HAND_WRITTEN.encode()).decode()
     cluster.ssh(
         "d1",

@@ -48,7 +48,7 @@ FIGURES: list[str] = []
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("safe") / "lab", DIRECTORS, ttl=3000)
+    cluster = Cluster.up(tmp_path_factory.mktemp("safe") / "lab", DIRECTORS)
     for name in ("r1", "r2"):
         serve(cluster, name)
     play = Play(cluster, "site", persistence_timeout=0)

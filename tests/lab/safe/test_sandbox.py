@@ -71,7 +71,7 @@ def inventory(folder, config):
 @pytest.fixture(scope="module")
 def played(tmp_path_factory):
     """(cluster, what Ansible said at -vvv)."""
-    cluster = plays.up(tmp_path_factory.mktemp("sandbox") / "lab", 900, ("d1", "r1"), ("r1",))
+    cluster = plays.up(tmp_path_factory.mktemp("sandbox") / "lab", ("d1", "r1"), ("r1",))
     for name, text in (("told", SCRIPT), ("checked", CHECK)):
         cluster.ssh("d1", f"printf '%s' {plays.quoted(text)} >/usr/local/sbin/{name}; chmod 755 /usr/local/sbin/{name}")
     play = plays.Play(cluster, inventory(tmp_path_factory.mktemp("inventory"), CONFIG), "-vvv")

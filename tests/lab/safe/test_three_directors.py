@@ -10,7 +10,6 @@ from __future__ import annotations
 import pytest
 from cluster import Cluster
 from director_plays import engine, serve
-from netns import SLOWER
 from topology import HostSpec, Topology
 from transactions import INVENTORY, Site
 
@@ -26,7 +25,7 @@ FILES = "cat /etc/keepalived/keepalived.conf /etc/keepalived/check.sh"
 
 @pytest.fixture(scope="module", params=["agent", "keepalived"])
 def site(request, tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("three") / "lab", TRIO, ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("three") / "lab", TRIO)
     try:
         for name in cluster.hosts:
             cluster.ssh(name, f"ip address add fd00:7::{name[1]}/64 dev eth0 nodad")

@@ -15,7 +15,7 @@ import pytest
 import yaml
 from cluster import Cluster
 from director_plays import ROOT, Load, serve, table
-from netns import SLOWER, becomes
+from netns import becomes
 from topology import HostSpec, Topology
 from transactions import RATE, Site
 
@@ -53,7 +53,7 @@ all:
 def site(tmp_path_factory):
     hosts = [HostSpec(name, (("lan", f"192.168.140.{number}/24"),)) for name, number in NUMBERS.items()]
     topology = Topology(tuple(hosts), (("lan", "192.168.140.10/24"),))
-    cluster = Cluster.up(tmp_path_factory.mktemp("two") / "lab", topology, ttl=1500 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("two") / "lab", topology)
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

@@ -9,7 +9,7 @@ import pytest
 import yaml
 from cluster import Cluster
 from director_plays import ROOT, VIP, serve, table
-from netns import SLOWER, becomes
+from netns import becomes
 from topology import DEMO
 from transactions import Site
 
@@ -42,7 +42,7 @@ def assert_state_is_kept(site, revisions, version):
 
 @pytest.mark.parametrize("earlier", RELEASES)
 def test_nothing_is_lost(tmp_path, earlier):
-    cluster = Cluster.up(tmp_path / "lab", DEMO, ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path / "lab", DEMO)
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)

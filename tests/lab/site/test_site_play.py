@@ -62,7 +62,7 @@ class Play:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"), ttl=3600 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"))
     for name in ("r1", "r2"):
         cluster.ssh(name, "systemctl enable --now web")
     yield cluster

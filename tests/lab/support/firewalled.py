@@ -9,7 +9,7 @@ import json
 from typing import NamedTuple
 
 import plays
-from netns import SLOWER, becomes, wait
+from netns import becomes, wait
 
 METHODS, SERVERS = ("DR", "NAT", "TUN"), ("r1",)
 SETTLED = 60  # s
@@ -116,7 +116,7 @@ def describe(methods=METHODS):
 def start_site(folder, firewall, names, guarded):
     """guarded: the hosts that get the firewall, each with the fields of HostSpec that choose its kernel."""
     kinds = {name: {"release": firewall.release, **kernel} for name, kernel in guarded.items()}
-    cluster = plays.up(folder / "lab", 1200 * SLOWER, names, SERVERS, kinds)
+    cluster = plays.up(folder / "lab", names, SERVERS, kinds)
     try:
         site = Site(cluster, folder, firewall, list(guarded))
         for name in guarded:

@@ -62,7 +62,7 @@ def number_of(name):
     return int(name[1:]) + 10 * name.startswith("r")
 
 
-def up(folder, ttl, names=tuple(NUMBERS), servers=SERVERS, kinds=None):
+def up(folder, names=tuple(NUMBERS), servers=SERVERS, kinds=None):
     """The hosts, bare but for their own network settings and a web server on the real servers.
 
     kinds: further fields of HostSpec, by the name of the host.
@@ -72,7 +72,7 @@ def up(folder, ttl, names=tuple(NUMBERS), servers=SERVERS, kinds=None):
         HostSpec(name, (("lan", f"10.9.0.{n}/24"), ("back", f"10.9.1.{n}/24")), **(kinds or {}).get(name, {}))
         for name, n in numbers.items()
     )
-    cluster = Cluster.up(folder, Topology(hosts=tuple(specs), client=CLIENT), ttl=ttl)
+    cluster = Cluster.up(folder, Topology(hosts=tuple(specs), client=CLIENT))
     for name, number in numbers.items():
         script = NET.format(number=number, routes=ROUTES if name.startswith("d") else "")
         units = f"printf '%s' {quoted(NET_UNIT)} >/etc/systemd/system/lab-net.service; "

@@ -60,7 +60,7 @@ def checkout(folder: Path, commit: str) -> Path:
 
 def up(folder: Path):
     """The hosts before anybody set them up: d1 runs a keepalived with a file of somebody's own."""
-    cluster = plays.up(folder, ttl=2400)
+    cluster = plays.up(folder)
     cluster.ssh(
         "d1",
         f"printf '%s' {plays.quoted(HAND_WRITTEN)} >/etc/keepalived/keepalived.conf; modprobe ip_vs; "

@@ -39,7 +39,7 @@ ROLES = "CREATE ROLE vip LOGIN PASSWORD 'secret'; ALTER ROLE postgres PASSWORD '
 def paste_recipe(check):
     """A user of two new hosts, with the page's inventory and the description that has this check."""
     with tempfile.TemporaryDirectory(prefix="page") as name:
-        cluster = Cluster.up(Path(name, "lab"), PAIR, ttl=3600)
+        cluster = Cluster.up(Path(name, "lab"), PAIR)
         try:
             user = installed(cluster, Path(name, "home"), blocks(PAGE)[0].text)
             recipe = find_recipe(check)

@@ -12,7 +12,6 @@ import json
 import pytest
 from cluster import Cluster
 from director_plays import serve
-from netns import SLOWER
 from topology import DEMO
 from transactions import Site
 
@@ -27,7 +26,7 @@ IN_FLIGHT = 10
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("change") / "lab", DEMO, ttl=900 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("change") / "lab", DEMO)
     for name in ("r1", "r2"):
         serve(cluster, name)
     yield Site(cluster)

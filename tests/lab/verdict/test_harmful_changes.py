@@ -11,7 +11,6 @@ import time
 import pytest
 from cluster import Cluster
 from director_plays import VIP, Load, serve
-from netns import SLOWER
 from topology import DEMO
 from transactions import RATE, Site
 
@@ -28,7 +27,7 @@ TYPOS = {
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("harmful") / "lab", DEMO, ttl=1200 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("harmful") / "lab", DEMO)
     for name in ("r1", "r2"):
         serve(cluster, name)
         cluster.ssh(name, f"systemd-run web {name} 0.0.0.0 {BLOCKED_PORT}")

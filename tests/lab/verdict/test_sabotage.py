@@ -41,7 +41,7 @@ def boot(folder, **options):
     ]
     servers = [HostSpec(name, (("back", f"10.9.1.{n}/24"),)) for name, n in numbers if n > 10]
     topology = Topology((*directors, *servers), (*plays.CLIENT, ("back", "fd00:91::10/64")))
-    cluster = Cluster.up(folder, topology, ttl=1800 * SLOWER, **options)
+    cluster = Cluster.up(folder, topology, **options)
     filters = [f"net.ipv4.conf.{name}.rp_filter=0" for name in ("all", "lan", "back")]
     cluster.run(["sysctl", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1", *filters])
     # A rule of the router must come before its own addresses, which the client has.

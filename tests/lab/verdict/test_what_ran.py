@@ -9,7 +9,6 @@ import contextlib
 import pytest
 from cluster import Cluster
 from director_plays import VIP, Load, serve
-from netns import SLOWER
 from topology import DEMO
 from transactions import RATE, Site
 
@@ -22,7 +21,7 @@ DROP = f"POSTROUTING -t mangle -d {VIP} -p tcp --dport {{}} -j DROP"
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("ran") / "lab", DEMO, ttl=1200 * SLOWER)
+    cluster = Cluster.up(tmp_path_factory.mktemp("ran") / "lab", DEMO)
     for name in ("r1", "r2"):
         serve(cluster, name)
         cluster.ssh(name, f"systemd-run web {name} 0.0.0.0 8080")
