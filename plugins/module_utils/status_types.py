@@ -57,7 +57,13 @@ class Tracked(LastRun):
     unchecked: bool
 
 
-class Tracker(LastRun):
+class ProcessCount(TypedDict, total=False):
+    """How many processes match a vrrp_track_process."""
+
+    processes: int
+
+
+class Tracker(LastRun, ProcessCount):
     """A tracked object by itself."""
 
     verdict: str

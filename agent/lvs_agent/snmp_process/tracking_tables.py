@@ -84,7 +84,7 @@ PROCESSES = (
     Column(10, Kind.GAUGE, lambda t: round((t.block.fork_delay or t.block.delay or 0) * _MILLION)),
     Column(11, Kind.GAUGE, lambda t: round((t.block.terminate_delay or t.block.delay or 0) * _MILLION)),
     Column(12, Kind.INTEGER, lambda t: bool(t.block.full_command)),
-    Column(13, Kind.INTEGER, lambda t: t.status.get("running", 0)),
+    Column(13, Kind.INTEGER, lambda t: t.status.get("processes", 0)),
     Column(14, Kind.INTEGER, lambda t: t.status.get("verdict") == "up"),
 )
 

@@ -201,10 +201,13 @@ class Tracking:
 
     def status(self) -> dict[str, status_types.Tracker]:
         """JSON-able: the verdict of each tracked object."""
-        return {
-            f"{kind} {name}": {"verdict": _verdict_text(kind, verdict), **self._last(kind, name)}
-            for (kind, name), verdict in sorted(self.verdicts.items())
-        }
+        trackers = {}
+        for (kind, name), verdict in sorted(self.verdicts.items()):
+            tracker: status_types.Tracker = {"verdict": _verdict_text(kind, verdict), **self._last(kind, name)}
+            if kind == "process":
+                tracker["processes"] = self._processes.count_matches(name)
+            trackers[f"{kind} {name}"] = tracker
+        return trackers
 
     def describe(self, each: track.Tracked) -> status_types.Tracked:
         """JSON-able: one tracked object, and what it does to the router that tracks it."""

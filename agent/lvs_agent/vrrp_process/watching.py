@@ -114,6 +114,10 @@ class Processes:
             if state.up is None:
                 self._on_verdict("process", name, 1 if presumed else None)
 
+    def count_matches(self, name: str) -> int:
+        """Count the processes that the last scan found for a tracker, and that still run."""
+        return len(self._pids.get(name, ()))
+
     def _start_scan(self, now: float, limit: int = PER_TURN, *, is_second: bool = False) -> None:
         """Start a check of all processes: up to `limit` now, the rest in the next loop iterations."""
         self._is_second_scan = is_second

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
 import signal
 import subprocess
 import sys
@@ -165,14 +164,10 @@ class Watched(Host):
     # -- the engine ----------------------------------------------------------------
 
     def prepare(self) -> None:
-        """Set the addresses anew, and make the files and the process that the files of watched_files name."""
+        """Set the addresses anew, and make the files that the files of watched_files name."""
         self.batch(*ADDRESSES)
         for name in ("number", "here"):
             (self.folder / name).write_text("0\n")
-        sleeper = self.folder / "sleeper"
-        if not sleeper.exists():
-            shutil.copy("/bin/sleep", sleeper)
-            self.start(str(sleeper), "infinity", log="/dev/null")
 
     def up(self, conf: str, *options: str) -> None:
         """Start it with this file."""
@@ -276,4 +271,6 @@ def differences(engines: tuple[Watched, Watched], conf: str) -> list[str]:
     for each in engines:
         each.down()
     print("keepalived | agent", *lines, sep="\n")
+    if lines:
+        print(*(each.log.read_text() for each in engines), sep="\n")
     return lines

@@ -26,6 +26,7 @@ PUBLIC = {
     "LastRun": "running",
     "Tracked": "kind name state failing weight reverse priority_change fault unchecked",
     "Tracker": "verdict",
+    "ProcessCount": "processes",
     "Instance": "state wants_master since since_seconds reason why priority_reasons interface virtual_router_id version priority "
     "effective_priority advert_int virtual_ipaddress virtual_ipaddress_excluded source unicast_peer "
     "master master_priority faults standby heard_from master_reason protocol_error counters discards "
