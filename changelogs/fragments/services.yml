@@ -19,7 +19,6 @@ bugfixes:
   - >-
     UDP clients that keep their port stayed with a removed server if only one was left, behind routers, with a firewall mark, and after
     a failover; and with a failed one under ``inhibit_on_failure``. The role sets ``net.ipv4.vs.expire_nodest_conn`` for each such service.
-    On the same director, a failed server of a TCP service without ``inhibit_on_failure`` then loses its connections, which stalled before.
   - >-
     The packet filter of linked directors delayed resets while the other director was stopped, and stalled connections that are only
     routed to a NAT server.

@@ -5,8 +5,6 @@ minor_changes:
   - The playbooks warn of a director outside the others' network, an address that is used twice, a script that is installed under
     another name, a misspelt variable, and ``group_vars`` that Ansible does not read. ``check`` refuses an invalid choice such as ``director_engine=keepalive``.
 bugfixes:
-  - The playbooks read ``group_vars``, ``host_vars`` and ``files`` beside a playbook that imports them. Settings there were ignored and now take
-    effect, so preview the first run with ``--check --diff``.
   - Settings in ``vars`` of an import take effect instead of stopping the play. A role warns of a variable that other directors cannot see, instead of failing.
   - Facts are gathered for every setting, also those of real servers, those behind ``default``, and when the fact cache has only other facts.
     The sandbox's hosts have the facts of the interfaces in ``lvs_sandbox_hosts``.

@@ -1,3 +1,0 @@
----
-trivial:
-  - docs - dense paragraphs are rewritten, and the tables of parity and conformance explain their notation.
