@@ -46,7 +46,7 @@ def test_connections_of_a_partition_survive_its_end(lab: Lab):
         d1.connect_switches(connected=False)
         await_holder(lab, d2)
         with contextlib.closing(Downloads(lab.client, VIP, ["10.0.0.9"] * 20)) as downloads:
-            assert wait(lambda: "PARTITION" in d1.run("iptables-legacy", "-t", "mangle", "-S"), 30, 0.5) is not None
+            assert wait(d1.has_partition_filter, 30, 0.5) is not None
             assert downloads.find_broken() == {}
             assert d1.has(VIP)
             assert " 0A000009 " not in d1.read("/proc/thread-self/net/ip_vs_conn")  # the client; d2 may have probed

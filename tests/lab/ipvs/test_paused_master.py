@@ -138,13 +138,9 @@ def test_keepalived_loses_some(lab, method):
 
 
 def test_the_rules_return_after_a_firewall_s_reload(lab):
-    def has_rules():
-        rules = d2.run("iptables-legacy", "-t", "mangle", "-S") + d2.run("nft", "list", "tables", check=False)
-        return "-j LVS-AGENT-PARTITION" in rules or "lvs_agent_partition" in rules
-
     with lab.pair("DR", "agent") as (_d1, d2):
-        assert wait(lambda: has_rules() and not d2.status()["vrrp"]["returning"], 60, 1) is not None
+        assert wait(lambda: d2.has_partition_filter() and not d2.status()["vrrp"]["returning"], 60, 1) is not None
         for _reload in range(2):
             d2.run("iptables-legacy", "-t", "mangle", "-F")
             d2.run("nft", "flush", "ruleset", check=False)
-            assert wait(has_rules, 60, 1) is not None
+            assert wait(d2.has_partition_filter, 60, 1) is not None

@@ -132,6 +132,11 @@ class Director(Host):
             lines += f"link set {cable} master {switch}\n" if connected else f"link set {cable} nomaster\n"
         subprocess.run(["ip", "-batch", "-"], input=lines, text=True, check=True)
 
+    def has_partition_filter(self) -> bool:
+        """The agent uses nftables if the kernel has the family inet, and otherwise iptables."""
+        rules = self.run("iptables-legacy", "-t", "mangle", "-S") + self.run("nft", "list", "tables", check=False)
+        return "-j LVS-AGENT-PARTITION" in rules or "lvs_agent_partition" in rules
+
     def status(self) -> dict:
         return unix.ask({"command": "status"}, f"{self.folder}/control.sock", 30)["status"]
 
