@@ -201,12 +201,12 @@ class Tracking:
 
     def status(self) -> dict[str, status_types.Tracker]:
         """JSON-able: the verdict of each tracked object."""
-        trackers = {}
+        trackers: dict[str, status_types.Tracker] = {}
         for (kind, name), verdict in sorted(self.verdicts.items()):
-            tracker: status_types.Tracker = {"verdict": _verdict_text(kind, verdict), **self._last(kind, name)}
+            count: status_types.ProcessCount = {}
             if kind == "process":
-                tracker["processes"] = self._processes.count_matches(name)
-            trackers[f"{kind} {name}"] = tracker
+                count["processes"] = self._processes.count_matches(name)
+            trackers[f"{kind} {name}"] = {"verdict": _verdict_text(kind, verdict), **self._last(kind, name), **count}
         return trackers
 
     def describe(self, each: track.Tracked) -> status_types.Tracked:
