@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 from netns import wait
-from speaker import ENVIRONMENT
+from speaker import ENVIRONMENT, ROOT
 
 from lvs_agent.cli.operate import find_running_file
 from lvs_agent.control import unix
@@ -103,9 +103,12 @@ def test_the_group_of_the_file_and_nobody_else(agent: Agent) -> None:
 
 
 @pytest.mark.parametrize("agent", [""], indirect=True)
-def test_the_word_for_those_who_stay_outside(agent: Agent) -> None:
-    words = ["setpriv", "--reuid=nobody", "--clear-groups", "env", ENVIRONMENT, "/usr/bin/python3", "-m", "lvs_agent"]
-    done = subprocess.run([*words, "status", "--socket", agent.socket], capture_output=True, text=True, check=False)
+def test_other_users_are_told_who_may_use_the_socket(agent: Agent) -> None:
+    # The checkout may lie below a directory that is closed to the user, such as /root.
+    environment = ENVIRONMENT.replace(str(ROOT), "/proc/self/cwd")
+    words = ["setpriv", "--reuid=nobody", "--clear-groups", "env", environment, "/usr/bin/python3", "-m", "lvs_agent"]
+    words += ["status", "--socket", agent.socket]
+    done = subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout) == (3, "")
     assert done.stderr == f"lvs-agent: only root and members of socket_group may use {agent.socket}\n"
 
