@@ -212,7 +212,7 @@ RESTRICTED = """
 import _blake2, hashlib, hmac, os, runpy, sys
 def refuse(*arguments, **options):
     raise ValueError("disabled for FIPS")
-del os.pidfd_open
+vars(os).pop("pidfd_open", None)  # some builds of Python lack it anyway
 hashlib.md5 = hashlib.blake2b = _blake2.blake2b = refuse
 sys.argv = sys.argv[1:]
 runpy.run_module("lvs_agent", run_name="__main__")
