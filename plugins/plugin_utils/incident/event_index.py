@@ -120,12 +120,18 @@ class EventIndex:
         return [span for span in reversed(inside) if span.host != but]
 
     def captured(self, host: str, sender: str, router: str, begin: float, end: float) -> bool | None:
-        """Whether a host's capture has adverts of a sender between two times. None if nothing was captured then."""
-        captures = [one for one in self.captures if one.host == host and one.begin <= begin and end <= one.end]
-        spells = [
-            spell for one in captures for spell in one.advert_runs if (spell.sender, spell.router) == (sender, router)
-        ]
-        return any(spell.begin <= end and begin <= spell.end for spell in spells) if captures else None
+        """Whether a host's capture has adverts of a sender between two times.
+
+        One advert proves that they came. Only a capture of the whole time proves that none did; otherwise it is None.
+        """
+        captures = [one for one in self.captures if one.host == host]
+        for capture in captures:
+            for run in capture.advert_runs:
+                if (run.sender, run.router) == (sender, router) and run.begin <= end and begin <= run.end:
+                    return True
+        if any(one.begin <= begin and end <= one.end for one in captures):
+            return False
+        return None
 
     def doubt(self, *hosts: str) -> float:
         """The possible error in seconds when comparing times of these hosts."""

@@ -149,6 +149,16 @@ def test_a_capture_proves_where_adverts_were_lost():
         assert causes[0].endswith(proved), captured
 
 
+@pytest.mark.parametrize("seconds", [range(98, 110), range(90, 99)], ids=["begins late", "ends early"])
+def test_a_capture_of_part_of_the_silence_proves_only_what_it_has(seconds):
+    def find_cause(frame):
+        events = lost(d2=pcap(*((at, frame) for at in seconds)))["events"]
+        return next(row["cause"] for row in events if row["what"].startswith("d2 became master"))
+
+    assert find_cause(advert()).endswith("The capture on d2 has them: its own firewall or engine refused them")
+    assert find_cause(LINUX["arp reply"]).endswith("d2 took over")
+
+
 def test_the_changes_are_told_and_not_each_message():
     frames = [(at, advert()) for at in range(90, 100)] + [(100, advert(priority=0))]
     frames += [(at, advert(source=2, priority=100)) for at in range(101, 105)] + [(120, LINUX["arp reply"])]
