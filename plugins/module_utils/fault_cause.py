@@ -76,6 +76,12 @@ class Cause(NamedTuple):
         text = _TEXTS[self.kind].format(name=self.name, where=where, error=self.error)
         return f"{text} not known yet" if self.is_pending else text
 
+    def describe_end(self) -> str:
+        """Say why an instance leaves FAULT when this was its last cause."""
+        if self.is_pending:
+            return f"{self._replace(is_pending=False)} has its first result"
+        return f"{self} recovered"
+
 
 GROUP_FAULT = Cause(CauseKind.SYNC_GROUP)
 """Another member of the sync group has a fault."""

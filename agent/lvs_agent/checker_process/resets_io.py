@@ -233,7 +233,7 @@ class _Rounds:
         self._loop.watch(tap.fileno(), select.EPOLLIN, lambda _events: self._reset_clients(tap, sender))
         self._sockets.callback(self._loop.forget, tap.fileno())
         log.info(
-            "%s: resetting %s of a server that has left",
+            "%s: resetting up to %s of a server that has left",
             self._endpoint.key,
             format_count(len(self._pending), "connection"),
         )

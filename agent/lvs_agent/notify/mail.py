@@ -20,7 +20,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from ..text import octets
+from ..text import format_count, octets
 
 if TYPE_CHECKING:
     import smtplib
@@ -261,9 +261,12 @@ def _send_batch(batch: Sequence[tuple[Mail, float]]) -> None:
     signal.alarm(SESSION_TIMEOUT + max(1, server.timeout) * (1 + len(batch) // 10))
     try:
         for refusal, number in deliver(batch).items():
-            log.error("%d mails were not accepted by %s port %s: %s", number, server.host, server.port, refusal)
+            log.error(
+                "%s not accepted by %s port %s: %s", format_count(number, "mail"), server.host, server.port, refusal
+            )
     except (OSError, ValueError) as error:  # ValueError: text that cannot be sent as ASCII, or an invalid port
-        log.error("%d mails not sent by %s port %s: %s", len(batch), server.host, server.port, describe_error(error))
+        unsent = format_count(len(batch), "mail")
+        log.error("%s not sent by %s port %s: %s", unsent, server.host, server.port, describe_error(error))
 
 
 def describe_error(error: Exception) -> str:

@@ -371,9 +371,10 @@ def _fault_cleared(router: Router, event: FaultCleared, now: float) -> Step:
     router = replace(router, faults=router.faults - {event.cause}, active_adver_interval=settings.advert_int)
     if router.faults:
         return replace(router, reason=format_causes(router.faults)), ()
+    reason = event.cause.describe_end()
     if router.priority == OWNER and not settings.sync and now >= router.not_before:
-        return _take_over(router, now, f"{event.cause} recovered")
-    return _backup(router, now, f"{event.cause} recovered"), (Notify(Notice.BACKUP, router.priority),)
+        return _take_over(router, now, reason)
+    return _backup(router, now, reason), (Notify(Notice.BACKUP, router.priority),)
 
 
 def _fault_raised(router: Router, event: FaultRaised, _now: float) -> Step:

@@ -58,7 +58,7 @@ class StaticObjects:
                     links = self._read_links()
         gone = removed_addresses(self._held & self._lasting, links)
         if gone:
-            log.warning("%d static addresses were removed; setting them again", len(gone))
+            log.warning("static addresses were removed (%d); setting them again", len(gone))
             self._writer.add(batch(gone, link.places(links)))
             links = self._read_links()
         self._held = present_addresses(self._lasting, links)

@@ -69,6 +69,15 @@ def test_first_faults(members: list[Cause | None], events: list, expected: tuple
     assert notices_of(start(*members), *events) == expected
 
 
+@pytest.mark.parametrize(
+    ("cause", "reason"), [(PENDING, "script s has its first result"), (SCRIPT, "script s recovered")]
+)
+def test_only_what_has_failed_recovers(cause: Cause, reason: str) -> None:
+    members, _ = group.step(start(cause), "a", Startup(), 0.0)
+    members, _ = group.step(members, "a", FaultCleared(cause), 0.0)
+    assert members["a"].reason == reason
+
+
 def test_a_running_group_tells_all_of_a_fault() -> None:
     members = start("", "")
     for event in BOTH:
