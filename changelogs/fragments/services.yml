@@ -3,8 +3,9 @@
 major_changes:
   - >-
     If you copied an example of version 1.2, remove ``connect_timeout: 1`` from its ``HTTP_GET`` or its virtual server, and add
-    ``TCP_CHECK: {connect_timeout: 1}`` and ``fail_open: true``. With the short timeout, pages that take over a second put every
-    server out of service. You can also move to the short form, which has all recommended settings. The page "Upgrades" shows both ways.
+    ``TCP_CHECK: {connect_timeout: 1}`` and, unless the engine is keepalived, ``fail_open: true``. With the short timeout, pages that
+    take over a second put every server out of service. You can also move to the short form, which has all recommended settings.
+    The page "Upgrades" shows both ways.
 minor_changes:
   - With ``sloppy_tcp`` in a virtual server with ``mh`` or ``fo``, a crash of the master does not break the youngest connections by DR or TUN.
   - With ``reset_connections`` in a virtual server, the clients of a failed server or a former primary get a reset at once.
