@@ -103,6 +103,6 @@ def print_tables(results: Results) -> None:
         head = ("worse than keepalived's defaults", "workload", "balancer", "its cell", TITLES[DEFAULTS])
         print(table(head, worse or [("no cell", "", "", "", "")]), end="\n\n")
         show(Target("cells worse than keepalived's defaults", len(worse), 0))
+        show_headlines(results)  # only here, or the ten crashes would repeat rows of the page's summary
     else:
         print(f"No list of worse cells: some faults have no result of the contender `{DEFAULTS}`.")
-    show_headlines(results)
