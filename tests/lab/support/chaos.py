@@ -69,7 +69,9 @@ class Site:
     """Directors before two real servers, and a client with many addresses."""
 
     def __init__(self, mode: str, count: int, *, ipv6: bool = False) -> None:
-        subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr", "sch_netem", *["ipv6"] * ipv6], check=True)
+        subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr", "sch_netem"], check=True)
+        if ipv6 and not Path("/proc/sys/net/ipv6").is_dir():  # the newest kernels have no module of that name
+            subprocess.run(["modprobe", "ipv6"], check=True)
         self.mode, self.count, self.ipv6, self.key = mode, count, ipv6, "k" * 32
         self.sources = (*SOURCES, *[SOURCE6] * ipv6)
         self.segment = Segment("with services")
