@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import report
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.times import clock
 
 from lvs_agent.control import events
+from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised, PlannedStandBy, PlannedTakeOver, Shutdown
 from lvs_agent.vrrp.router import Settings
 
@@ -21,7 +22,7 @@ from .journals import BEGIN, VIP, Host
 sys.path.append(str(Path(__file__).parents[2]))
 from scenarios.segment import World, packed
 
-LINK = "interface eth0 is down"
+LINK = Cause(CauseKind.INTERFACE_DOWN, "eth0")
 
 
 class Night(World):
@@ -170,7 +171,7 @@ def test_a_link_that_goes_down_loses_the_last_advert(night):
     night.link("a", up=True)
     night.run(100)
     assert night.master_changes(19.99)[:2] == [
-        (20.0, "a", LINK),
+        (20.0, "a", str(LINK)),
         (23.2, "b", f"a stepped down at {at(20)}, and its last advert did not reach b: {LINK}"),
     ]
 
