@@ -11,7 +11,12 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io, servers_io
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import CONNECTION_FAILURES, NOT_MEASURED
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
+    CONNECTION_FAILURES,
+    HANDSHAKE,
+    NOT_MEASURED,
+    make_request,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.wire_io import WireTransport
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
 
@@ -80,7 +85,10 @@ class Prober:
         probes, links = self.plan.probes, self._read_links()
         paths = []
         for name, servers in questions.servers.items():
-            paths += [make_path(probes[name], server) for server in servers]
+            probe = probes[name]
+            if name in questions.rate_limited and probe.request.repeats_check:
+                probe = probe._replace(target={**probe.target, "request": make_request(HANDSHAKE)})
+            paths += [make_path(probe, server) for server in servers]
         at_servers = {one["service"]: one for one in servers_io.find_failing(paths, links, self.plan.vips)}
         pools = self.read_pools([*questions.failed, *questions.servers, *questions.watched])
         new = self._list_new_connections(sender, pools)

@@ -36,6 +36,8 @@ if TYPE_CHECKING:
 MAX_REQUESTS, MAX_SERVERS = 4, 16
 """For a probe in one round: the requests through the master, and the servers that get one request from the master."""
 ROUND_TIMEOUT = 90.0
+RATE_LIMIT_TIME = 3600.0
+"""Seconds for which a sign of a rate limit is remembered."""
 _FAILING = (State.SUSPECT, State.FAILED, State.EXCUSED)
 
 
@@ -66,6 +68,7 @@ class Rounds:
         """Those of the running round."""
         self._offsets: dict[str, int] = {}
         """The first server to ask, where a pool is too large for one round."""
+        self._rate_limited_until: dict[str, float] = {}
         self._number = 0
         self._began = self._origin = loop.now()
 
@@ -158,7 +161,9 @@ class Rounds:
         failing = [name for name in self._names if self.records[name].state in _FAILING]
         watched = [name for name in failing if self.records[name].state is State.EXCUSED and name not in self._pools]
         if failed or servers or watched:
-            questions = Questions(failed, servers, watched[:MAX_PROBES], failing)
+            now = self._loop.now()
+            self._rate_limited_until = {name: end for name, end in self._rate_limited_until.items() if end > now}
+            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, set(self._rate_limited_until))
             self._run(partial(self._prober.examine, self._director, questions), self._record)
         else:
             self._record(Answers({}, {}, {}))
@@ -180,6 +185,8 @@ class Rounds:
                 checks = self._ports.read_checks(self._prober.plan.probes[name].pool_name)
                 failure = failure._replace(facts=failure.facts._replace(checks=checks))
                 self.records[name] = note_failure(self.records[name], failure, self._began, now)
+                if failure.facts.may_share_rate_limit:
+                    self._rate_limited_until[name] = now + RATE_LIMIT_TIME
             elif server := answers.stuck_servers.get(name):
                 self.records[name] = note_stuck_server(self.records[name], server, now)
             elif pool.obstacle:

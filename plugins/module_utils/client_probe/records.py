@@ -23,6 +23,8 @@ CONNECTION_FAILURES = (NO_RESPONSE, PORT_CLOSED, ICMP_ERROR)
 """The details of a request that has failed without a connection."""
 HTTP_STATUS = "HTTP status"
 """Begins the detail of a response with an unexpected status."""
+RATE_LIMIT_DETAILS = (f"{HTTP_STATUS} 429", f"{HTTP_STATUS} 503")
+"""The details of a request that may have met a rate limit."""
 FRONT_PAGE_FAILS = ", and the front page fails too"
 """Ends the detail of a failed request that has a `front_page`."""
 SOURCE_PORTS = range(61000, 65536)

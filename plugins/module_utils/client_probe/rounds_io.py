@@ -17,9 +17,9 @@ from .records import (
     BAD_RESPONSE,
     CONNECTION_FAILURES,
     FRONT_PAGE_FAILS,
-    HTTP_STATUS,
     NO_MASTER,
     NOT_MEASURED,
+    RATE_LIMIT_DETAILS,
     SERVED,
     TIMEOUT,
     skip,
@@ -34,7 +34,6 @@ FIRST_TIMEOUT, TIMEOUT_OF_RETRY, MAX_TIMEOUT = 1.0, 4.0, 15.0
 RETRANSMIT_INTERVAL, POLL_INTERVAL = 0.5, 0.02
 RETRY_SPACING, LIMITED_SPACING = 0.15, 1.1
 """Seconds between the requests of a retry if only some were served, and if the others got a rate limit's status."""
-_LIMIT_DETAILS = (f"{HTTP_STATUS} 429", f"{HTTP_STATUS} 503")
 REMOVAL_TIME = 15.0
 """Seconds that the master's health checks get to take out a server that has just failed."""
 BATCH_SIZE = 32
@@ -174,7 +173,7 @@ def _plan_retry(target: Target, failed: Measurement) -> _Series:
     series = _Series(target, timeout, timeout)
     if target["request"].get("may_be_slow"):
         series.response_timeout = MAX_TIMEOUT
-    if failed["served"] and failed["detail"] in _LIMIT_DETAILS:
+    if failed["served"] and failed["detail"] in RATE_LIMIT_DETAILS:
         series.spacing = LIMITED_SPACING
         series.next_start = time.monotonic() + LIMITED_SPACING
     elif failed["served"]:
