@@ -3,3 +3,4 @@ bugfixes:
   - agent - SNMP reports how many processes match a ``vrrp_track_process``. The number was always 0.
   - incident - a capture that covers only a part of the silence before a takeover now counts as evidence if it contains the master's adverts.
   - agent - an instance that leaves FAULT at its start gives the reason ``script NAME has its first result``, and no longer says that the script recovered.
+  - drain - a refusal says if another server only has to pass its health check first, as it has to after a start of the agent.

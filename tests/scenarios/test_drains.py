@@ -220,6 +220,24 @@ def test_a_server_that_is_using_up_its_retries_is_no_replacement(start):
     assert d1.request("drain", server=R2)["ok"]
 
 
+def test_a_refusal_names_the_server_whose_first_check_is_still_to_come(start):
+    cluster, d1 = start(files.service(80, (R1, R2)).replace("delay_loop 2", "delay_loop 600"))
+
+    def list_unchecked():
+        (service,) = d1.request("status")["status"]["checker"]["services"]
+        return [name for name, server in zip((R1, R2), service["servers"]) if not server["checks"][0]["has_run"]]
+
+    for _second in range(600):
+        if len(list_unchecked()) < 2:
+            break
+        cluster.run(1)
+    (unchecked,) = list_unchecked()
+    checked = R1 if unchecked == R2 else R2
+    assert f"try again when {unchecked}:80 has passed its next check" in d1.request("drain", server=checked)["error"]
+    cluster.run(600)
+    assert d1.request("drain", server=checked)["ok"]
+
+
 def test_a_drain_that_relied_on_an_unchecked_server_is_deferred_when_that_fails(start):
     cluster, d1 = start(files.service(80, (R1, R2)))
     d1.lost_servers = {R2}

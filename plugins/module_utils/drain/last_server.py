@@ -29,7 +29,7 @@ class Candidate(NamedTuple):
     is_idle: bool = False
     """It is a backup server while the primary ones serve, or the reverse."""
     is_retrying: bool = False
-    """It is up only until its retries end."""
+    """It is up only until its retries end, or until its first check after a start fails."""
 
 
 class Pool(NamedTuple):
@@ -49,9 +49,11 @@ def is_covered(key: Key, drains: Collection[Key]) -> bool:
 def find_refusal(pools: Iterable[Pool], drained: Collection[Key], new: Key, floor: int) -> str:
     """Return why a drain would leave too few servers, or ''. drained: the servers that drains keep out now."""
     shortfalls = []
+    doubtful: list[Key] = []
     lowest = floor
     for pool in pools:
-        working = _select_working([each for each in pool.servers if each.key not in drained and not each.is_idle])
+        serving = [each for each in pool.servers if each.key not in drained and not each.is_idle]
+        working = _select_working(serving)
         remaining = sum(not is_covered(key, [new]) for key in working)
         if remaining == len(working):
             continue
@@ -61,9 +63,15 @@ def find_refusal(pools: Iterable[Pool], drained: Collection[Key], new: Key, floo
         if remaining < floor:
             lowest = min(lowest, remaining)
             shortfalls.append(f"{pool.name} would keep {remaining} of its servers")
+            others = [each.key for each in serving if each.is_up and not is_covered(each.key, [new])]
+            if len(others) >= floor:
+                doubtful += [key for key in others if key not in working]
     if not shortfalls:
         return ""
-    return f"{'; '.join(dict.fromkeys(shortfalls))}: fewer than the floor of {floor}; {advise_floor(lowest)}"
+    remedy = advise_floor(lowest)
+    if doubtful:
+        remedy = f"try again when {doubtful[0].server} has passed its next check; {remedy}"
+    return f"{'; '.join(dict.fromkeys(shortfalls))}: fewer than the floor of {floor}; {remedy}"
 
 
 def advise_floor(floor: int) -> str:

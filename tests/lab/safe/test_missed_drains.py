@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from cluster import Cluster
 from director_plays import DIRECTORS, VIP, Load, serve
+from netns import becomes
 from transactions import RATE, Site
 
 pytestmark = pytest.mark.hosts
@@ -20,9 +23,18 @@ def site(tmp_path_factory):
             serve(cluster, name)
         site = Site(cluster)
         site.change()
+        becomes(lambda: has_checked_all(site), True, 60)  # until then, a drain may be refused
         yield site
     finally:
         cluster.down()
+
+
+def has_checked_all(site):
+    for text in site.run("lvs-agent status --json"):
+        (service,) = json.loads(text)["checker"]["services"]
+        if not all(check["has_run"] for server in service["servers"] for check in server["checks"]):
+            return False
+    return True
 
 
 def play(site, name, *arguments, **variables):
