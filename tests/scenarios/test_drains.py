@@ -22,6 +22,7 @@ from .pools import drain_properties
 from .pools.drain_properties import SERVICE, SETTLE, read_weights, write_files
 
 TWO_PORTS = files.service(80, (R1, R2), f"sorry_server {R3} 80") + files.service(443, (R1, R2)).replace("wrr", "rr")
+RARE_CHECKS = files.service(80, (R1, R2)).replace("delay_loop 2", "delay_loop 600")
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("LVS_DRAIN_SEEDS", "40"))))
@@ -220,22 +221,34 @@ def test_a_server_that_is_using_up_its_retries_is_no_replacement(start):
     assert d1.request("drain", server=R2)["ok"]
 
 
-def test_a_refusal_names_the_server_whose_first_check_is_still_to_come(start):
-    cluster, d1 = start(files.service(80, (R1, R2)).replace("delay_loop 2", "delay_loop 600"))
-
-    def list_unchecked():
-        (service,) = d1.request("status")["status"]["checker"]["services"]
-        return [name for name, server in zip((R1, R2), service["servers"]) if not server["checks"][0]["has_run"]]
-
+def run_until_one_is_checked(director):
+    """Return the server that has had its first check, and the one that has not."""
     for _second in range(600):
-        if len(list_unchecked()) < 2:
+        (service,) = director.request("status")["status"]["checker"]["services"]
+        have_run = [server["checks"][0]["has_run"] for server in service["servers"]]
+        if any(have_run):
             break
-        cluster.run(1)
-    (unchecked,) = list_unchecked()
-    checked = R1 if unchecked == R2 else R2
+        director.cluster.run(1)
+    assert sorted(have_run) == [False, True]
+    return (R1, R2) if have_run[0] else (R2, R1)
+
+
+def test_a_refusal_names_the_server_whose_first_check_is_still_to_come(start):
+    cluster, d1 = start(RARE_CHECKS)
+    checked, unchecked = run_until_one_is_checked(d1)
     assert f"try again when {unchecked}:80 has passed its next check" in d1.request("drain", server=checked)["error"]
     cluster.run(600)
     assert d1.request("drain", server=checked)["ok"]
+
+
+@pytest.mark.parametrize(("drained", "other"), [(R1, R2), (R2, R1)])
+def test_a_drain_holds_whichever_server_is_checked_first(start, drained, other):
+    cluster, d1 = start(RARE_CHECKS)
+    assert d1.request("drain", server=drained)["ok"]
+    run_until_one_is_checked(d1)
+    cluster.run(SETTLE)
+    assert read_weights(d1) == {drained: 0, other: 1}
+    assert "drain-deferred" not in d1.list_problems()
 
 
 def test_a_drain_that_relied_on_an_unchecked_server_is_deferred_when_that_fails(start):

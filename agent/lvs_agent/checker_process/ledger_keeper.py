@@ -132,13 +132,16 @@ class LedgerKeeper:
         is_usable = own.table_weight(server) > 0 and not state.sorry_in and not (load and load.drain)
         checks = list(map(self._checker.runner.state, list_checks(server)))
         has_passed = all(check is not None and check.has_run and not check.failures for check in checks)
+        # At a start, the retries of a check count as used up, so that its first failure decides.
+        doubtful = [check for check in checks if check is not None and check.failures]
         return Candidate(
             key,
             is_up=is_usable and own.up,
             is_proven=is_usable and own.up and has_passed,
             is_held=is_usable and server.key in state.held,
             is_idle=server.backup is not state.backup_in,
-            is_retrying=own.up and any(check is not None and check.failures for check in checks),
+            is_retrying=own.up and any(check.has_run for check in doubtful),
+            is_unchecked=any(not check.has_run for check in doubtful),
         )
 
     def _judge(self, wanted: Stored) -> Stored:

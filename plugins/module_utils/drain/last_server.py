@@ -29,7 +29,9 @@ class Candidate(NamedTuple):
     is_idle: bool = False
     """It is a backup server while the primary ones serve, or the reverse."""
     is_retrying: bool = False
-    """It is up only until its retries end, or until its first check after a start fails."""
+    """It is up only until its retries end."""
+    is_unchecked: bool = False
+    """Its first check after a start is still to come. That delays a new drain of another server, but ends none."""
 
 
 class Pool(NamedTuple):
@@ -53,7 +55,7 @@ def find_refusal(pools: Iterable[Pool], drained: Collection[Key], new: Key, floo
     lowest = floor
     for pool in pools:
         serving = [each for each in pool.servers if each.key not in drained and not each.is_idle]
-        working = _select_working(serving)
+        working = _select_working(serving, needs_check=True)
         remaining = sum(not is_covered(key, [new]) for key in working)
         if remaining == len(working):
             continue
@@ -124,8 +126,10 @@ def judge_unconfirmed(
     return frozenset(remaining), frozenset(spared)
 
 
-def _select_working(servers: Sequence[Candidate]) -> list[Key]:
+def _select_working(servers: Sequence[Candidate], *, needs_check: bool = False) -> list[Key]:
     """Failing servers count only if there is no better one: then the check may be what is broken."""
     up = [each for each in servers if each.is_up]
     passing = [each for each in up if not each.is_retrying]
+    if needs_check:
+        passing = [each for each in passing if not each.is_unchecked]
     return [each.key for each in passing or up] or [each.key for each in servers if each.is_held]
