@@ -129,7 +129,7 @@ argument_specs:
         type: float
         default: 30
       drill_window:
-        description: The time of day on the controller in which a drill may start, such as V(02:00-04:00).
+        description: The time of day on the controller in which a drill may start, such as V(02:00-04:00) or V(22:00-01:00).
         type: str
         default: ""
       drill_max_blackout:

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Nothing is sent and no host is contacted before this check has passed.
+# Nothing is sent and no host is contacted until the settings have passed their checks.
 - name: Check that the host for the probe is named
   ansible.builtin.assert:
     that: drill_probe_host in groups['all'] or drill_probe_host in ('localhost', '127.0.0.1', '::1')
@@ -11,25 +11,58 @@
     quiet: true
   run_once: true
 
-- name: Check the scenario, its confirmation and the time of day
+- name: Check that the scenario exists
   ansible.builtin.assert:
-    that:
-      - drill_scenario in drill_known
-      - drill_confirm == drill_scenario
-      - drill_engine in (drill_what.engines | default([drill_engine]))
-      - drill_window == "" or (drill_now >= drill_window.split('-')[0] and drill_now < drill_window.split('-')[1])
-      - drill_directors | length > 1
-      - drill_directors | difference(ansible_play_hosts) == []
+    that: drill_scenario in drill_known
     fail_msg: >-
-      The drill was not started, because one of these conditions is not met:
-      drill_scenario is one of {{ drill_known | sort | join(', ') }}; drill_confirm repeats its name;
-      the scenario supports the engine (some need the agent); the time now ({{ drill_now }})
-      is within drill_window ({{ drill_window | default('any time', true) }});
-      the cluster has at least two directors, and all of them are in the play.
+      The drill was not started, because there is no scenario {{ drill_scenario }}.
+      Set drill_scenario to one of {{ drill_known | sort | join(', ') }}.
     quiet: true
   vars:
     drill_known: "{{ (drill_scenarios | combine(drill_extra_scenarios)).keys() | list }}"
+  run_once: true
+
+- name: Check that the scenario is confirmed
+  ansible.builtin.assert:
+    that: drill_confirm == drill_scenario
+    fail_msg: The drill was not started. It causes a real fault, so confirm it with -e drill_confirm={{ drill_scenario }}
+    quiet: true
+  run_once: true
+
+- name: Check that the scenario works with the engine
+  ansible.builtin.assert:
+    that: drill_engine in (drill_what.engines | default([drill_engine]))
+    fail_msg: >-
+      The drill was not started, because {{ drill_scenario }} needs the engine {{ drill_what.engines | default([]) | join(' or ') }},
+      and the directors run {{ drill_engine }}. Choose another scenario.
+    quiet: true
+  run_once: true
+
+- name: Check the time of day
+  ansible.builtin.assert:
+    that: >-
+      drill_window == "" or drill_times[0] <= drill_now < drill_times[-1]
+      or (drill_spans_midnight | bool and not drill_times[-1] <= drill_now < drill_times[0])
+    fail_msg: >-
+      The drill was not started, because it is {{ drill_now }} on the controller, which is outside drill_window ({{ drill_window }}).
+      Run it later, or set another window as HH:MM-HH:MM.
+    quiet: true
+  vars:
     drill_now: "{{ now(fmt='%H:%M') }}"
+    drill_times: "{{ drill_window.split('-')[:2] }}"
+    drill_spans_midnight: "{{ drill_window is match('[0-2][0-9]:[0-5][0-9]-[0-2][0-9]:[0-5][0-9]$') and drill_times[0] > drill_times[-1] }}"
+  run_once: true
+
+- name: Check that all directors take part
+  ansible.builtin.assert:
+    that:
+      - drill_directors | length > 1
+      - drill_directors | difference(ansible_play_hosts) == []
+    fail_msg: >-
+      The drill was not started, because it needs at least two directors, and all of them in the play.
+      The cluster has {{ drill_directors | join(', ') or 'none' }}, and the play has
+      {{ drill_directors | select('in', ansible_play_hosts) | join(', ') or 'none' }}. Check the inventory and --limit.
+    quiet: true
   run_once: true
 
 - name: Find faults on the segment

@@ -20,7 +20,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe
 from cluster import Cluster
-from netns import wait
+from netns import SLOWER, wait
 from topology import DEMO
 
 pytestmark = pytest.mark.hosts
@@ -107,7 +107,8 @@ class Lab:
     def rests(self) -> bool:
         """d1 alone has the address, and both real servers answer."""
         has = [name for name in ("d1", "d2") if f" {VIP}/" in self.cluster.ssh(name, "ip -o -4 address").stdout]
-        asked = f"for i in $(seq 8); do curl -s -m 1 http://{VIP}/ || exit 1; echo; done"
+        # The probe of a killed controller takes turns of the scheduler too, so a few requests may all reach one server.
+        asked = f"for i in $(seq 24); do curl -s -m {SLOWER} http://{VIP}/ || exit 1; echo; done"
         done = self.cluster.run(["sh", "-c", asked], check=False)
         return has == ["d1"] and done.returncode == 0 and set(done.stdout.split()) == {"r1", "r2"}
 
@@ -271,13 +272,13 @@ def test_a_dead_controller_leaves_nothing(lab):
 @pytest.mark.parametrize(
     ("variables", "words"),
     [
-        ({"drill_confirm": ""}, "drill_confirm repeats its name"),
-        ({"drill_window": "00:00-00:00"}, "is within drill_window"),
+        ({"drill_confirm": ""}, "confirm it with -e drill_confirm=stop"),
+        ({"drill_window": "00:00-00:00"}, "outside drill_window"),
         (
             {"drill_confirm": "takeover", "drill_scenario": "takeover", "drill_engine": "keepalived"},
-            "some need the agent",
+            "needs the engine agent",
         ),
-        ({"drill_confirm": "nonsense", "drill_scenario": "nonsense"}, "drill_scenario is one of"),
+        ({"drill_confirm": "nonsense", "drill_scenario": "nonsense"}, "there is no scenario nonsense"),
     ],
 )
 def test_not_begun(lab, variables, words):

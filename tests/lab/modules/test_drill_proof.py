@@ -124,11 +124,25 @@ def test_behind_a_router_without_a_place_for_the_proof(net):
 @pytest.mark.parametrize(
     ("variables", "words"),
     [
-        ({}, "drill_probe_host is not set: name the host that asks"),
+        ({"drill_probe_host": None}, "drill_probe_host is not set: name the host that asks"),
         ({"drill_probe_host": "nobody"}, "nobody is not a host of the inventory"),
+        ({"drill_scenario": "stpo"}, "there is no scenario stpo"),
+        ({"drill_confirm": "kill"}, "confirm it with -e drill_confirm=stop"),
+        (
+            {"drill_scenario": "standby", "drill_confirm": "standby", "drill_engine": "keepalived"},
+            "needs the engine agent",
+        ),
+        ({"drill_window": "02:00-04:00", "drill_now": "04:00"}, "outside drill_window"),
+        ({"drill_window": "22:00-04:00", "drill_now": "12:00"}, "outside drill_window"),
+        ({"drill_window": "9am-5pm", "drill_now": "03:00"}, "outside drill_window"),
+        ({"drill_window": "02:00", "drill_now": "03:00"}, "outside drill_window"),
+        # The number of directors is checked last, so these times are inside their windows.
+        ({"drill_window": "02:00-04:00", "drill_now": "02:00", "drill_directors": ["d1"]}, "at least two directors"),
+        ({"drill_window": "22:00-04:00", "drill_now": "23:00", "drill_directors": ["d1"]}, "at least two directors"),
+        ({"drill_window": "22:00-04:00", "drill_now": "03:00", "drill_directors": ["d1"]}, "at least two directors"),
     ],
 )
-def test_no_host_is_asked_before_the_probing_host_is_named(tmp_path, variables, words):
+def test_a_refusal_gives_its_reason_before_any_host_is_asked(tmp_path, variables, words):
     """The hosts' Python would leave a trace."""
     python = tmp_path / "python"
     python.write_text(f"#!/bin/sh\ntouch {tmp_path}/asked\nexit 1\n")
@@ -136,7 +150,8 @@ def test_no_host_is_asked_before_the_probing_host_is_named(tmp_path, variables, 
     host = {"ansible_connection": "local", "ansible_python_interpreter": str(python)}
     groups = {"directors": {"hosts": {"d1": host, "d2": host}}, "real_servers": {"hosts": {"r1": host}}}
     (tmp_path / "inventory.yml").write_text(json.dumps({"all": {"children": groups}}))
-    asked = {"drill_scenario": "stop", "drill_confirm": "stop", "drill_address": VIP, **variables}
+    asked = {"drill_scenario": "stop", "drill_confirm": "stop", "drill_address": VIP, "drill_probe_host": "r1"}
+    asked = {name: value for name, value in {**asked, **variables}.items() if value is not None}
     command = [str(Path(sys.executable).parent / "ansible-playbook"), "-i", str(tmp_path / "inventory.yml")]
     done = subprocess.run(
         [*command, str(ROOT / "playbooks/drill.yml"), "-e", json.dumps(asked)],
