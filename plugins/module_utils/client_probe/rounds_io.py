@@ -202,6 +202,8 @@ class _Series:
     source: str = ""
     outcomes: list[Outcome] = field(default_factory=list)
     requests: list[_OpenRequest] = field(default_factory=list)
+    latest: Dialogue | None = None
+    pause_end: float | None = None
 
     def __post_init__(self) -> None:
         self.unsent = self.target["count"]
@@ -210,10 +212,30 @@ class _Series:
         """End and begin requests. Return whether any is open or still to be sent."""
         self.requests = [request for request in self.requests if self._follow(request, now)]
         while self.unsent and len(self.requests) < self.target["parallel"] and now >= self.next_start:
+            if self._gives_way(now):
+                break
             self.next_start = now + self.spacing
             self.unsent -= 1
             self.requests.append(self._start(transport))
+            self.latest = self.requests[-1].dialogue
         return bool(self.requests or self.unsent)
+
+    def _gives_way(self, now: float) -> bool:
+        """Return whether to pause, because the latest request has not reached a working server.
+
+        The hosts of a play retry at the same moment. If they all kept one pace, a round-robin scheduler would give
+        the broken server to the same host each time, and the others would report that all is well. So the host that
+        meets it first leaves them the time for one series.
+        """
+        if not self.spacing or self.latest is None:
+            return False
+        if self.target["protocol"] == "TCP" and self.latest.is_connected:
+            return False
+        if self.latest.outcome and self.latest.outcome.result == SERVED:
+            return False
+        if self.pause_end is None:
+            self.pause_end = now + self.target["count"] * RETRY_SPACING
+        return now < self.pause_end
 
     def _start(self, transport: Transport) -> _OpenRequest:
         dialogue = Dialogue(self.target["request"])
