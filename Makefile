@@ -105,10 +105,10 @@ plays:                 # site.yml for every method and engine, the manual's page
 pools:                 # a storm of failing checks, drains, alerts, each kind of reload beside keepalived, in guests (6 minutes)
 	@tools/run-tests pools
 
-safe:                  # bad changes, upgrades, rollbacks and undoing on lab hosts under load, with figures (30 minutes)
+safe:                  # bad changes, upgrades, rollbacks and undoing on lab hosts under load, with figures (hours)
 	@tools/run-tests safe
 
-floating:              # a floating address on lab hosts: HAProxy, PostgreSQL, an adopted pair (half an hour)
+floating:              # a floating address on lab hosts: HAProxy, PostgreSQL, an adopted pair (an hour)
 	@tools/run-tests floating
 
 firewalls:             # NAT, DR and TUN behind real firewalld and ufw; builds a kernel first (an hour)

@@ -24,6 +24,9 @@ known_issues:
     If you add an allow-list to the servers of a service without traffic, the directors report the critical problem ``not-served``
     until a client connects. Admit the directors too.
   - >-
+    If a server allows each address only a few requests a second, the master's probe can make a health check fail for a moment.
+    Exempt the directors from such a limit.
+  - >-
     Without the peer link, a split brain in which no adverts arrive is not reported for an instance with ``vmac_xmit_base``,
     with ``use_vmac`` and unicast, or with ``acquire``.
   - >-
