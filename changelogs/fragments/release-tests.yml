@@ -6,3 +6,5 @@ bugfixes:
   - drain - a refusal says if another server only has to pass its health check first, as it has to after a start of the agent.
   - drain - a director that has just started no longer gives clients to a drained server whose check happens to run before those of the others.
   - drill - a ``drill_window`` that spans midnight no longer refuses every drill, and a refusal names its own reason instead of all possible ones.
+minor_changes:
+  - peer link - a director logs when another one has stopped or no longer responds. Only its return was logged.

@@ -136,3 +136,27 @@ def test_a_run_is_repeatable():
             cluster.run(20)
             adverts.append(repr(cluster.adverts))
     assert adverts[0] == adverts[1]
+
+
+def list_silences(cluster):
+    return [line for line in cluster.log if " does not respond" in line or line.endswith(" has stopped")]
+
+
+def test_a_director_logs_each_silence_of_its_peer_once(cluster):
+    _d1, d2 = cluster.directors
+    assert list_silences(cluster) == []
+    for count in (1, 2):
+        d2.cut_power()
+        cluster.run(30)
+        assert len(list_silences(cluster)) == count
+        assert "d1 peers: 192.0.2.2 does not respond" in list_silences(cluster)[-1]
+        d2.start()
+        cluster.run(15)
+
+
+def test_a_director_logs_a_planned_stop_of_its_peer_as_such(cluster):
+    _d1, d2 = cluster.directors
+    d2.stop()
+    cluster.run(30)
+    (line,) = list_silences(cluster)
+    assert line.endswith("d1 peers: 192.0.2.2 has stopped")

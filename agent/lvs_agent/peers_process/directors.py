@@ -115,6 +115,7 @@ class Directors:
         self._states: Mapping[str, str] = {}
         self._standings: Mapping[str, messages.Standing] = {}
         self._silent: set[str] = set()
+        self._answered: set[str] = set()
         self._failed_masters: set[str] = set()
         self._took_over_at = -math.inf
         self._sequence = 0
@@ -276,7 +277,19 @@ class Directors:
         self._send_reports()
         self._check_return()
         self._check_partition(now)
+        self._log_silences()
         self.loop.wake("turn", now + self._choose_interval(), self._turn)
+
+    def _log_silences(self) -> None:
+        """Log the directors that answered at the last turn, and do not now."""
+        before, self._answered = self._answered, set(self._find_answering())
+        for name, peer in self.cluster.peers.items():
+            if name not in before or name in self._answered:
+                continue
+            if peer.state.stopped:
+                log.info("%s has stopped", name)
+            else:
+                log.warning("%s does not respond: %s", name, self.host.streams.explain_silence(name))
 
     def _choose_interval(self) -> float:
         if not self.handover.gate.is_closed:
