@@ -15,8 +15,8 @@ known_issues:
     With NAT, or with a scheduler such as ``wlc``, a crash of the master can break the connections of its last seconds.
   - >-
     With the agent, the short form uses the scheduler ``mh``. A server that passes its checks but drops the packets for the VIP keeps
-    its full share of new clients, whereas ``wlc`` gives it few. Linked directors report ``not-served``; drain the server until it
-    is repaired.
+    its full share of new clients, whereas ``wlc`` gives it few. Linked directors report ``not-served``. Drain the server until it
+    is repaired, or add ``TCP_CHECK: {data_path: true}`` to the service, which takes such a server out.
   - >-
     If no probe of a service has ever passed and the service has few clients, ``lvs-agent status`` does not report that it is
     unreachable. Run ``lvs.cluster.verify``, which also examines the real servers.

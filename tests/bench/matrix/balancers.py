@@ -53,8 +53,10 @@ class Pair(Cluster):
     def is_ready(self) -> bool:
         expected = {f"{self.site.addresses[name]}:{PORTS[kind]}" for kind in self.kinds for name in POOL}
         expected.discard(f"{self.site.addresses[SURVIVOR]}:{PORTS['database']}")
-        if any(set(director.real_servers()) != expected for director in self.directors):
-            return False
+        for director in self.directors:
+            # The private services of data_path checks have their servers without a port.
+            if {server for server in director.real_servers() if not server.endswith(":0")} != expected:
+                return False
         if not self.master.has(self.vip) or self.backup.has(self.vip):
             return False
         if self.engine != "agent":

@@ -49,6 +49,17 @@ def cut_server(trial: Trial) -> None:
     fail_server(signal.SIGSTOP, trial)
 
 
+def remove_vip(trial: Trial) -> None:
+    """The server goes on passing its checks. Behind NAT it has no VIP, and loses its way back instead."""
+    for pair in trial.pairs:
+        commands = {
+            "DR": f"address del {pair.vip}/32 dev lo",
+            "TUN": f"address del {pair.vip}/32 dev tunl0",
+            "NAT": f"route del {pair.client_network}",
+        }
+        trial.site.servers[VICTIM].batch(commands[trial.site.method])
+
+
 def change_pool(servers: tuple[str, ...], trial: Trial) -> None:
     for pair in trial.pairs:
         pair.write_files(servers)
@@ -109,6 +120,7 @@ FAULTS = {
     "power": Fault("a server loses power", cut_server),
     "refuses": Fault("a server refuses", partial(fail_server, signal.SIGKILL)),
     "hangs": Fault("a server hangs", partial(fail_server, signal.SIGSTOP), 18),
+    "vip": Fault("a server loses the VIP", remove_vip, 45),
     "slow": Fault("all are slow", partial(signal_servers, SLOW_DOWN)),
     "checks": Fault("all fail only their check", partial(signal_servers, FAIL_CHECKS)),
     "added": Fault("a server is added", partial(change_pool, (*POOL, SPARE)), 6),

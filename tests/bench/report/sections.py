@@ -23,7 +23,7 @@ class Section(NamedTuple):
 _MATRIX = "fault_matrix.py --kernel new"
 _ONE_TRIAL = "--faults crash --rounds 1 --young --results .cache/bench/quick/matrix"
 SECTIONS = (
-    Section("matrix", 750, f"{_MATRIX} --method DR", _ONE_TRIAL),
+    Section("matrix", 820, f"{_MATRIX} --method DR", _ONE_TRIAL),
     Section(
         "matrix-methods",
         400,
