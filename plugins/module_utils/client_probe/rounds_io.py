@@ -170,7 +170,7 @@ def _run_round(all_series: list[_Series], open_transport: OpenTransport, timeout
 def _plan_retry(target: Target, failed: Measurement) -> _Series:
     """A retry waits longer and sends no faster, because the probe itself may have tripped a limit."""
     timeout = min(MAX_TIMEOUT, max(TIMEOUT_OF_RETRY, target["request"]["timeout"]))
-    series = _Series(target, timeout, timeout)
+    series = _Series(target, timeout, timeout, has_failed_to_connect=failed["detail"] in CONNECTION_FAILURES)
     if target["request"].get("may_be_slow"):
         series.response_timeout = MAX_TIMEOUT
     if failed["served"] and failed["detail"] in RATE_LIMIT_DETAILS:
@@ -197,6 +197,8 @@ class _Series:
     timeout: float = FIRST_TIMEOUT
     response_timeout: float = FIRST_TIMEOUT
     """Replaces `timeout` once a request has its connection."""
+    has_failed_to_connect: bool = False
+    """The round before has. Then a handshake is enough to show that a request has reached another server."""
     spacing: float = 0.0
     next_start: float = 0.0
     source: str = ""
@@ -229,7 +231,7 @@ class _Series:
         """
         if not self.spacing or self.latest is None:
             return False
-        if self.target["protocol"] == "TCP" and self.latest.is_connected:
+        if self.target["protocol"] == "TCP" and self.has_failed_to_connect and self.latest.is_connected:
             return False
         if self.latest.outcome and self.latest.outcome.result == SERVED:
             return False

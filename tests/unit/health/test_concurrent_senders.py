@@ -8,7 +8,21 @@ import itertools
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import EXCHANGE, SERVED, make_request
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
+    EXCHANGE,
+    NO_RESPONSE,
+    PORT_CLOSED,
+    SERVED,
+    make_request,
+)
+
+DETAILS = {
+    "silent": NO_RESPONSE,
+    "refuses": PORT_CLOSED,
+    "hangs": "no response after the handshake",
+    "closes": "closed without a response",
+}
+"""By the fault: what the first round has found."""
 
 
 class RoundRobin:
@@ -26,11 +40,11 @@ class RoundRobin:
 
     def start(self, target, dialogue):
         works = next(self.turns) != self.broken
-        if works or target["protocol"] == "UDP":
+        if works or target["protocol"] == "UDP" or self.fault in ("hangs", "closes"):
             dialogue.on_connected()
         if works:
             self.responses.append((self.now + self.delay, dialogue))
-        elif self.fault == "refuses":
+        elif self.fault in ("refuses", "closes"):
             dialogue.on_closed()
 
     def wait(self, seconds):
@@ -46,7 +60,14 @@ class RoundRobin:
 @pytest.mark.parametrize("servers", [2, 3, 4, 5])
 @pytest.mark.parametrize(
     ("protocol", "fault", "delay"),
-    [("TCP", "silent", 0), ("TCP", "silent", 1), ("TCP", "refuses", 0), ("UDP", "silent", 0)],
+    [
+        ("TCP", "silent", 0),
+        ("TCP", "silent", 1),
+        ("TCP", "refuses", 0),
+        ("TCP", "hangs", 0),
+        ("TCP", "closes", 0),
+        ("UDP", "silent", 0),
+    ],
 )
 def test_every_sender_meets_both_the_broken_server_and_another(monkeypatch, senders, servers, protocol, fault, delay):
     target = {"cluster": "", "service": "", "protocol": protocol, "address": "192.0.2.80", "port": 80}
@@ -54,7 +75,8 @@ def test_every_sender_meets_both_the_broken_server_and_another(monkeypatch, send
     for broken in range(servers):
         master = RoundRobin(servers, broken, fault, delay)
         monkeypatch.setattr(rounds_io, "time", master)
-        retries = [rounds_io._plan_retry(target, {"served": 1, "detail": ""}) for _sender in range(senders)]
+        first_round = {"served": 1, "detail": DETAILS[fault]}
+        retries = [rounds_io._plan_retry(target, first_round) for _sender in range(senders)]
         for measurement in rounds_io._run_round(retries, lambda *_round, master=master: master, 4):
             assert measurement["result"] != SERVED
             assert measurement["served"]
