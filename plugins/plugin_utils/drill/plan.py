@@ -327,8 +327,8 @@ def _window(text: str) -> Mistakes:
         yield "window", InvalidValue(wrong, f"write {_EXPECTED['window']}")
     elif not _WINDOW.match(text):
         yield "window", InvalidValue(f"'{text}' is not a valid time window", f"write {_EXPECTED['window']}")
-    elif start >= end:  # the role compares the time with both in the same way
-        help_text = f'an end after the start on the same day, such as "{start}-24:00"'
+    elif start == end:
+        help_text = f"write a different {_EXPECTED['window']}"
         yield "window", InvalidValue(f"the window {text} never opens", help_text, code="contradiction")
 
 

@@ -41,7 +41,7 @@
 - name: Check the time of day
   ansible.builtin.assert:
     that: >-
-      drill_window == "" or drill_times[0] <= drill_now < drill_times[-1]
+      not drill_window or drill_times[0] <= drill_now < drill_times[-1]
       or (drill_spans_midnight | bool and not drill_times[-1] <= drill_now < drill_times[0])
     fail_msg: >-
       The drill was not started, because it is {{ drill_now }} on the controller, which is outside drill_window ({{ drill_window }}).
@@ -49,8 +49,10 @@
     quiet: true
   vars:
     drill_now: "{{ now(fmt='%H:%M') }}"
-    drill_times: "{{ drill_window.split('-')[:2] }}"
-    drill_spans_midnight: "{{ drill_window is match('[0-2][0-9]:[0-5][0-9]-[0-2][0-9]:[0-5][0-9]$') and drill_times[0] > drill_times[-1] }}"
+    # Times are compared as text, so an hour needs two digits.
+    drill_times: "{{ drill_window.split('-')[:2] | map('trim') | map('regex_replace', '^(?=[0-9]:)', '0') | list }}"
+    drill_spans_midnight: >-
+      {{ drill_times | select('match', '([01][0-9]|2[0-3]):[0-5][0-9]$') | list | length == 2 and drill_times[0] > drill_times[-1] }}
   run_once: true
 
 - name: Check that all directors take part

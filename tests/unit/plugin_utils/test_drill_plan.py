@@ -95,7 +95,7 @@ def test_the_file_names_a_plan_without_a_name():
         ("{scenario: kill, address: [2001:db8::80]}", "drills[0].address", "a list does not", "without brackets"),
         ("{scenario: kill, window: 22:00}", "drills[0].window", "YAML reads 22:00 as the number 1320", "in quotes"),
         ("{scenario: kill, window: '24:59-24:30'}", "drills[0].window", "is not a valid time window", "02:00-04:00"),
-        ("{scenario: kill, window: '22:00-02:00'}", "drills[0].window", "never opens", "22:00-24:00"),
+        ("{scenario: kill, window: '22:00-22:00'}", "drills[0].window", "never opens", "02:00-04:00"),
         ("{scenario: kill, hold: .nan}", "drills[0].hold", "nan is not possible", "0 or more"),
         ("{scenario: kill, port: .inf}", "drills[0].port", "inf is not possible", "0 or more"),
         ("{scenario: kill, gateways: r1}", "drills[0].gateways", "a string does not belong here", "a mapping"),
@@ -172,6 +172,6 @@ def test_what_the_inventory_gives_counts_too(variables, path):
     assert error.path == path
 
 
-@pytest.mark.parametrize("window", ["", "02:00-04:00", "22:00-24:00", "00:00-24:59"])
+@pytest.mark.parametrize("window", ["", "02:00-04:00", "22:00-24:00", "00:00-24:59", "22:00-02:00"])
 def test_a_window_that_opens(window):
     assert read(f"drills: [{{scenario: kill, window: '{window}'}}]").errors == []
