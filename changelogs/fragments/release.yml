@@ -24,8 +24,11 @@ known_issues:
     If you add an allow-list to the servers of a service without traffic, the directors report the critical problem ``not-served``
     until a client connects. Admit the directors too.
   - >-
-    If a server allows each address only a few requests a second, the master's probe can make a health check fail for a moment.
-    Exempt the directors from such a limit.
+    If a server allows each address only a few requests a second, a probe can make its health check fail, so that the server
+    gets no clients for some seconds. Exempt the directors from such a limit.
+  - >-
+    A drain counts a server that a reload has just added as working, also before its first check. Wait for that check before you
+    drain the last other server, or set ``alpha``.
   - >-
     Without the peer link, a split brain in which no adverts arrive is not reported for an instance with ``vmac_xmit_base``,
     with ``use_vmac`` and unicast, or with ``acquire``.

@@ -89,12 +89,14 @@ class Prober:
             if name in questions.rate_limited and probe.request.repeats_check:
                 probe = probe._replace(target={**probe.target, "request": make_request(HANDSHAKE)})
             paths += [make_path(probe, server) for server in servers]
-        at_servers = {one["service"]: one for one in servers_io.find_failing(paths, links, self.plan.vips)}
+        groups = servers_io.measure_groups(paths, links, self.plan.vips)
+        at_servers = {one["service"]: one for one in servers_io.select_failing(groups)}
         pools = self.read_pools([*questions.failed, *questions.servers, *questions.watched])
         new = self._list_new_connections(sender, pools)
         firewall = host_io.read_firewall() if questions.failed else None
 
-        answers = Answers({}, {}, {})
+        direct_results = [(one["service"], make_result(one)) for one in itertools.chain(*groups)]
+        answers = Answers({}, {}, {}, direct_results)
         for name, pool in pools.items():
             probe = probes[name]
             since_fault = new[name] if name in questions.failing else []
@@ -159,9 +161,8 @@ def make_result(measurement: Measurement) -> Result:
     """Return the part of a measurement that its judge needs."""
     if measurement["result"] == NOT_MEASURED:
         return Result(NOT_MEASURED, measurement["detail"])
-    return Result(
-        measurement["result"], measurement["detail"], measurement["source"], measurement["sent"], measurement["served"]
-    )
+    detail = measurement["detail"] or measurement.get("rate_limit", "")
+    return Result(measurement["result"], detail, measurement["source"], measurement["sent"], measurement["served"])
 
 
 def sample_connections(keys: Collection[ServiceKey]) -> list[Connection]:

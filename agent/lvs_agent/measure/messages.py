@@ -15,7 +15,11 @@ MAX_PROBES, MAX_ROWS, MAX_TEXT = 32, 128, 256
 
 
 class Result(NamedTuple):
-    """The end of one probe. source: the sender's address, or '' if it has sent nothing."""
+    """The end of one probe.
+
+    detail: if all requests were served, it may name an HTTP status that one of them got.
+    source: the sender's address, or '' if it has sent nothing.
+    """
 
     outcome: str
     detail: str = ""

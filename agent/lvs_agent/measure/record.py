@@ -53,6 +53,8 @@ class Answers(NamedTuple):
     stuck_servers: dict[str, str]
     clients: dict[str, Clients]
     """For the watched probes."""
+    direct_results: list[tuple[str, Result]]
+    """One for each server that the master has asked."""
 
 
 class Record(NamedTuple):

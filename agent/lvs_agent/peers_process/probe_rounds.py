@@ -9,9 +9,11 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Checks, History
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import HTTP_STATUS, RATE_LIMIT_DETAILS
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 from ..measure.messages import MAX_PROBES, Probing
+from ..measure.rate_limits import RateLimits
 from ..measure.record import (
     INTERVAL,
     SUSPECT_INTERVAL,
@@ -36,8 +38,6 @@ if TYPE_CHECKING:
 MAX_REQUESTS, MAX_SERVERS = 4, 16
 """For a probe in one round: the requests through the master, and the servers that get one request from the master."""
 ROUND_TIMEOUT = 90.0
-RATE_LIMIT_TIME = 3600.0
-"""Seconds for which a sign of a rate limit is remembered."""
 _FAILING = (State.SUSPECT, State.FAILED, State.EXCUSED)
 
 
@@ -68,7 +68,7 @@ class Rounds:
         """Those of the running round."""
         self._offsets: dict[str, int] = {}
         """The first server to ask, where a pool is too large for one round."""
-        self._rate_limited_until: dict[str, float] = {}
+        self._rate_limits = RateLimits()
         self._number = 0
         self._began = self._origin = loop.now()
 
@@ -113,7 +113,9 @@ class Rounds:
             if result is None:
                 self._skip(name, f"{self._director} does not probe it")
                 del self._pools[name]
-            elif not result.sent:
+                continue
+            self._note_status(name, result)
+            if not result.sent:
                 self._pools[name] = self._pools[name]._replace(obstacle=f"{self._director} {result.detail}")
             elif result.served < result.sent:
                 failed[name] = result
@@ -161,12 +163,11 @@ class Rounds:
         failing = [name for name in self._names if self.records[name].state in _FAILING]
         watched = [name for name in failing if self.records[name].state is State.EXCUSED and name not in self._pools]
         if failed or servers or watched:
-            now = self._loop.now()
-            self._rate_limited_until = {name: end for name, end in self._rate_limited_until.items() if end > now}
-            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, set(self._rate_limited_until))
+            rate_limited = self._rate_limits.list_limited(self._loop.now())
+            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, rate_limited)
             self._run(partial(self._prober.examine, self._director, questions), self._record)
         else:
-            self._record(Answers({}, {}, {}))
+            self._record(Answers({}, {}, {}, []))
 
     def _choose_servers(self, name: str, servers: Sequence[Destination]) -> Sequence[Destination]:
         """The servers of a large pool take turns. After a failure, the same ones are asked again."""
@@ -180,13 +181,12 @@ class Rounds:
 
     def _record(self, answers: Answers) -> None:
         now = self._loop.now()
+        for name, result in answers.direct_results:
+            self._note_status(name, result)
         for name, pool in self._pools.items():
             if failure := answers.failures.get(name):
-                checks = self._ports.read_checks(self._prober.plan.probes[name].pool_name)
-                failure = failure._replace(facts=failure.facts._replace(checks=checks))
+                failure = failure._replace(facts=failure.facts._replace(checks=self._read_checks(name)))
                 self.records[name] = note_failure(self.records[name], failure, self._began, now)
-                if failure.facts.may_share_rate_limit:
-                    self._rate_limited_until[name] = now + RATE_LIMIT_TIME
             elif server := answers.stuck_servers.get(name):
                 self.records[name] = note_stuck_server(self.records[name], server, now)
             elif pool.obstacle:
@@ -197,6 +197,17 @@ class Rounds:
             self.records[name] = note_clients(self.records[name], clients, now)
         self._save_passes()
         self._finish()
+
+    def _note_status(self, name: str, result: Result) -> None:
+        """Look for a rate limit. After another HTTP error, only whole requests can find the server that gives it."""
+        if result.detail.startswith(RATE_LIMIT_DETAILS):
+            if self._read_checks(name) is not Checks.FAIL:
+                self._rate_limits.note_sign(name, self._loop.now())
+        elif result.served < result.sent and result.detail.startswith(HTTP_STATUS):
+            self._rate_limits.forget(name)
+
+    def _read_checks(self, name: str) -> Checks:
+        return self._ports.read_checks(self._prober.plan.probes[name].pool_name)
 
     def _save_passes(self) -> None:
         passes = self._ports.passes

@@ -11,7 +11,7 @@ from __future__ import annotations
 import enum
 from typing import TYPE_CHECKING, NamedTuple
 
-from .records import CONNECTION_FAILURES, RATE_LIMIT_DETAILS
+from .records import CONNECTION_FAILURES
 
 if TYPE_CHECKING:
     from ..health.records import AgentView, Service
@@ -100,11 +100,6 @@ class Facts(NamedTuple):
     def has_connected(self) -> bool:
         """Whether the requests failed only after their handshakes."""
         return self.detail not in CONNECTION_FAILURES
-
-    @property
-    def may_share_rate_limit(self) -> bool:
-        """Whether the requests may have met a rate limit that applies to the health checks too."""
-        return self.detail in RATE_LIMIT_DETAILS and self.request.repeats_check and self.checks is not Checks.FAIL
 
 
 def describe_request(service: Service, port: int) -> RequestFacts:

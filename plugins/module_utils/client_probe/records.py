@@ -94,6 +94,8 @@ class Outcome(NamedTuple):
 class _MeasurementOptions(TypedDict, total=False):
     server: str
     """The address of the server that the result is about, if a master has asked each server directly."""
+    rate_limit: str
+    """The detail of the round before, if that may have met a rate limit."""
 
 
 class Measurement(_MeasurementOptions):

@@ -122,6 +122,8 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
         retried = dict(zip(failed, _run_round(retries, open_transport, TIMEOUT_OF_RETRY)))
         failed = []
         for index, measurement in retried.items():
+            if measurements[index]["detail"] in RATE_LIMIT_DETAILS:
+                measurement["rate_limit"] = measurements[index]["detail"]
             measurements[index] = measurement
             is_checked = targets[index]["request"].get("is_checked", True)
             if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed, is_checked=is_checked):

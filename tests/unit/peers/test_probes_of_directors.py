@@ -106,7 +106,10 @@ class Pair:
         if not is_direct(target):
             return self.outcome
         (server,) = target["servers"] or [target["address"]]
-        return self.direct_outcomes.get(server, SERVED)
+        outcome = self.direct_outcomes.get(server, SERVED)
+        if target["request"]["kind"] == "handshake" and outcome.detail.startswith("HTTP status"):
+            return SERVED
+        return outcome
 
     def read_table(self, keys):
         return {key: Entry(Service(key, self.scheduler, timeout=self.persistence), tuple(self.servers)) for key in keys}
