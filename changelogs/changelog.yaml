@@ -774,8 +774,8 @@ releases:
       security_fixes:
       - playbooks - ``-v`` printed fast hashes of the VRRP secrets and of each file,
         with which a reader could test guesses quickly. They are now made with PBKDF2.
-        The revision ids of earlier versions stay fast hashes, so change a secret if
-        others can read the output of your plays.
+        The revision ids of earlier versions stay fast hashes, so change a secret
+        if others can read the output of your plays.
       - playbooks - errors about YAML such as ``{auth_pass=X}`` showed the secret.
     fragments:
     - agent.yml
@@ -800,3 +800,231 @@ releases:
         name: change_steps
         namespace: null
     release_date: '2027-01-02'
+  1.3.0:
+    changes:
+      breaking_changes:
+      - On a director with a UDP service that lacks ``ops``, the role sets ``net.ipv4.vs.expire_nodest_conn``.
+        The setting applies to TCP too. Connections to a failed server are then reset
+        instead of stalling, unless the service has ``inhibit_on_failure``.
+      - The playbooks now read ``group_vars``, ``host_vars`` and ``files`` beside
+        a playbook of yours that imports them. Version 1.2 ignored them, so preview
+        the first run with ``--check --diff``.
+      bugfixes:
+      - A failover broke old connections with few packets, such as those of a database
+        pool. Wherever there is a sync daemon, the role sets ``net.ipv4.vs.sync_threshold``
+        and ``net.ipv4.vs.sync_refresh_period`` so that the backup keeps them.
+      - A sysctl of several words in ``director_sysctls`` was reported as changed
+        by every play.
+      - An advert setting that the installed keepalived does not know, such as ``v3_checksum_as_v2``,
+        gets a warning instead of a refusal.
+      - Facts are gathered for every setting, also those of real servers, those behind
+        ``default``, and when the fact cache has only other facts. The sandbox's hosts
+        have the facts of the interfaces in ``lvs_sandbox_hosts``.
+      - Settings in ``vars`` of an import take effect instead of stopping the play.
+        A role warns of a variable that other directors cannot see, instead of failing.
+      - The packet filter of linked directors delayed resets while the other director
+        was stopped, and stalled connections that are only routed to a NAT server.
+      - UDP clients that keep their port stayed with a removed server if only one
+        was left, behind routers, with a firewall mark, and after a failover; and
+        with a failed one under ``inhibit_on_failure``. The role sets ``net.ipv4.vs.expire_nodest_conn``
+        for each such service.
+      - With recent patch releases of Python, the sandbox failed with ``No usable
+        temporary directory name found``.
+      - agent - SNMP reports how many processes match a ``vrrp_track_process``. The
+        number was always 0.
+      - agent - ``all-servers-down`` is a warning while a service fails open to servers
+        that can be reached.
+      - agent - ``keepalived -t`` exits with 5 if a tracked script would be left out.
+      - agent - ``not-served`` is no longer reported for a rate limit, for servers
+        that reject the VIP as a site's name, or for a probe that has never passed
+        while nothing else shows a fault.
+      - agent - a director that is also a DR or TUN server no longer loses requests
+        while it starts, or when a reload makes it a server.
+      - agent - an allow-list on the servers of a persistent service is no longer
+        taken for an outage while clients connect.
+      - agent - an instance that leaves FAULT at its start gives the reason ``script
+        NAME has its first result``, and no longer says that the script recovered.
+      - agent - connections that end during a handover, or while a director is stopped,
+        no longer count as established for 15 minutes, which misled ``wlc`` and ``lc``.
+      - agent - on a backup that is also a DR or TUN server, a stop with ``-I`` turns
+        ``net.ipv4.vs.backup_only`` off and leaves only the local server in those
+        services, so that keepalived can follow.
+      - agent - the peer link and SNMP no longer load ``ip_vs`` on a host that has
+        only a floating IP.
+      - agent - with ``active_active``, a planned stop of any director no longer resets
+        its youngest connections.
+      - check - ``script-without-shell`` also finds a pipe, a redirection or a separator
+        without spaces around it.
+      - check - ``weight 0 reverse``, and the derived priorities of three directors
+        with a short ``advert_int``, no longer get a false warning.
+      - dns_pool - by default, a server that DNS no longer lists is drained at once
+        again, as in 1.1. ``hold_time`` applies by default only to a name whose responses
+        have differed or have been partial.
+      - drain - a director that has just started no longer gives clients to a drained
+        server whose check happens to run before those of the others, unless the service
+        has ``alpha``.
+      - drain - a refusal says if another server only has to pass its health check
+        first, as it has to after a start of the agent.
+      - drill - a window may span midnight, and ``drill_window`` reads an hour of
+        one digit correctly. A refusal names its own reason instead of all possible
+        ones.
+      - drill - responses are read as the verdict reads them. A page above 256 KiB
+        or after ``103 Early Hints`` counts as served, a page that is cut off counts
+        as lost, and the size of a chunk is no longer taken for the server's name.
+      - incident - a capture that covers only a part of the silence before a takeover
+        now counts as evidence if it contains the master's adverts.
+      - keepalived got a wrong argument for a script in ``lvs_cluster`` if a hexadecimal
+        digit followed a ``$``, a quote or a backslash, as in ``$1``. The next play
+        rewrites such a line.
+      - lvs-agent - ``drain``, ``undrain`` and ``weight`` exit with 0 on the master
+        of the server's services, whatever other instances do.
+      - maintain - a fault that the cluster had before no longer stops the maintenance.
+      - 'playbooks - with ansible-core 2.21 and ``ansible_connection: local`` on one
+        host, tasks that ask several hosts in turn ran on the controller for the hosts
+        after it. These got the controller''s facts, for example.'
+      - rollback - the command that a failed play advises is no longer refused by
+        ``lvs_protect_services``.
+      - segment - no longer advises deleting the VIP from a second master, finds one
+        with another VRID, with ``use_vmac`` or with IPv6 behind a switch that loses
+        multicast, and ignores proxy ARP.
+      - site - a change is no longer reverted for a fault that it cannot have caused,
+        such as the failure of another server.
+      - site - a missing interface, address or unit with which the agent runs already
+        is a warning, and no longer refuses the play.
+      - site - a wrong forwarding method is reverted also in a service that was losing
+        some requests before.
+      known_issues:
+      - A drain counts a server that a reload has just added as working, also before
+        its first check. Wait for that check before you drain the last other server,
+        or set ``alpha``.
+      - A server that fails by coincidence during a change of the engine, a VIP or
+        a route makes the play revert that change. Run the play again.
+      - If a server allows each address only a few requests a second, a probe can
+        make its health check fail, so that the server gets no clients for some seconds.
+        Exempt the directors from such a limit.
+      - If no probe of a service has ever passed and the service has few clients,
+        ``lvs-agent status`` does not report that it is unreachable. Run ``lvs.cluster.verify``,
+        which also examines the real servers.
+      - If you add an allow-list to the servers of a service without traffic, the
+        directors report the critical problem ``not-served`` until a client connects.
+        Admit the directors too.
+      - With NAT, or with a scheduler such as ``wlc``, a crash of the master can break
+        the connections of its last seconds.
+      - 'With the agent, the short form uses the scheduler ``mh``. A server that passes
+        its checks but drops the packets for the VIP keeps its full share of new clients,
+        whereas ``wlc`` gives it few. Linked directors report ``not-served``. Drain
+        the server until it is repaired, or add ``TCP_CHECK: {data_path: true}`` to
+        the service, which takes such a server out.'
+      - Without the peer link, a split brain in which no adverts arrive is not reported
+        for an instance with ``vmac_xmit_base``, with ``use_vmac`` and unicast, or
+        with ``acquire``.
+      major_changes:
+      - 'If you copied an example of version 1.2, remove ``connect_timeout: 1`` from
+        its ``HTTP_GET`` or its virtual server, and add ``TCP_CHECK: {connect_timeout:
+        1}`` and, unless the engine is keepalived, ``fail_open: true``. With the short
+        timeout, pages that take over a second put every server out of service. You
+        can also move to the short form, which has all recommended settings. The page
+        "Upgrades" shows both ways.'
+      - '``lvs_cluster`` has a short form. A ``vip`` and ``services`` of the types
+        ``http``, ``https``, ``tcp``, ``udp``, ``dns``, ``postgresql`` and ``mysql``
+        make a cluster with the recommended settings, and a ``vip`` with ``track``
+        makes a floating IP. ``lvs.cluster.check`` writes the long form that it stands
+        for.'
+      minor_changes:
+      - A DNS, NTP or RADIUS service with ``ops`` and NAT, whose responses reach no
+        client, gets the warning ``ops-with-nat``.
+      - Many messages of the agent, the playbooks and the configuration check, and
+        some task names, are reworded in plain English. For example, "The change was
+        taken back by the director itself" is now "The director reverted the change
+        automatically". Codes, status keys, log fields and the lines that imitate
+        keepalived are unchanged.
+      - The command ``lvs-agent doctor`` counts the connections that clients still
+        have open to a failed server.
+      - The playbooks warn of a director outside the others' network, an address that
+        is used twice, a script that is installed under another name, a misspelt variable,
+        and ``group_vars`` that Ansible does not read. ``check`` refuses an invalid
+        choice such as ``director_engine=keepalive``.
+      - The preflight warns of a new ``virtual_router_id`` that another router on
+        the network advertises.
+      - The sandbox's verdict lists what it has assumed, repeats the warnings of ``check``,
+        and says ``NOT PROVED`` for a made-up address, host, key or fact, and for
+        a script that would not run. It fails if ``lvs_address`` puts the directors
+        in different networks.
+      - With ``fail_open`` in a virtual server, a service whose checks all fail goes
+        on serving from all servers that can be reached.
+      - With ``reset_connections`` in a virtual server, the clients of a failed server
+        or a former primary get a reset at once.
+      - With ``sloppy_tcp`` in a virtual server with ``mh`` or ``fo``, a crash of
+        the master does not break the youngest connections by DR or TUN.
+      - With ``standby_status`` or ``no_row_is_standby`` in a virtual server, a healthy
+        replica raises no alarm.
+      - '``docs/group_vars.schema.json`` lets an editor complete and validate ``lvs_cluster``
+        and all other variables.'
+      - '``lvs_cluster`` takes ``interface: auto``, ``ADDRESS/auto`` and ``weight:
+        by_order``, and its errors name the file and the line.'
+      - agent - a master reports a split brain (``two-masters``) with its likely cause
+        and remedy, without the peer link or ``segment_watch``. For that it probes
+        for one of its VIPs every 5 seconds.
+      - check - the playbook and ``lvs-agent check`` advise against settings that
+        lose clients in ordinary faults, such as a real server without a health check.
+        The playbook also warns of a variable of the wrong type. Neither changes an
+        exit status.
+      - client probe - the master sends one request to each real server, so a broken
+        one is found with any scheduler. Linked directors also report a server at
+        which no client completes its handshake.
+      - client probe - unequal weights and failures no longer add requests to a round,
+        and port 22 gets only a SYN.
+      - docs - the manual begins with a guide of ten pages, including a tutorial on
+        virtual machines and a page on upgrades. Troubleshooting gives the repair
+        for each symptom, and rules and exceptions have reference pages of their own.
+      - doctor - a note names a UDP server behind NAT from which no reply has passed
+        the director.
+      - lvs_accept_regressions also takes ``vrrp_instance NAME``, ``vrrp_script NAME``
+        and ``vrrp_track_check NAME``.
+      - peer link - a director logs when another one has stopped or no longer responds.
+        Only its return was logged.
+      - site - the preflight warns of a new real server that would get clients while
+        its application does not run.
+      - site, upgrade - a director is examined and inspected in one ssh command instead
+        of two.
+      - site, upgrade, rollback - with ``--check``, the play ends with a summary of
+        what would change on each host. An uninstall ends with a summary of what was
+        removed.
+      - site, upgrade, rollback, director - the steps are named tasks with conditions,
+        in running order, and the same for any number of hosts. ``--list-tasks`` shows
+        them, and Ansible prints those that it skips. The internal filter ``change_steps``
+        is gone.
+      - verdict - after ``DOES NOT SERVE`` it says how many services do serve. The
+        new warning ``probe-inconclusive`` names failed requests that prove no outage.
+      release_summary: A cluster now takes four lines, and gets the recommended settings
+        for its kind of service. A split brain is reported by default, and a play
+        no longer reverts a change for a fault that the change cannot have caused.
+        If you copied the quick start of 1.2, change its health check as described
+        below, because pages that take over a second make it remove every server.
+    fragments:
+    - closed-connections.yml
+    - dns-hold-time.yml
+    - drill-responses.yml
+    - early-inspection.yml
+    - inherited-resets.yml
+    - local-delegate.yml
+    - local-node.yml
+    - manual.yml
+    - messages.yml
+    - mistakes.yml
+    - one-judge.yml
+    - protections.yml
+    - readable-plays.yml
+    - release-tests.yml
+    - release.yml
+    - services.yml
+    - shared-stop.yml
+    - short-form.yml
+    - split-brain.yml
+    - variables-and-sandbox.yml
+    modules:
+    - description: (Playbook step) Find the facts and the variables of an import that
+        the clusters use
+      name: cluster_variables_info
+      namespace: ''
+    release_date: '2027-01-04'

@@ -1,3 +1,0 @@
----
-minor_changes:
-  - site, upgrade - a director is examined and inspected in one ssh command instead of two.
