@@ -200,7 +200,7 @@ class _Series:
     response_timeout: float = FIRST_TIMEOUT
     """Replaces `timeout` once a request has its connection."""
     has_failed_to_connect: bool = False
-    """The round before has. Then a handshake is enough to show that a request has reached another server."""
+    """Whether the previous round failed without a connection. Only then does a handshake show a working server."""
     spacing: float = 0.0
     next_start: float = 0.0
     source: str = ""
