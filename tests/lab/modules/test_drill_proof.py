@@ -141,6 +141,7 @@ def test_behind_a_router_without_a_place_for_the_proof(net):
         # The number of directors is checked last, so these times are inside their windows.
         ({"drill_window": "02:00-04:00", "drill_now": "02:00", "drill_directors": ["d1"]}, "at least two directors"),
         ({"drill_window": "22:00-04:00", "drill_now": "23:00", "drill_directors": ["d1"]}, "at least two directors"),
+        ({"drill_window": "22:00-04:00", "drill_now": "03:00", "drill_directors": ["d1"]}, "at least two directors"),
         ({"drill_window": "22:00 - 4:00", "drill_now": "03:00", "drill_directors": ["d1"]}, "at least two directors"),
         ({"drill_window": "9:00-17:00", "drill_now": "12:00", "drill_directors": ["d1"]}, "at least two directors"),
     ],
