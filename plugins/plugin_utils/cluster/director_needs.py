@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
@@ -16,6 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import fail
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import lvs as lvs_rules
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.traps import (
     keeps_persistent_clients,
+    keeps_udp_clients,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
@@ -112,10 +113,8 @@ def check(
 
 def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict[str, object]:
     """Everything that a director needs for its file, in the format of the modules, and the file's virtual addresses."""
-    kernel = needs(document, str(inventory.variables(host).get("director_engine", "agent")))
-    used_marks = {server.fwmark for server in document.virtual_servers}
-    if any(mark.protocol.upper() == "UDP" and mark.fwmark in used_marks for mark in inventory.marks(host)):
-        kernel.sysctls[EXPIRE_SYSCTL] = "1"
+    engine = str(inventory.variables(host).get("director_engine", "agent"))
+    kernel = needs(document, engine, list_udp_marks(host, inventory))
     bird = bird_config.of_host(document, host, inventory)
     return {
         "modules": kernel.modules,
@@ -127,7 +126,12 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
     }
 
 
-def needs(document: model.Document, engine: str = "agent") -> Needs:
+def list_udp_marks(host: str, inventory: Inventory) -> set[int]:
+    """Return the firewall marks of a director that lvs_fwmarks states for UDP."""
+    return {mark.fwmark for mark in inventory.marks(host) if mark.protocol.upper() == "UDP"}
+
+
+def needs(document: model.Document, engine: str = "agent", udp_marks: Collection[int] = ()) -> Needs:
     """Return the kernel modules and sysctls for the virtual servers."""
     if not document.virtual_servers:
         return Needs([], {})
@@ -149,19 +153,19 @@ def needs(document: model.Document, engine: str = "agent") -> Needs:
         sysctls[ARP_SYSCTL] = "2"
     if settings.announce_table is not None:
         sysctls.update(ANNOUNCED)
-    sysctls.update(_choose_connection_sysctls(document, engine))
+    sysctls.update(_choose_connection_sysctls(document, engine, udp_marks))
     return Needs(sorted(modules), sysctls)
 
 
-def _choose_connection_sysctls(document: model.Document, engine: str) -> dict[str, str]:
+def _choose_connection_sysctls(document: model.Document, engine: str, udp_marks: Collection[int]) -> dict[str, str]:
     """Return the sysctls that decide what happens to clients when a server or the master fails."""
     sysctls = {}
-    if redispatch.needs_expiry(document):
+    if redispatch.needs_expiry(document, udp_marks):
         sysctls[EXPIRE_SYSCTL] = "1"
     if failover.needs_sloppy_tcp(document):
         sysctls[SLOPPY_SYSCTL] = "1"
     # Frequent messages leave a backup with UDP flows to a removed server, and only the agent repairs those.
-    strands_flows = engine == "keepalived" and any(map(effective.has_udp_flows, document.virtual_servers))
+    strands_flows = engine == "keepalived" and any(map(keeps_udp_clients, document.virtual_servers))
     if effective.sync_daemon(document) is not None and not strands_flows:
         sysctls.update(SYNC_BY_TIME)
     for virtual_server in document.virtual_servers:

@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import packet_rules
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import packet_rules, redispatch
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.traps import keeps_udp_clients
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     director_needs,
@@ -58,15 +59,24 @@ def mark_errors(document: model.Document, marks: Sequence[fwmarks.Mark]) -> Iter
 def warnings(document: model.Document, inventory: Inventory, director: str) -> Iterator[str]:
     """Assumptions about marks, real servers that no play prepares, and services that some clients cannot use."""
     marks = inventory.marks(director)
-    yield from _sticky_udp(document, inventory.variables(director))
+    yield from _weigh_udp_against_tcp(document, inventory, director)
     yield from _unknown_ports(document, marks) if inventory.opens_ports(director) else ()
     yield from dict.fromkeys(_assumed_addresses(document, inventory, marks))
     yield from _unknown_servers(document, inventory)
 
 
-def _sticky_udp(document: model.Document, variables: Mapping[str, Any]) -> Iterator[str]:
+def _weigh_udp_against_tcp(document: model.Document, inventory: Inventory, director: str) -> Iterator[str]:
+    """One sysctl frees the UDP clients of a removed server, and resets the TCP clients of one. Say who pays."""
+    variables, udp_marks = inventory.variables(director), director_needs.list_udp_marks(director, inventory)
     name, sysctls = director_needs.EXPIRE_SYSCTL, variables.get("director_sysctls") or {}
-    expires = str({**director_needs.needs(document).sysctls, **sysctls}.get(name)) == "1"
+    expires = str(sysctls.get(name, int(redispatch.needs_expiry(document, udp_marks)))) == "1"
+    others = tuple(server for server in document.virtual_servers if server.fwmark not in udp_marks)
+    obstacle = redispatch.find_harmed_service(replace(document, virtual_servers=others))
+    if obstacle is not None and expires and name not in sysctls:
+        yield (
+            f"{name}: warning[udp-weakens-tcp]: a UDP service needs this sysctl, and with it {obstacle.harm}\n"
+            f"  help: {obstacle.remedy}"
+        )
     for server in filter(keeps_udp_clients, document.virtual_servers):
         inhibits = any(effective.inhibit_on_failure(server, real) for real in server.server_blocks)
         if not expires or (inhibits and variables.get("director_engine") == "keepalived"):

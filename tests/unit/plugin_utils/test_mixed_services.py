@@ -82,6 +82,7 @@ def test_a_wrong_lvs_fwmarks_is_refused_with_its_place(value, place):
 
 
 UDP = {**NAT, "protocol": "UDP", "sorry_server": "127.0.0.1 53"}
+CHECKED = {**NAT, "port": 81, "TCP_CHECK": {}}
 
 
 @pytest.mark.parametrize(
@@ -89,6 +90,9 @@ UDP = {**NAT, "protocol": "UDP", "sorry_server": "127.0.0.1 53"}
     [
         (inventory(TWO_NETWORKS, [NAT], {**ADDRESSES, "r1": ["10.9.0.11"]}), ["unknown-real-server", "unused-real-server"]),
         (inventory(TWO_NETWORKS, [UDP]), []),
+        (inventory(TWO_NETWORKS, [UDP, CHECKED]), ["udp-weakens-tcp"]),
+        (inventory(TWO_NETWORKS, [UDP, {**CHECKED, "inhibit_on_failure": True}]), []),
+        (inventory(TWO_NETWORKS, [UDP, CHECKED], director_sysctls={"net.ipv4.vs.expire_nodest_conn": 1}), []),
         (inventory(TWO_NETWORKS, [{**UDP, "inhibit_on_failure": True}]), []),
         (inventory(TWO_NETWORKS, [{**UDP, "inhibit_on_failure": True}], director_engine="keepalived"), ["udp-clients-stay"]),
         (inventory(TWO_NETWORKS, [UDP], director_sysctls={"net.ipv4.vs.expire_nodest_conn": 0}), ["udp-clients-stay"]),

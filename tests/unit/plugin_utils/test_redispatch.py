@@ -26,6 +26,7 @@ CODES = (
 )
 RESET, SLOPPY, MH = "@lvs_agent reset_connections", "@lvs_agent sloppy_tcp", "lvs_sched mh"
 SYNC = "global_defs {\nlvs_sync_daemon eth0\n}\n"
+ROUTERS = "global_defs {\n@lvs_agent announce_table 100\n}\n"
 CHECK = "TCP_CHECK {\n}"
 POOL = """@lvs_agent dns_pool web.example.org {
 @lvs_agent network 10.1.0.0/16
@@ -50,9 +51,10 @@ SAFE = {
     "UDP has the sysctl anyway": WEB + service(81) + service(53, protocol="UDP"),
     "a database beside it": WEB + service(5432, RESET),
     "a database alone": service(5432, RESET),
-    "UDP that is left with one server": service(81) + service(53, protocol="UDP", count=1),
+    "UDP that is left with one server": service(81, INHIBIT) + service(53, protocol="UDP", count=1),
+    "one UDP server behind routers": ROUTERS + service(53, protocol="UDP", count=1),
     "UDP that has just got ops": service(53, "ops", protocol="UDP"),
-    "UDP behind routers": "global_defs {\n@lvs_agent announce_table 100\n}\n" + service(53, protocol="UDP"),
+    "UDP behind routers": ROUTERS + service(53, protocol="UDP"),
     "UDP by a firewall mark": service(7, protocol="UDP").replace("10.0.0.1", "fwmark"),
     "a DNS pool": WEB + service(81, INHIBIT, POOL, count=0),
 }
@@ -60,9 +62,10 @@ WITHOUT_EFFECT = {
     "no inhibit_on_failure": service(80, REDISPATCH),
     "a server overrides it": service(80, INHIBIT, REDISPATCH, inside=f"{INHIBIT} false\n{CHECK}"),
     "another removes servers": WEB + service(81),
+    "one UDP server does not outweigh that": WEB + service(81) + service(53, protocol="UDP", count=1),
     "a load agent removes servers": WEB + service(81, "@lvs_agent agent_check 3333", inside=""),
     "a hashed DNS pool": WEB + service(81, INHIBIT, "lvs_sched mh", POOL, count=0),
-    "behind routers": "global_defs {\n@lvs_agent announce_table 100\n}\n" + WEB,
+    "behind routers": ROUTERS + WEB,
     "UDP": service(53, "ops", REDISPATCH, protocol="UDP") + service(81),
 }
 
@@ -96,6 +99,18 @@ def test_the_role_sets_the_sysctl(case):
 def test_an_obstacle_is_named_instead(case):
     assert read_sysctls(WITHOUT_EFFECT[case]).get(EXPIRE_SYSCTL) != "1"
     assert list_findings(WITHOUT_EFFECT[case]) == ["warning redispatch-obstacle"]
+
+
+@pytest.mark.parametrize(
+    "harmed",
+    [service(81), service(81, INHIBIT, MH, POOL, count=0), ROUTERS + service(81, INHIBIT)],
+    ids=["removes servers", "a hashed DNS pool", "behind routers"],
+)
+@pytest.mark.parametrize("protocol", ["UDP", "TCP"], ids=["by its protocol", "by lvs_fwmarks"])
+def test_udp_clients_with_nowhere_to_go_cost_no_tcp_connection(harmed, protocol):
+    syslog = service(7, protocol=protocol, inside="", count=1).replace("10.0.0.1", "fwmark")
+    document = conf.read(harmed + syslog, "x.conf").document
+    assert needs(document, udp_marks={7}).sysctls.get(EXPIRE_SYSCTL) != "1"
 
 
 def test_a_file_without_the_keyword_keeps_its_sysctls():
@@ -161,6 +176,7 @@ def test_mh_alone_is_not_made_sloppy():
         (SYNC + WEB, "keepalived", True),
         (SYNC + service(53, protocol="UDP"), "agent", True),
         (SYNC + service(53, protocol="UDP"), "keepalived", False),
+        (SYNC + WEB + service(53, protocol="UDP", count=1), "keepalived", True),
     ],
 )
 def test_a_sync_daemon_renews_connections_by_time(text, engine, is_set):

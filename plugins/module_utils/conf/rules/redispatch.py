@@ -11,10 +11,12 @@ table. Without it they only stall, and go on if the check was wrong. A backup lo
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..model import effective
 from . import lvs
+from .traps import has_several_servers, keeps_udp_clients
 
 if TYPE_CHECKING:
     from .. import model
@@ -30,24 +32,33 @@ class Obstacle(NamedTuple):
     remedy: str
 
 
-def needs_expiry(document: model.Document) -> bool:
-    """Return whether the role sets expire_nodest_conn.
+def needs_expiry(document: model.Document, udp_marks: Collection[int] = ()) -> bool:
+    """Return whether the role sets expire_nodest_conn. udp_marks: the firewall marks that are known to carry UDP.
 
-    A UDP service needs it even with one server or with `ops`, because its clients may be older than this file.
+    A UDP service with one server or with `ops` needs it only after an edit, for the clients that are older than this
+    file. So it gets the sysctl only where no other service pays for that. One with several servers always gets it,
+    because its clients would otherwise never recover from the failure of theirs.
     """
+    is_wanted = False
     for server in document.virtual_servers:
-        if effective.is_udp(server) or server.redispatch or server.reset_connections:
-            return find_obstacle(document) is None
-    return False
+        is_marked = server.fwmark in udp_marks
+        if keeps_udp_clients(server) or (is_marked and has_several_servers(server)):
+            return True
+        is_wanted |= bool(is_marked or effective.is_udp(server) or server.redispatch or server.reset_connections)
+    return is_wanted and find_obstacle(document) is None
 
 
 def find_obstacle(document: model.Document) -> Obstacle | None:
-    """Return why the role must not set expire_nodest_conn; None if it may."""
-    if any(effective.has_udp_flows(server) for server in document.virtual_servers):
-        return None  # nothing is worse than clients that never recover
-    if effective.global_defs(document).announce_table is not None:
+    """Return what expire_nodest_conn would do to another service; None if it is harmless."""
+    has_connections = not all(map(effective.is_udp, document.virtual_servers))
+    if has_connections and effective.global_defs(document).announce_table is not None:
         harm = "behind routers, it would end connections that the other directors continue"
         return Obstacle(harm, "remove redispatch")
+    return find_harmed_service(document)
+
+
+def find_harmed_service(document: model.Document) -> Obstacle | None:
+    """Return the obstacle that the keywords of a TCP service can remove, if there is one."""
     for server in document.virtual_servers:
         if effective.is_udp(server):
             continue
@@ -57,7 +68,7 @@ def find_obstacle(document: model.Document) -> Obstacle | None:
             return Obstacle(harm, remedy)
         if server.dns_pool is not None and server.lvs_sched in ("sh", "mh"):
             harm = f"the dns_pool of virtual_server {lvs.name(server)} could not be kept sorted for {server.lvs_sched}"
-            return Obstacle(harm, "choose another scheduler there, or remove redispatch")
+            return Obstacle(harm, "choose another scheduler there")
     return None
 
 
@@ -79,7 +90,8 @@ def requests_can_leave(context: RuleContext) -> None:
     ready = [server for server in servers if server.inhibit_on_failure and len(server.all_servers) > 1]
     if value not in (None, "0") or not (asking or ready):
         return
-    obstacle = find_obstacle(context.document)
+    is_set_anyway = any(map(keeps_udp_clients, context.document.virtual_servers))
+    obstacle = None if is_set_anyway else find_obstacle(context.document)
     message = "clients that were sent to a dead server repeat their SYN to it until they give up"
     if asking and obstacle:
         message = f"redispatch has no effect, because {obstacle.harm}"

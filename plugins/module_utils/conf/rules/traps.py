@@ -160,11 +160,15 @@ def agents_move_weights_that_can_move(context: RuleContext) -> None:
             context.warning("agent-weight", message, block, "agent_check", help_text=help_text)
 
 
+def has_several_servers(virtual_server: model.VirtualServer) -> bool:
+    """Whether the clients of a failed server can have another one to go to."""
+    count = len(virtual_server.all_servers) + (virtual_server.sorry_server is not None)
+    return count > 1 or virtual_server.dns_pool is not None
+
+
 def keeps_udp_clients(virtual_server: model.VirtualServer) -> bool:
     """Whether a service binds UDP clients to one of several servers."""
-    has_choice = len(virtual_server.all_servers) + (virtual_server.sorry_server is not None) > 1
-    has_choice = has_choice or virtual_server.dns_pool is not None
-    return effective.has_udp_flows(virtual_server) and has_choice
+    return effective.has_udp_flows(virtual_server) and has_several_servers(virtual_server)
 
 
 def clients_of_udp_can_leave(context: RuleContext) -> None:
