@@ -69,7 +69,12 @@ class Tracker(LastRun, ProcessCount):
     verdict: str
 
 
-class Instance(TypedDict):
+class _InstanceOptions(TypedDict, total=False):
+    refused_addresses: dict[str, str]
+    """The virtual addresses that the kernel has refused to set, each with the error."""
+
+
+class Instance(_InstanceOptions):
     """A virtual router. `since` counts from the epoch."""
 
     state: str
@@ -174,6 +179,10 @@ class Check(_Check, total=False):
     text: str
     age: float
     took: float
+    kind: str
+    """Only after a failure: the value of its FailureKind."""
+    status: int
+    """The HTTP status code, if it is the reason of the failure."""
 
 
 class Load(TypedDict):

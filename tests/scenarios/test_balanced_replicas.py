@@ -5,7 +5,6 @@
 import pytest
 
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.plan.track_checks import describe_status
 
 from . import linked_site
 from .directors import files
@@ -22,7 +21,7 @@ SERVICE = files.service(5432, [R1, R2], files.own("standby_status 503")).replace
 def test_only_a_healthy_replica_beside_a_primary_is_no_problem(statuses, problems):
     def respond(check):
         status = statuses[check.endpoint.address]
-        return 0.01, Outcome(status == 200, describe_status("/primary", status))
+        return 0.01, Outcome(status == 200, "nonsense", status=status)
 
     with linked_site.start(rest=SERVICE, priorities=(200,), link=None) as site:
         (director,) = site.directors

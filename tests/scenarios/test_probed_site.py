@@ -5,6 +5,7 @@
 import pytest
 
 from lvs_agent.checks.outcome import Outcome
+from lvs_agent.failure_kind import FailureKind
 
 from . import linked_site
 from .directors import files
@@ -28,20 +29,20 @@ def test_a_server_that_passes_its_check_and_fails_clients_is_reported(server):
 
 
 @pytest.mark.parametrize(
-    ("result", "severity"),
+    ("kind", "severity"),
     [
-        ("/health: status 503", "warning"),
-        ("silence within 5 s", "warning"),
-        ("Connection refused", "critical"),
-        ("no connection within 5 s", "critical"),
+        (FailureKind.BAD_RESPONSE, "warning"),
+        (FailureKind.SILENT, "warning"),
+        (FailureKind.REFUSED, "critical"),
+        (FailureKind.UNREACHABLE, "critical"),
     ],
 )
-def test_a_service_that_fails_open_is_critical_only_if_its_servers_cannot_be_reached(result, severity):
+def test_a_service_that_fails_open_is_critical_only_if_its_servers_cannot_be_reached(kind, severity):
     service = files.service(80, [R1, R2], files.own("fail_open"))
     service = service.replace("TCP_CHECK {", "HTTP_GET {\nurl {\npath /health\n}")
     with linked_site.start(rest=service, priorities=(200,), link=None) as site:
         (master,) = site.directors
-        master.run_check = lambda _check: (0.01, Outcome(False, result))
+        master.run_check = lambda _check: (0.01, Outcome(False, "nonsense", kind=kind))
         site.run_until(lambda: "all-servers-down" in list_codes(master, severity), timeout=30, step=1)
 
 

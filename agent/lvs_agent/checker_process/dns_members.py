@@ -4,9 +4,7 @@
 
 from __future__ import annotations
 
-import errno
 import math
-import os
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from ipaddress import ip_address
@@ -16,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..dns_pool import absences
 from ..dns_pool.members import JOIN_WAIT, Members, MemberState, Observation, add_held, follow_selection
+from ..failure_kind import FailureKind
 from ..ipvs.table import Destination, Entry, Forward
 from ..plan import dns_pools as plan_pools
 from ..plan.checks import server_name
@@ -231,8 +230,7 @@ def _shows_death(service: Service, task: Task[Any]) -> bool:
         return False
     if effective.protocol(service.block) != "TCP" or any(place.timeout for place in service.services):
         return True
-    has_timed_out = last.duration >= 0.99 * task.check.endpoint.timeout
-    return has_timed_out or os.strerror(errno.EHOSTUNREACH) in last.outcome.text
+    return last.outcome.kind in (FailureKind.UNREACHABLE, FailureKind.SILENT)
 
 
 def _list_phases(members: Members) -> Mapping[tuple[str, int], str]:

@@ -23,6 +23,7 @@ from ..pool import state as pool_state
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Pipe
 
+    from ..checks.outcome import Outcome
     from ..notify.mail import Mail
     from ..plan.checks import Service
     from ..problem import Finding
@@ -35,11 +36,11 @@ _BACKUP_KEYWORDS: Mapping[type, str] = {events.BackupIn: "failover_up", events.B
 
 
 class CheckChange(NamedTuple):
-    """A check that came up or went down: its server, its name, and the text of its result."""
+    """A check that came up or went down: its server, its name, and its result."""
 
     server: str
     check: str
-    text: str
+    outcome: Outcome
     up: bool
 
 
@@ -108,13 +109,15 @@ class Notices:
     ) -> None:
         """Mail the changed checks. state, effects: the pool after these changes, and what changed in it."""
         changed_servers = {each.server for each in effects if isinstance(each, (events.ServerUp, events.ServerDown))}
-        for server, check, text, up in changes:
+        for server, check, outcome, up in changes:
             if self._mail_plan is None or not self._mail_enabled(service, server):
                 continue
             if self._mail_plan.checks or server in changed_servers:
                 alive = state.server_states[server].up
                 self._mail(
-                    plan_mail.check(self._mail_plan, service.keepalived_name, server, check, text, up=up, alive=alive)
+                    plan_mail.check(
+                        self._mail_plan, service.keepalived_name, server, check, outcome, up=up, alive=alive
+                    )
                 )
 
     def mail_removals(self, service: Service, effects: tuple[events.Effect, ...], *, stopping: bool) -> None:

@@ -19,7 +19,7 @@ from ..checks.protocols.track_file import FileCheck
 from ..control import events
 from ..ipvs.table import Forward
 from ..network import format_ports
-from ..plan.track_checks import list_standby_texts
+from ..plan.track_checks import read_standby_signs
 from ..pool import events as pool_events
 from ..pool import state as pool_state
 
@@ -62,10 +62,10 @@ def report(
     The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
     """
     checks: dict[tuple[str, Hashable], list[str]] = {}
-    failures: dict[tuple[str, Hashable], set[str]] = {}
+    failures: dict[tuple[str, Hashable], list[LastAttempt | None]] = {}
     for key, state, last in results:
         if not state.up:
-            failures.setdefault((key.service, key.server), set()).add(last.outcome.text if last else "")
+            failures.setdefault((key.service, key.server), []).append(last)
         rise = 1 if state.up or not state.has_run else count_rise(key)
         checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now, rise))
     services = ",".join(
@@ -91,13 +91,13 @@ def list_weights(weights: Overrides) -> list[Weight]:
     return [{"server": format_target(target), "weight": weight} for target, weight in weights.items()]
 
 
-def _list_standbys(service: Service, failures: Mapping[tuple[str, Hashable], set[str]]) -> set[str]:
+def _list_standbys(service: Service, failures: Mapping[tuple[str, Hashable], list[LastAttempt | None]]) -> set[str]:
     """Return the servers that are down only by the response of a standby. failures: by service and server."""
-    standbys = set()
-    if service.block.standby_status or service.block.no_row_is_standby:
-        for name, block in service.real_servers.items():
-            texts = failures.get((service.name, name))
-            if texts and texts <= list_standby_texts(service.block, block.checks):
+    standbys, signs = set(), read_standby_signs(service.block)
+    if any(signs):
+        for name in service.real_servers:
+            attempts = failures.get((service.name, name))
+            if attempts and all(last is not None and signs.match(last.outcome) for last in attempts):
                 standbys.add(name)
     return standbys
 
@@ -196,6 +196,8 @@ def _check(check: Check, state: State, last: LastAttempt | None, now: float, ris
         return row + "}"
     outcome, at, duration = last
     text = f'"text":{_quoted(outcome.text)},"age":{now - at:.3f},"took":{duration:.6f}'
+    if not outcome.ok:
+        text += f',"kind":"{outcome.kind.value}"' + (f',"status":{outcome.status}' if outcome.status else "")
     return f'{row},"ok":{_JSON_BOOLEANS[outcome.ok]},{text}}}'
 
 

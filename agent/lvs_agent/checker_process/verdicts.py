@@ -80,7 +80,7 @@ class Verdicts:
         if not after.up and not before.has_run:
             self._pools.unsaved.add(key.service)
         if after.up is not before.up or (is_news and key.check.name in plan_mail.MAILED_AT_FIRST):
-            change = CheckChange(key.server, key.check.name, outcome.text, after.up)
+            change = CheckChange(key.server, key.check.name, outcome, after.up)
             self._changes.setdefault(key.service, []).append(change)
         # keepalived notifies of a server that is down from the start once its retries are used up, never for HTTP_GET
         is_initial = is_news and not after.failures

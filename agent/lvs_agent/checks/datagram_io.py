@@ -12,6 +12,7 @@ import socket
 import termios
 from typing import TYPE_CHECKING
 
+from ..failure_kind import FailureKind, classify_errno
 from .outcome import Outcome
 from .route_io import explain_unreachable, find_route
 from .stream_io import bind
@@ -76,7 +77,7 @@ class DatagramTask(Task[DatagramCheck]):
         except BlockingIOError:
             return
         except OSError as error:
-            self.close(Outcome(False, os.strerror(error.errno or 0)))
+            self.close(Outcome(False, os.strerror(error.errno or 0), kind=classify_errno(error.errno)))
             return
         outcome = exchange.received(data)
         if outcome is not None:
@@ -94,7 +95,8 @@ class DatagramTask(Task[DatagramCheck]):
                 self.loop.wake(self, deadline, self.on_timeout)
                 return
             if is_queued:
-                outcome = Outcome(False, "the datagram was not sent: no reply to ARP or neighbour discovery")
+                text = "the datagram was not sent: no reply to ARP or neighbour discovery"
+                outcome = Outcome(False, text, kind=FailureKind.UNREACHABLE)
         self.close(outcome)
 
     def close(self, outcome: Outcome) -> None:

@@ -7,6 +7,8 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from typing import NamedTuple, Optional
 
+from ..failure_kind import FailureKind
+
 
 class AgentAnswer(NamedTuple):
     """A parsed line of a load agent. share: percent of the configured weight; weight: replaces the configured one.
@@ -35,10 +37,28 @@ class Outcome(NamedTuple):
     delta: int | None = None
     warning: str = ""
     answer: AgentAnswer | tuple[()] | None = None
+    kind: FailureKind = FailureKind.BAD_RESPONSE
+    """How the attempt has failed. It means nothing after a success."""
+    status: int = 0
+    """The HTTP status code, if it is the reason of the failure."""
 
 
-NO_ROW = Outcome(False, "query: no row")
+NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)
 """A database ran the query, and its answer is no."""
+
+
+class StandbySigns(NamedTuple):
+    """The failures by which a server says that it is a healthy standby: no_row_is_standby and standby_status."""
+
+    no_row: bool = False
+    status: int = 0
+
+    def match(self, outcome: Outcome) -> bool:
+        """Return whether an outcome is one of them."""
+        if outcome.ok:
+            return False
+        return (self.no_row and outcome.kind is FailureKind.STANDBY) or 0 < outcome.status == self.status
+
 
 Step = tuple[bytes, Optional[Outcome]]
 """Bytes to send (b"" for none) and the outcome once there is one."""

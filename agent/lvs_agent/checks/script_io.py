@@ -11,6 +11,7 @@ import signal
 import subprocess
 from typing import TYPE_CHECKING
 
+from ..failure_kind import FailureKind
 from ..system.processes_io import open_pidfd
 from ..system.run_as import Credentials, build_environment, run_as
 from .outcome import Outcome
@@ -50,7 +51,7 @@ class ScriptTask(Task[MiscCheck]):
             identity = _identity(check.user, check.group)
             reason = self._find_refusal(identity)
             if reason is not None:
-                self.end(Outcome(False, f"{check.argv[0]} is not run as root: {reason}"))
+                self.end(Outcome(False, f"{check.argv[0]} is not run as root: {reason}", kind=FailureKind.NOT_ASKED))
                 return
             self.process = subprocess.Popen(
                 check.argv, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
@@ -60,7 +61,7 @@ class ScriptTask(Task[MiscCheck]):
             if isinstance(error, OSError) and error.errno in _EXHAUSTED:
                 self.postpone(error)
             else:  # a script that cannot be run is a failed check
-                self.end(Outcome(False, f"{check.argv[0]}: {error}"))
+                self.end(Outcome(False, f"{check.argv[0]}: {error}", kind=FailureKind.NOT_ASKED))
             return
         self.terminating = False
         self.loop.wake(self, now + check.timeout, self.on_timeout)

@@ -11,6 +11,7 @@ import select
 import socket
 from typing import TYPE_CHECKING, TypeVar
 
+from ..failure_kind import FailureKind, classify_errno
 from ..text import octets
 from .outcome import Conversation, Outcome
 from .path_io import Paths
@@ -164,7 +165,7 @@ class StreamTask(Task[StreamCheckT_co]):
         if bits & _ERROR_EVENTS:
             error_code = sock.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
             if error_code:
-                self.close(Outcome(False, os.strerror(error_code)))
+                self.close(Outcome(False, os.strerror(error_code), kind=classify_errno(error_code)))
                 return
         try:
             conversation = self.conversation = self.context.converse(self.check, self.state.step)
@@ -175,7 +176,7 @@ class StreamTask(Task[StreamCheckT_co]):
             return
         except ValueError as error:
             # A configured value that cannot be sent, such as a TLS server name with an empty label.
-            self.close(Outcome(False, f"the request cannot be sent: {error}"))
+            self.close(Outcome(False, f"the request cannot be sent: {error}", kind=FailureKind.NOT_ASKED))
             return
         data, outcome = conversation.opened()
         if outcome is not None:
@@ -229,7 +230,8 @@ class StreamTask(Task[StreamCheckT_co]):
             text = f"the response does not end within {duration:.3g} s"
         else:
             text = f"{'no connection' if self.conversation is None else 'silence'} within {self.timeout:g} s"
-        self.close(outcome or Outcome(False, text))
+        kind = FailureKind.UNREACHABLE if self.conversation is None else FailureKind.SILENT
+        self.close(outcome or Outcome(False, text, kind=kind))
 
     def close(self, outcome: Outcome) -> None:
         """Close the socket and report the outcome."""

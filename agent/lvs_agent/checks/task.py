@@ -16,6 +16,7 @@ import math
 from functools import partial
 from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 
+from ..failure_kind import FailureKind, classify_errno
 from .outcome import Outcome
 from .protocols.tcp import CONNECTED
 from .scheduler import Schedule, State, may_run_early, next_state, postpone
@@ -154,14 +155,14 @@ class Task(Generic[CheckT_co]):
         """End an attempt that sent nothing. server_fault: why the server is down, or '' for an error of this host."""
         if server_fault:
             self.started = self.loop.now()
-            self.end(Outcome(False, server_fault))
+            self.end(Outcome(False, server_fault, kind=classify_errno(error.errno)))
         else:
             self.postpone(error)
 
     def postpone(self, error: OSError) -> None:
         """Handle an attempt that could not be made because of this host."""
         if self.context.needs_verdicts:
-            self.end(Outcome(False, f"cannot be made on this host: {error}"))
+            self.end(Outcome(False, f"cannot be made on this host: {error}", kind=FailureKind.NOT_ASKED))
             return
         self.context.repeating.discard(self)
         self.context.count_local_error(self.check.name, error)

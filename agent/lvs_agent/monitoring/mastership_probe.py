@@ -24,9 +24,9 @@ def judge(status: Status, name: str) -> tuple[bool, str]:
         return False, one["state"]
     # A refused route does not count: no other director would answer 200 instead, and the address is served.
     names = [name] if name in vrrp["instances"] else vrrp["groups"][name]["members"]
-    members = (vrrp["instances"][member] for member in names)
-    refusals = [f"the kernel refuses {address} on " for each in members for address in each["virtual_ipaddress"]]
-    for problem in status["problems"]:
-        if problem["code"] == "vrrp-kernel-differs" and any(refusal in problem["text"] for refusal in refusals):
-            return False, f"not serving: {printable(problem['text'])}"
+    for member in names:
+        instance = vrrp["instances"][member]
+        for address, error in instance.get("refused_addresses", {}).items():
+            if address in instance["virtual_ipaddress"]:
+                return False, f"not serving: ({printable(member)}) the kernel refuses {address}: {error}"
     return True, "MASTER"

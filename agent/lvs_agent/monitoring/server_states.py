@@ -4,19 +4,16 @@
 
 from __future__ import annotations
 
-import errno
-import os
 from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_check_kind
+
+from ..failure_kind import NO_CONNECTION
 from .status_words import list_drain_names
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server, Service
-
-_NO_CONNECTION = ("no connection", *map(os.strerror, (errno.ECONNREFUSED, errno.EHOSTUNREACH, errno.ENETUNREACH)))
-"""In the result of a check that has not reached its port."""
-_CHECKS_OF_REACH = ("TCP_CHECK", "PING_CHECK", "BFD_CHECK")
 
 
 class Impairment(NamedTuple):
@@ -37,12 +34,7 @@ def is_unreachable(server: Server) -> bool:
     """Return whether a check cannot reach a server, and none passes on the port of its clients."""
     if any(check.get("ok") and check["target"] == server["name"] for check in server["checks"]):
         return False
-    for check in server["checks"]:
-        if check.get("ok") is not False:
-            continue
-        if check["check"] in _CHECKS_OF_REACH or any(words in check["text"] for words in _NO_CONNECTION):
-            return True
-    return False
+    return any(read_check_kind(check) in NO_CONNECTION for check in server["checks"])
 
 
 def find_impairment(service: Service, server: Server, drains: Collection[str]) -> Impairment | None:

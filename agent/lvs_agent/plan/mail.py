@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..checks.protocols.misc import TIMEOUT_TEXT
+from ..failure_kind import FailureKind
 from ..notify.mail import HOST_PLACEHOLDER, Mail, Server
 from ..pool import events
 from ..vrrp.events import Notice
@@ -24,6 +24,7 @@ from ..vrrp.events import Notice
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from ..checks.outcome import Outcome
     from .checks import Service
 
 Words = tuple[str, str]
@@ -152,15 +153,17 @@ def quorum(settings: MailPlan, service: Service, effect: events.Effect) -> Mail 
     return settings.mail(f"Virtualserver {service.keepalived_name}", ("UP" if up else "DOWN", body))
 
 
-def check(settings: MailPlan, service: str, server: str, name: str, text: str, *, up: bool, alive: bool) -> Mail | None:
+def check(
+    settings: MailPlan, service: str, server: str, name: str, outcome: Outcome, *, up: bool, alive: bool
+) -> Mail | None:
     """The mail about a check that came up or down. alive: whether its real server is up."""
     own = f"{name.replace('_', ' ')} {{}} on service"
     words = _CHECKS.get(name, (f"=> {own.format('succeed')} <=", f"=> {own.format('failed')} <="))
     if name == "FILE_CHECK":
         return None
-    if name == "MISC_CHECK" and TIMEOUT_TEXT in text and not up:
+    if name == "MISC_CHECK" and outcome.kind is FailureKind.SILENT and not up:
         return _server(settings, service, server, "=> MISC CHECK timed out on service <=", up=alive)
-    return _server(settings, service, server, words[not up].replace("{text}", text), up=alive)
+    return _server(settings, service, server, words[not up].replace("{text}", outcome.text), up=alive)
 
 
 def removed(settings: MailPlan, service: str, server: str, *, stopping: bool) -> Mail:

@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
 
-from ..checks.outcome import NO_ROW
-from ..checks.protocols.http import describe_status
+from ..checks.outcome import StandbySigns
 from ..checks.protocols.mysql import MysqlCheck
 from ..checks.protocols.pgsql import PgsqlCheck
 from .checkers import Real, checks_of, unsupported_settings
@@ -65,7 +64,7 @@ class TrackCheck:
     rise: int
     fall: int
     init_fail: bool
-    standby_texts: frozenset[str] = frozenset()
+    standby_signs: StandbySigns
     """The failures by which a condition says that this host is a working standby."""
 
 
@@ -78,20 +77,15 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             block.rise or 1,
             block.fall or 1,
             bool(block.init_fail),
-            list_standby_texts(block, block.checks),
+            read_standby_signs(block),
         )
         for block in track_check.list_tracked_checks(document)
     }
 
 
-def list_standby_texts(block: model.VrrpTrackCheck | model.VirtualServer, checks: Iterable[object]) -> frozenset[str]:
-    """Return the outcomes of these checks by which a server says that it is a healthy standby."""
-    texts = {NO_ROW.text} if block.no_row_is_standby else set()
-    if block.standby_status:
-        for check in checks:
-            for url in getattr(check, "urls", ()):
-                texts.add(describe_status(url.path or "/", block.standby_status))
-    return frozenset(texts)
+def read_standby_signs(block: model.VrrpTrackCheck | model.VirtualServer) -> StandbySigns:
+    """Return the failures by which a server says that it is a healthy standby."""
+    return StandbySigns(bool(block.no_row_is_standby), block.standby_status or 0)
 
 
 def list_tracked_services(document: model.Document) -> frozenset[str]:

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..checks.outcome import NO_ROW
 from ..checks.runner_io import Runner
+from ..failure_kind import FailureKind
 from ..ipc import handover_file, memory_io, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..loop import Loop
@@ -149,18 +149,30 @@ class Tracker:
 
     def _on_attempt(self, key: CheckKey, state: State, outcome: Outcome) -> None:
         if not outcome.ok or (state.up and state.has_run):  # with several urls, a success needs all of them
-            unchecked = key.condition.has_query and not outcome.ok and outcome != NO_ROW
-            self._record(key.service, key.condition, outcome.text, success=outcome.ok, unchecked=unchecked)
+            unchecked = key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.STANDBY
+            is_standby = self._plans[key.service].standby_signs.match(outcome)
+            self._record(
+                key.service, key.condition, outcome.text, success=outcome.ok, unchecked=unchecked, is_standby=is_standby
+            )
 
     def _on_postponed(self, key: CheckKey, error: OSError) -> None:
         self._verdicts.record_not_made(key.service, key.condition, f"cannot be made: {error.strerror or error}")
         self._report()
 
     def _record(
-        self, name: str, condition: track_checks.Condition, text: str, *, success: bool, unchecked: bool = False
+        self,
+        name: str,
+        condition: track_checks.Condition,
+        text: str,
+        *,
+        success: bool,
+        unchecked: bool = False,
+        is_standby: bool = False,
     ) -> None:
         self._unanswered.discard((name, condition))
-        self._verdicts.record(name, condition, text, self._loop.now(), success=success, unchecked=unchecked)
+        self._verdicts.record(
+            name, condition, text, self._loop.now(), success=success, unchecked=unchecked, is_standby=is_standby
+        )
         self._report()
 
     def _report(self) -> None:

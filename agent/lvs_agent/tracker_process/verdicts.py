@@ -22,7 +22,7 @@ class Result(NamedTuple):
     """The state of one condition. answered: when it last had a result, in monotonic seconds.
 
     unchecked: the last failure says nothing about what the condition asks, as after a refused login.
-    is_stale: the last attempt could not be made.
+    is_stale: the last attempt could not be made. is_standby: the last failure is the response of a standby.
     """
 
     score: track.Hysteresis
@@ -30,6 +30,7 @@ class Result(NamedTuple):
     answered: float
     unchecked: bool = False
     is_stale: bool = False
+    is_standby: bool = False
 
 
 class Verdicts:
@@ -60,13 +61,22 @@ class Verdicts:
         self._plans = plans
 
     def record(
-        self, name: str, condition: Condition, text: str, now: float, *, success: bool, unchecked: bool = False
+        self,
+        name: str,
+        condition: Condition,
+        text: str,
+        now: float,
+        *,
+        success: bool,
+        unchecked: bool = False,
+        is_standby: bool = False,
     ) -> None:
         """Count a result."""
         before = self._results.get((name, condition))
         if before is None:
             return  # removed by a reload
-        self._results[name, condition] = Result(track.after_result(before.score, success=success), text, now, unchecked)
+        score = track.after_result(before.score, success=success)
+        self._results[name, condition] = Result(score, text, now, unchecked, is_standby=is_standby)
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
@@ -83,7 +93,7 @@ class Verdicts:
         """Note an attempt that this host could not make. It says nothing about the service, so the verdict stays."""
         before = self._results.get((name, condition))
         if before is not None:
-            self._results[name, condition] = before._replace(text=text, is_stale=True)
+            self._results[name, condition] = before._replace(text=text, is_stale=True, is_standby=False)
 
     def list_unchecked(self) -> frozenset[str]:
         """The checks with a condition that is down, or keeps an old verdict, because it cannot be tested."""
@@ -99,8 +109,8 @@ class Verdicts:
 
     def _is_standby(self, name: str) -> bool:
         results = (self._results[name, each] for each in self._plans[name].conditions)
-        failures = {each.text for each in results if not each.score.verdict}
-        return bool(failures) and failures <= self._plans[name].standby_texts
+        failures = [result for result in results if not result.score.verdict]
+        return bool(failures) and all(result.is_standby for result in failures)
 
     def describe(self, name: str) -> str:
         """The last result of each condition."""

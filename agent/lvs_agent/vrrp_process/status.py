@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import os
 from typing import TYPE_CHECKING
 
 from ..fault_cause import Cause, CauseKind
+from ..link.state import Address
 from ..vrrp import group
 from ..vrrp.router import State
 from .interface import text
@@ -99,6 +101,11 @@ def instance(
         "virtual_ipaddress_excluded": [
             text(address.address) for address in one.plan.addresses if address.address not in one.plan.advertised
         ],
+        "refused_addresses": {
+            text(refused.address): os.strerror(number)
+            for refused, number in one.kernel.refused.items()
+            if isinstance(refused, Address)
+        },
         "source": text(one.place.source),
         "unicast_peer": [text(peer) for peer in one.plan.peers],
         "master": text(router.master or b""),

@@ -35,6 +35,8 @@ SHARED_FILES = (
     "paths.py",
     "service_key.py",
     "fault_cause.py",
+    "failure_kind.py",
+    "older_agents.py",
     "programs_io.py",
     "text.py",
     "drain/commands.py",

@@ -15,6 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.protocols.tcp import CONNECTED
 from lvs_agent.config.load import Config
+from lvs_agent.failure_kind import FailureKind
 from lvs_agent.parent import daemon, start
 from lvs_agent.parent.options import Options
 
@@ -210,9 +211,9 @@ class Director:
             return SCRIPT_TIME, Outcome(self.failing_scripts.isdisjoint(check.argv), "exited")
         server = check.endpoint.toward or check.endpoint.address
         if not self.can_check(server):
-            return check.endpoint.timeout, Outcome(False, "timeout")
+            return check.endpoint.timeout, Outcome(False, "no words decide", kind=FailureKind.UNREACHABLE)
         if server in self.cluster.dead_servers:
-            return RESPONSE_TIME, Outcome(False, "Connection refused")
+            return RESPONSE_TIME, Outcome(False, "Connection refused", kind=FailureKind.REFUSED)
         return RESPONSE_TIME, CONNECTED
 
     def on_kernel_changed(self):

@@ -74,7 +74,14 @@ RUN = {"check": "TCP_CHECK", "target": "[10.0.0.1]:80", "up": True, "has_run": T
         ),
         (
             LastAttempt(Outcome(False, 'said "no"\\\n\t\x00 ü \udcff'), 40.0, 5.0),
-            {**RUN, "ok": False, "text": 'said "no"\\\n\t\x00 ü \udcff', "age": 60.0, "took": 5.0},
+            {
+                **RUN,
+                "ok": False,
+                "text": 'said "no"\\\n\t\x00 ü \udcff',
+                "age": 60.0,
+                "took": 5.0,
+                "kind": "bad-response",
+            },
         ),
     ],
 )

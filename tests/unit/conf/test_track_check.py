@@ -9,7 +9,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs
 
-from lvs_agent.checks.outcome import NO_ROW
+from lvs_agent.checks.outcome import NO_ROW, Outcome
 from lvs_agent.checks.protocols import http
 from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.plan import track_checks
@@ -113,11 +113,11 @@ def test_all_conditions_must_hold_with_rise_and_fall(carried, results, expected)
 @pytest.mark.parametrize(
     ("option", "unit", "answer", "standby"),
     [
-        ("no_row_is_standby", "active", NO_ROW.text, True),
-        ("", "active", NO_ROW.text, False),
-        ("no_row_is_standby", "failed", NO_ROW.text, False),
-        ("no_row_is_standby", "active", "Connection refused", False),
-        ("no_row_is_standby", "active", "a row", False),
+        ("no_row_is_standby", "active", NO_ROW, True),
+        ("", "active", NO_ROW, False),
+        ("no_row_is_standby", "failed", NO_ROW, False),
+        ("no_row_is_standby", "active", Outcome(False, NO_ROW.text), False),
+        ("no_row_is_standby", "active", Outcome(True, "a row"), False),
     ],
 )
 def test_a_standby_lacks_only_the_row(option, unit, answer, standby):
@@ -127,8 +127,9 @@ def test_a_standby_lacks_only_the_row(option, unit, answer, standby):
     assert not reading.findings
     plans, verdicts = track_checks.plan(reading.document), Verdicts({})
     verdicts.configure(plans, 0.0)
-    for condition, result in zip(plans["web"].conditions, (unit, answer)):
-        verdicts.record("web", condition, result, 0.0, success=result in ("active", "a row"))
+    for condition, result in zip(plans["web"].conditions, (Outcome(unit == "active", unit), answer)):
+        is_standby = plans["web"].standby_signs.match(result)
+        verdicts.record("web", condition, "nonsense", 0.0, success=result.ok, is_standby=is_standby)
     assert ("web" in verdicts.list_standbys()) is standby
 
 
@@ -206,7 +207,9 @@ def test_a_standby_fails_only_by_its_http_status(option, status, port_is_open, s
     verdicts.configure(plans, 0.0)
     request, port = sorted(plans["web"].conditions, key=lambda condition: condition.label)
     outcome = http.evaluate_response(http.Url("/primary"), status, "", b"")
-    verdicts.record("web", request, outcome.text, 0.0, success=outcome.ok)
+    verdicts.record(
+        "web", request, outcome.text, 0.0, success=outcome.ok, is_standby=plans["web"].standby_signs.match(outcome)
+    )
     verdicts.record("web", port, "some result", 0.0, success=port_is_open)
     assert ("web" in verdicts.list_standbys()) is standby
 

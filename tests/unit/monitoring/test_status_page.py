@@ -159,13 +159,9 @@ def test_a_large_pool_shows_its_faults_and_the_filter_finds_the_rest() -> None:
         (make_status(), "web", False),
         (make_status(vrrp=None), "WEB", False),
         *((make_status(vrrp=vrrp(state=state)), "WEB", False) for state in ("INIT", "BACKUP", "FAULT")),
-        *(
-            (make_status(reported=[make_finding("vrrp-kernel-differs", "WEB", text)]), "G", is_master)
-            for text, is_master in (
-                ("(WEB) the kernel refuses 192.0.2.80 on eth0: No such device", False),
-                ("(WEB) the kernel refuses route to 192.0.2.80/32 in table 9: No such device", True),
-            )
-        ),
+        (make_status(vrrp=vrrp(refused_addresses={"192.0.2.80": "nonsense"})), "G", False),
+        (make_status(vrrp=vrrp(refused_addresses={"192.0.2.99": "an excluded address"})), "G", True),
+        (make_status(reported=[make_finding("vrrp-kernel-differs", "WEB", "the kernel refuses a route")]), "G", True),
     ],
 )
 def test_the_probe(status, name, is_master) -> None:

@@ -15,6 +15,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
+from lvs_agent.checks.outcome import Outcome
+from lvs_agent.checks.protocols.misc import MiscCheck
 from lvs_agent.notify import mail as mails
 from lvs_agent.notify.mail import Mail, Server
 from lvs_agent.notify.scripts import Job, Scripts
@@ -85,9 +87,9 @@ def every_mail() -> list[Mail]:
     letters += [planned.group("G", notice) for notice in (Notice.BACKUP, Notice.MASTER, Notice.FAULT)]
     letters += [plan_mail.quorum(post, service, effect) for effect in (QuorumUp(2, 2, True), QuorumDown(1, 2))]
     letters += [
-        plan_mail.check(post, VS, RS[0], "HTTP_GET", "404", up=False, alive=False),
-        plan_mail.check(post, VS, RS[0], "TCP_CHECK", "refused", up=False, alive=False),
-        plan_mail.check(post, VS, RS[0], "TCP_CHECK", "", up=True, alive=False),
+        plan_mail.check(post, VS, RS[0], "HTTP_GET", Outcome(False, "404"), up=False, alive=False),
+        plan_mail.check(post, VS, RS[0], "TCP_CHECK", Outcome(False, "refused"), up=False, alive=False),
+        plan_mail.check(post, VS, RS[0], "TCP_CHECK", Outcome(True, ""), up=True, alive=False),
         plan_mail.removed(post, VS, RS[1], stopping=False),
     ]
     return [each for each in letters if each is not None]
@@ -289,12 +291,13 @@ def test_a_storm_is_bounded(sink: Sink, monkeypatch: pytest.MonkeyPatch) -> None
     assert len(outbox._waiting) == mails.MAX_WAITING
 
 
-@pytest.mark.parametrize(
-    ("text", "word"), [("/bin/x: exit status 1", "failed"), ("/bin/x: no end within 1 s", "timed out")]
-)
-def test_a_script_without_an_end_has_words_of_its_own(text: str, word: str) -> None:
+SCRIPT = MiscCheck(("/bin/x",), 1.0)
+
+
+@pytest.mark.parametrize(("outcome", "word"), [(SCRIPT.evaluate(1), "failed"), (SCRIPT.timed_out(), "timed out")])
+def test_a_script_without_an_end_has_words_of_its_own(outcome: Outcome, word: str) -> None:
     post = plan_mail.plan_mail(document())
     assert post is not None
-    mail = plan_mail.check(post, VS, RS[0], "MISC_CHECK", text, up=False, alive=False)
+    mail = plan_mail.check(post, VS, RS[0], "MISC_CHECK", outcome._replace(text="nonsense"), up=False, alive=False)
     assert mail is not None
     assert mail.body == f"=> MISC CHECK {word} on service <="

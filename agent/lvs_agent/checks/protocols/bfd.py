@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ...failure_kind import FailureKind
 from ..outcome import Outcome
 from ..task import Task
 
@@ -33,7 +34,7 @@ class BfdTask(Task[BfdCheck]):
         up = self.context.bfd_sessions.get(self.check.instance)
         if up is not None and (bool(up) is not self.state.up or not self.state.has_run):
             self.started = now
-            self.end(Outcome(bool(up), self.check.instance))
+            self.end(Outcome(bool(up), self.check.instance, kind=FailureKind.UNREACHABLE))
 
     def on_timeout(self, _now: float) -> None:
         """Not used: there is no time limit."""

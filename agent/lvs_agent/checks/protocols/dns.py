@@ -8,6 +8,7 @@ import struct
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ...failure_kind import FailureKind
 from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:
@@ -78,4 +79,4 @@ class _Query(Exchange):
 
     def silence(self) -> Outcome:
         """No answer."""
-        return Outcome(False, f"{self._kind} {self._name}: no answer")
+        return Outcome(False, f"{self._kind} {self._name}: no answer", kind=FailureKind.SILENT)

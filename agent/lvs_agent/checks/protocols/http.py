@@ -268,7 +268,8 @@ def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcom
         if low <= status <= high:
             break
     else:
-        return Outcome(False, describe_status(url.path, status) if status else f"{url.path}: response is not HTTP")
+        text = describe_status(url.path, status) if status else f"{url.path}: response is not HTTP"
+        return Outcome(False, text, status=status)
     if url.digest and digest != url.digest.lower():
         return Outcome(False, f"{url.path}: MD5 digest is {digest}")
     fault = url.match.find_mismatch(body) if url.match is not None else ""

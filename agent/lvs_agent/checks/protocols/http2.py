@@ -15,6 +15,7 @@ from h2.connection import H2Connection
 from h2.exceptions import H2Error
 from h2.settings import SettingCodes, Settings
 
+from ...failure_kind import FailureKind
 from ..outcome import Conversation, Outcome, Step
 
 logging.getLogger("hpack").setLevel(logging.WARNING)  # its debug lines have the values of headers
@@ -68,7 +69,9 @@ class Http2Conversation(Conversation):
             if self._body:
                 connection.send_data(_STREAM, self._body, end_stream=True)
         except H2Error as error:  # its text may have the value of a header
-            return b"", Outcome(False, f"the HTTP/2 request cannot be sent: {type(error).__name__}")
+            return b"", Outcome(
+                False, f"the HTTP/2 request cannot be sent: {type(error).__name__}", kind=FailureKind.NOT_ASKED
+            )
         return connection.data_to_send(), None
 
     def received(self, data: bytes) -> Step:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ...failure_kind import FailureKind
 from ..outcome import Outcome
 
 AS_CONFIGURED = -1
@@ -13,10 +14,6 @@ AS_CONFIGURED = -1
 
 TERM_GRACE = 2.0
 """Seconds between SIGTERM at the time limit and SIGKILL, as in keepalived."""
-
-
-TIMEOUT_TEXT = "no end within"
-"""In the text for a script that exceeded its time limit."""
 
 
 @dataclass(frozen=True)
@@ -45,4 +42,4 @@ class MiscCheck:
 
     def timed_out(self) -> Outcome:
         """The outcome for a script that exceeded its time limit."""
-        return Outcome(False, f"{self.argv[0]}: {TIMEOUT_TEXT} {self.timeout:g} s")
+        return Outcome(False, f"{self.argv[0]}: no end within {self.timeout:g} s", kind=FailureKind.SILENT)

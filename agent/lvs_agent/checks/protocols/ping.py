@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from socket import AF_INET6, IPPROTO_ICMP, IPPROTO_ICMPV6
 from typing import TYPE_CHECKING
 
+from ...failure_kind import FailureKind
 from ...network import checksum
 from ..outcome import Exchange, Outcome
 
@@ -69,4 +70,4 @@ class _Echo(Exchange):
 
     def silence(self) -> Outcome:
         """No echo."""
-        return Outcome(False, "echo not answered")
+        return Outcome(False, "echo not answered", kind=FailureKind.UNREACHABLE)

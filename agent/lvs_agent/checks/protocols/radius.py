@@ -15,6 +15,7 @@ import struct
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ...failure_kind import FailureKind
 from ...system import md5
 from ...text import octets
 from ..outcome import Exchange, Outcome
@@ -102,7 +103,9 @@ class _AccessRequest(Exchange):
 
     def silence(self) -> Outcome:
         """No answer: the server is down, or does not accept requests from this host."""
-        return Outcome(False, "no response (is the secret right, and this host one of its clients?)")
+        return Outcome(
+            False, "no response (is the secret right, and this host one of its clients?)", kind=FailureKind.SILENT
+        )
 
 
 def _attribute(kind: int, value: bytes) -> bytes:

@@ -9,6 +9,7 @@ import secrets
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ...failure_kind import FailureKind
 from ...network import format_host
 from ...text import octets
 from ..outcome import Conversation, Exchange, Outcome, Step
@@ -97,7 +98,7 @@ class _DatagramRequest(Exchange):
 
     def silence(self) -> Outcome:
         """No answer."""
-        return Outcome(False, "no response")
+        return Outcome(False, "no response", kind=FailureKind.SILENT)
 
 
 class _StreamRequest(Conversation):

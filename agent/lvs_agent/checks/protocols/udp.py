@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ...failure_kind import FailureKind
 from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:
@@ -64,4 +65,4 @@ class _Probe(Exchange):
         """Success unless a reply is required, because an open port need not answer."""
         if self._check.reply is None:
             return Outcome(True, "no error came back")
-        return Outcome(False, "no reply")
+        return Outcome(False, "no reply", kind=FailureKind.SILENT)

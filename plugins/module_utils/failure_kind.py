@@ -1,0 +1,37 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""How a check or a request has failed. Programs decide by the kind, and only people read the text beside it."""
+
+from __future__ import annotations
+
+import enum
+import errno
+
+
+class FailureKind(enum.Enum):
+    """The values go into the status and over the link between directors."""
+
+    UNREACHABLE = "unreachable"
+    """Nothing shows that the host is alive: no handshake, no echo, or no route."""
+    REFUSED = "refused"
+    """The host is alive, and its port is closed."""
+    SILENT = "silent"
+    """The request was sent, and its response did not arrive or end in time."""
+    BAD_RESPONSE = "bad-response"
+    """The server has responded or closed the connection, but not as expected."""
+    STANDBY = "standby"
+    """A database works, and says that it is not the primary."""
+    NOT_ASKED = "not-asked"
+    """The sender could not ask, so nothing is known about the server."""
+
+
+NO_CONNECTION = (FailureKind.UNREACHABLE, FailureKind.REFUSED)
+"""The kinds of an attempt that has not reached the application."""
+
+
+def classify_errno(number: int | None) -> FailureKind:
+    """Return what the error of a `connect`, or an ICMP error for a datagram, says about the server."""
+    is_refusal = number in (errno.ECONNREFUSED, errno.ECONNRESET, errno.ECONNABORTED, errno.EPIPE)
+    return FailureKind.REFUSED if is_refusal else FailureKind.UNREACHABLE

@@ -1,0 +1,39 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Recovers from the words of an agent up to version 1.3 what later ones state in keys; pure.
+
+No other file may search the text of a failure. The words here are those of released versions, so they never change.
+"""
+
+from __future__ import annotations
+
+import errno
+import os
+from typing import TYPE_CHECKING
+
+from .failure_kind import FailureKind
+
+if TYPE_CHECKING:
+    from .status_types import Check
+
+
+def read_check_kind(check: Check) -> FailureKind | None:
+    """Return how the last attempt of a check has failed; None if it has passed, or if there was none."""
+    if check.get("ok") is not False:
+        return None
+    if "kind" in check:
+        return parse_kind(check["kind"])
+    text = check["text"]
+    if os.strerror(errno.ECONNREFUSED) in text:
+        return FailureKind.REFUSED
+    signs = ("no connection", os.strerror(errno.EHOSTUNREACH), os.strerror(errno.ENETUNREACH))
+    if check["check"] in ("TCP_CHECK", "PING_CHECK", "BFD_CHECK") or any(sign in text for sign in signs):
+        return FailureKind.UNREACHABLE
+    return FailureKind.BAD_RESPONSE
+
+
+def parse_kind(value: str) -> FailureKind:
+    """Return the kind with this value. One that only a later version knows counts as a bad response."""
+    return next((kind for kind in FailureKind if kind.value == value), FailureKind.BAD_RESPONSE)
