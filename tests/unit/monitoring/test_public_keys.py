@@ -31,13 +31,14 @@ PUBLIC = {
     "effective_priority advert_int virtual_ipaddress virtual_ipaddress_excluded source unicast_peer "
     "master master_priority faults standby heard_from master_reason protocol_error counters discards "
     "tracked",
+    "InstanceOptions": "refused_addresses",
     "Group": "state members",
     "Request": "asked seconds_left",
     "Acquisition": "state verified failures demoted runs last",
     "VrrpRouters": "instances groups mastership returning acquisitions tracking notify_fifo lateness_seconds stalls "
     "packets_for_others reloads",
     "Vrrp": "fallback",
-    "Check": "check target up has_run failures next successes rise ok age took",
+    "Check": "check target up has_run failures next successes rise ok age took kind status",
     "Load": "weight share moving_to drained most_connections dry_run",
     "Failure": "check age",
     "Server": "name alive held slow_start configured_weight weight checks label since_seconds transitions "
