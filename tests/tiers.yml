@@ -154,6 +154,7 @@ tiers:
   tests/unit/convert/test_proof.py: {test_each_director_keeps_its_meaning_or_the_difference_is_reported: ci}
   tests/unit/docs/test_bench_page.py: ci
   tests/unit/incident/test_incident_page.py: {test_a_hundred_thousand_events: all}
+  tests/unit/plugin_utils/test_misplaced_secrets.py: {"test_every_shape_*": all}
   tests/unit/prove/test_prove.py: {"*": ci, test_the_command: quick}
   tests/unit/test_earlier_programs.py: ci
   tests/unit/test_laws.py: {test_no_*_in_a_circle: ci}
@@ -212,7 +213,7 @@ tiers:
   tests/playbooks/test_peer_key.py: {"*[oldest]": all}
   tests/playbooks/test_repositories.py: {"*[oldest*": all}
   tests/playbooks/test_variable_values.py: {"*[oldest]": all}
-  tests/playbooks/test_short_form_check.py: {"*[oldest]": all}
+  tests/playbooks/test_short_form_check.py: {"*[oldest]": all, test_an_error_shows_no_password*: all}
   tests/playbooks/test_variable_places.py: {"*[oldest*": all}
   tests/runner: ci
   tests/runner/test_jobs.py: quick

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
+from contextlib import suppress
 from typing import Any, NamedTuple, TypedDict
 
 from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.module_utils import quoting
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
@@ -34,7 +36,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     yaml_numbers_io,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
-from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
+from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction, describe_template_error
 
 _SPEC = {
     "directors": {"type": "dict"},
@@ -48,6 +50,8 @@ _SPEC = {
     "peers": {"type": "bool", "default": False},
 }
 _NO_FACTS = "{}: its configuration uses facts, and they could not be gathered"
+_MESSAGES = ("msg", "warnings", "warned", "findings", "refused", "left_out")
+"""The parts of the result that a play may print."""
 
 
 class _DirectorInput(TypedDict):
@@ -85,7 +89,7 @@ class ActionModule(ScopedAction):
         if args["peers"]:
             return {**result, "changed": False, "peers": known.directors(variables["inventory_hostname"])}
         if args["offline"]:
-            return {**result, **self._check_offline(known, variables, args["dest"])}
+            return {**result, **self._mask_secrets(known, self._check_offline(known, variables, args["dest"]))}
         is_selected = tags.select_tags(ansible_private.list_play_tags(self), variables["ansible_run_tags"], ())
         if not is_selected and (args["await_facts"] or self.scope.is_in_collection):
             return {**result, "changed": False, "is_left_out": True}
@@ -95,7 +99,7 @@ class ActionModule(ScopedAction):
                 return {**result, "changed": False, "facts_of": facts_of}
         if args["directors"] is None:
             checked = self._check_inventory(known, variables, args["without_facts"], is_partial=args["partial"])
-            return {**result, **checked}
+            return {**result, **self._mask_secrets(known, checked)}
         rendered = {
             host: render.render_description(inventory.plain(config), "director_config")
             for host, config in args["directors"].items()
@@ -104,6 +108,17 @@ class ActionModule(ScopedAction):
         configs = self._task.args["directors"]  # validation can drop the positions of the values
         out.cluster_warnings.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
         return {**result, **_summarize(out, known), "directors": {}, "real_servers": {}, "expected": {}}
+
+    def _mask_secrets(self, known: inventory.Inventory, checked: dict[str, Any]) -> dict[str, object]:
+        """Mask the values of variables such as vault_db_password, which a template may have put under any key."""
+        parts = {key: checked[key] for key in _MESSAGES if checked.get(key)}
+        secrets: set[str] = set()
+        for name in filter(quoting.SECRET_VARIABLE.search, facts.find_use(self.scope, known).words if parts else ()):
+            for host in known.every_director():
+                with suppress(AnsibleError):
+                    value = inventory.plain(known.variables(host).get(name))
+                    secrets.update(quoting.list_secrets(value, is_secret=True))
+        return {**checked, **_mask_texts(parts, secrets)}
 
     def _check_offline(
         self, known: inventory.Inventory, variables: dict[str, Any], dest: str | None
@@ -188,14 +203,15 @@ class ActionModule(ScopedAction):
         try:
             return list(settings.find_invalid_choices(host, "real_server", known.variables(host)))
         except AnsibleError as error:
-            return [f"{host}: {error}"]
+            return [f"{host}: {describe_template_error(error)}"]
 
     def _find_undefined(self, host: str, names: list[str]) -> list[str]:
         for name in names:
             try:
                 self.scope.require_defined(host, name)
             except AnsibleError as error:
-                return [f"{host}: {name}: {error}\n  help: {_advise_on_undefined(name, str(error))}"]
+                reason = describe_template_error(error)
+                return [f"{host}: {name}: {reason}\n  help: {_advise_on_undefined(name, str(error))}"]
         return []
 
     def _add_line(self, error: str, directors: list[str]) -> str:
@@ -226,12 +242,23 @@ class ActionModule(ScopedAction):
             out.errors.extend(_select_own_errors(known, out, errors))
             checked.directors.update(_directors(out, known))
             revision = naming.name_revision(self, variables, {host: out.texts[host] for host in checked.directors})
-        except (archive.ArchiveError, AnsibleError, OSError, ValueError) as error:
+        except AnsibleError as error:
+            out.errors.append(describe_template_error(error))
+            return checked
+        except (archive.ArchiveError, OSError, ValueError) as error:
             out.errors.append(str(error))
             return checked
         for director in checked.directors.values():
             director["revision"] = revision
         return checked
+
+
+def _mask_texts(item: Any, secrets: Collection[str]) -> Any:
+    if isinstance(item, dict):
+        return {key: _mask_texts(part, secrets) for key, part in item.items()}
+    if isinstance(item, list):
+        return [_mask_texts(part, secrets) for part in item]
+    return quoting.mask_quoted(item, secrets)
 
 
 def _advise_on_undefined(name: str, error: str) -> str:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.validation import check_type_bool, check_type_list
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import probe_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, real_server_options, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import inspection
@@ -129,7 +130,7 @@ def _plan_requests(args: dict[str, Any], known: inventory.Inventory) -> tuple[di
 
 
 def _read_ports(value: object) -> list[int]:
-    words = [str(port).strip() for port in check_type_list(value)]  # type: ignore[no-untyped-call]
+    words = [format_name(port).strip() for port in check_type_list(value)]  # type: ignore[no-untyped-call]
     for word in words:
         if not word.isdecimal() or not 0 < int(word) < 65536:
             raise ValueError(f"lvs_verify_ports: {word!r} is not a port; write a list such as [80, 443]")

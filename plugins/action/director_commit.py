@@ -31,6 +31,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import CA
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, steps
@@ -214,7 +215,7 @@ class ActionModule(ScopedAction):
         try:
             return bool(boolean(value))  # type: ignore[no-untyped-call]
         except TypeError as error:
-            raise TurnError(f"{losses.PROTECT}: {value!r} is neither true nor false") from error
+            raise TurnError(f"{losses.PROTECT}: {quote_value(value)} is neither true nor false") from error
 
     def _check_losses(self, turn: Turn) -> None:
         is_protected = self._is_protected()

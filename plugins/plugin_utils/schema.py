@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, InvalidValue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.blocks import PathFinding, join
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.path_findings import mask_stray_secrets
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import wheels
 
 if TYPE_CHECKING:

@@ -10,6 +10,7 @@ would ignore a setting there, and miss the vault that a cluster configuration re
 from __future__ import annotations
 
 import functools
+import re
 from collections import ChainMap
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
@@ -161,6 +162,12 @@ def read_inventory(hostvars: Mapping[str, Any], groups: Mapping[str, Sequence[st
         return ChainMap(imported[host], read_host(host)) if host in imported else read_host(host)
 
     return inventory.of_task({inventory.SCOPE: read, "groups": groups, "inventory_hostname": [*imported, *hosts][0]})
+
+
+def describe_template_error(error: AnsibleError) -> str:
+    """Return the reason without the value, which may have a password. Before 2.19, Ansible quotes it in full."""
+    text = str(error).rpartition("original message: ")[2].partition(". String: ")[0]
+    return re.sub(r"(?s)\A[\[{].*[\]}]: ", "", text)
 
 
 def _evaluate(variables: Mapping[str, Any], name: str) -> object:

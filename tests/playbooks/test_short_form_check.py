@@ -44,3 +44,22 @@ def test_an_error_names_the_line(tmp_path, oldest):
     output = run(tmp_path, *CHECK, oldest=oldest, status=2)
     assert "lvs_cluster.services[1].rise: error[" in output
     assert "group_vars/all.yml:8" in output
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        pytest.param(SHORT.replace('password: "{{ vault_db }}"', 'port: [80, "{{ vault_db }}"]'), id="a vault's value"),
+        pytest.param(SHORT.replace("{{ vault_db }}", "{{hunter22!"), id="a password that is no template"),
+        pytest.param(
+            'db: {password: hunter22, login: "{{ typo }}"}\nlvs_cluster: {vip: 192.0.2.80, services: ["{{ db }}"]}',
+            id="an undefined variable beside it",
+        ),
+    ],
+)
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_an_error_shows_no_password(tmp_path, variables, oldest):
+    write(tmp_path, {"hosts.yml": HOSTS, "group_vars/all.yml": variables})
+    output = run(tmp_path, *CHECK, oldest=oldest, status=2)
+    assert "help:" in output
+    assert "hunter22" not in output

@@ -14,6 +14,7 @@ import shlex
 from collections.abc import Iterable
 
 from ..network import format_endpoint
+from ..quoting import quote_value
 from ..service_key import ServiceKey
 
 VARIABLE = "lvs_accept_regressions"
@@ -53,10 +54,10 @@ def find_error(accepted: object) -> str:
     """Return what is wrong with a value of the variable, or ''."""
     forms = "'TCP 192.0.2.1:80', 'FWM 5', 'vrrp_instance NAME', ADDRESS:PORT or ADDRESS"
     if not isinstance(accepted, (list, tuple)):
-        return f"{VARIABLE}: {accepted!r} is not a list; write a list of names such as {forms}"
+        return f"{VARIABLE}: {quote_value(accepted)} is not a list; write a list of names such as {forms}"
     for name in accepted:
         if not isinstance(name, str) or not _list_forms(name):
-            return f"{VARIABLE}: {name!r} names no service or real server; write {forms}"
+            return f"{VARIABLE}: {quote_value(name)} names no service or real server; write {forms}"
     return ""
 
 

@@ -16,6 +16,7 @@ from __future__ import annotations
 import stat
 from typing import TYPE_CHECKING, Any
 
+from ..quoting import mask_urls
 from ..text import printable_lines
 
 if TYPE_CHECKING:
@@ -47,7 +48,7 @@ def diff(path: str, before: str, after: str, *, differ: bool | None = None) -> d
 
     differ: whether the files differ. Needed if one of the texts is already masked.
     """
-    shown = [printable_lines(masked(text.replace(READS, MASK))) for text in (before, after)]
+    shown = [printable_lines(mask_urls(masked(text.replace(READS, MASK)))) for text in (before, after)]
     changed = before != after if differ is None else differ
     note = "# only secrets differ\n" if changed and shown[0] == shown[1] else ""
     return {"before_header": path, "after_header": path, "before": shown[0], "after": shown[1] + note}

@@ -9,6 +9,7 @@ import re
 from collections.abc import Mapping, Sequence
 
 from ..paths import DIRECTOR_SYSCTL_FILE
+from ..quoting import quote_value
 from . import connection_table
 from .settings import Desired, Kind, Setting, is_ipv6_forwarding
 
@@ -34,12 +35,12 @@ def mistake(modules: Sequence[str], sysctls: Mapping[str, str]) -> str:
     """Why one of these names or values is not valid; '' if all are."""
     for name in modules:
         if not re.match(r"[A-Za-z0-9_-]+\Z", name):
-            return f"modules: {name!r} is not the name of a kernel module"
+            return f"modules: {quote_value(name)} is not the name of a kernel module"
     for key, value in sysctls.items():
         if not re.match(r"[a-z0-9_]+(\.[A-Za-z0-9_-]+)+\Z", key):
-            return f"sysctls: {key!r} is not the name of a sysctl with dots"
+            return f"sysctls: {quote_value(key)} is not the name of a sysctl with dots"
         if not value or not value.replace("\t", " ").isprintable():
-            return f"sysctls: {key} needs a value of one line, not {value!r}"
+            return f"sysctls: {key} needs a value of one line, not {quote_value(value)}"
     return ""
 
 

@@ -33,6 +33,7 @@ import zlib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ..quoting import quote_value
 from . import tunnels
 from .settings import Desired, Kind, Record, Setting, gateway
 
@@ -195,14 +196,14 @@ def _parse_address(text: object) -> ipaddress.IPv4Address | ipaddress.IPv6Addres
     try:
         return ipaddress.ip_address(str(text).strip())
     except ValueError as error:
-        raise AddressError(f"{text!r} is not an address: {error}") from error
+        raise AddressError(f"{quote_value(text)} is not an address") from error
 
 
 def _address(text: str) -> tuple[str, int]:
     try:
         interface = ipaddress.ip_interface(text.strip())
     except ValueError as error:
-        raise AddressError(f"{text!r} is not an address: {error}") from error
+        raise AddressError(f"{quote_value(text)} is not an address") from error
     address = interface.ip
     if interface.network.prefixlen != address.max_prefixlen:
         raise AddressError(

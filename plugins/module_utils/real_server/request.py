@@ -16,6 +16,7 @@ from ..host.real_server_firewall import HostRules
 from ..host.settings import Desired, Kind, Record, with_owners
 from ..host.units import at_boot, combine
 from ..load_agent import service as load_agent
+from ..quoting import quote_value
 
 if TYPE_CHECKING:
     from ..host.module import DesiredByOwner
@@ -125,7 +126,7 @@ def _describe_cluster(options: Options, rules: HostRules, cluster: dict[str, Any
     """The settings for the services of one cluster."""
     name, services, director = cluster["name"], cluster["services"], cluster.get("director")
     if not re.match(r"[A-Za-z0-9][A-Za-z0-9_-]*\Z", name):
-        raise ValueError(f"name: {name!r} may contain only letters, digits, '-' and '_'")
+        raise ValueError(f"name: {quote_value(name)} may contain only letters, digits, '-' and '_'")
     try:
         desired = {**real_server.live(services, options["route"]), **(real_server.DIRECTOR if director else {})}
     except real_server.AddressError as error:

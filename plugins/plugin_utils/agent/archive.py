@@ -38,6 +38,7 @@ SHARED_FILES = (
     "failure_kind.py",
     "older_agents.py",
     "programs_io.py",
+    "quoting.py",
     "text.py",
     "drain/commands.py",
     "drain/engines_io.py",

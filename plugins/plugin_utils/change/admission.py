@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import losses, progress, real_servers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError
@@ -32,8 +33,9 @@ class Decision(NamedTuple):
 
 def parse_names(value: object) -> list[str]:
     """Return the names in the variable CLUSTERS, which is a list, or a text with commas."""
-    names = value if isinstance(value, list) else str(value or "").split(",")
-    return [str(name).strip() for name in names if str(name).strip()]
+    items = value if isinstance(value, list) else [value] if value and is_nested(value) else str(value or "").split(",")
+    names = (format_name(item) if is_nested(item) else str(item).strip() for item in items)
+    return list(filter(None, names))
 
 
 def decide(change: Change, *, is_prepared: bool = True) -> Decision:

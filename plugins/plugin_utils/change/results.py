@@ -26,6 +26,7 @@ from typing import TYPE_CHECKING, Any, Callable
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, load_routers
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import frontends, progress
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS, parse_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.outcomes import Variables, dump_outcomes, load_outcome
@@ -216,7 +217,9 @@ class Run:
                 errors.append(f"{host} could not be examined after the change: {probed.get('msg', '')}")
         for name in self._named:
             if name not in clusters:
-                errors.append(f"{CLUSTERS}: the inventory has no cluster {name!r}; it has {', '.join(clusters)}")
+                errors.append(
+                    f"{CLUSTERS}: the inventory has no cluster {quote_value(name)}; it has {', '.join(clusters)}"
+                )
         return tuple(errors)
 
     def _read_cluster(

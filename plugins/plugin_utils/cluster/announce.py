@@ -21,6 +21,7 @@ from typing import Any, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import WARNING, InvalidValue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils import schema
 from ansible_collections.lvs.cluster.plugins.plugin_utils.schema import vol
 
@@ -80,7 +81,7 @@ def _value(rule: object, help_text: str) -> schema.Validator:
 def _refusal(item: object, help_text: str) -> InvalidValue:
     if item is None:
         return schema.wrong_type(item, help_text)
-    return InvalidValue(f"{item!r} does not belong here", help_text)
+    return InvalidValue(f"{quote_value(item)} does not belong here", help_text)
 
 
 def _explain_address(item: object) -> InvalidValue:

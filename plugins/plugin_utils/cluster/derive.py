@@ -48,7 +48,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
     place,
     summarize_groups,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, unknown_key
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     announce,
     networks,
@@ -257,7 +258,7 @@ class _Deriving:
     def _order(self, order: object, path: str) -> list[str]:
         if order is None:
             return self.order
-        names = [str(one) for one in habits.as_list(order)]
+        names = [str(one) if one in self.order else format_name(one) for one in habits.as_list(order)]
         for name in names:
             if name not in self.order:
                 director_list = ", ".join(self.order)
@@ -318,7 +319,7 @@ class _Deriving:
         hosts = self.inventory.hosts(str(item[word]))
         if hosts is None:
             help_text = "the name of a group or host of the inventory, or a real server with its address"
-            self._report_error("unknown-host", f"the inventory has no {item[word]!r}", help_text, path)
+            self._report_error("unknown-host", f"the inventory has no {format_name(item[word])!r}", help_text, path)
             return []
         servers = []
         service = {**self.groups.get(str(service.get("group")), {}), **service}

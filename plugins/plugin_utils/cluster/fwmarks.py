@@ -13,6 +13,8 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name
+
 VARIABLE = "lvs_fwmarks"
 PROTOCOLS = ("tcp", "udp", "sctp")
 KEYS = ("fwmark", "addresses", "protocol", "ports")
@@ -47,7 +49,7 @@ def _read_mark(entry: object, place: str) -> Mark:
         raise _error(place, "it must be a mapping")
     for key in entry:
         if key not in KEYS:
-            raise _error(f"{place}.{key}", f"the keys are {', '.join(KEYS)}")
+            raise _error(f"{place}.{format_name(key)}", f"the keys are {', '.join(KEYS)}")
     if not re.fullmatch(r"[1-9][0-9]*", str(entry.get("fwmark"))):
         raise _error(f"{place}.fwmark", "the number of the mark is required")
     protocol = str(entry.get("protocol", "tcp")).lower()
@@ -70,7 +72,7 @@ def _read_mark(entry: object, place: str) -> Mark:
 def _as_texts(value: object) -> tuple[str, ...]:
     if value is None:
         return ()
-    return tuple(str(one) for one in (value if isinstance(value, (list, tuple)) else [value]))
+    return tuple(format_name(one) for one in (value if isinstance(value, (list, tuple)) else [value]))
 
 
 def _error(place: str, reason: str) -> ValueError:

@@ -16,6 +16,8 @@ import ipaddress
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested, quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import fwmarks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
 
@@ -71,7 +73,7 @@ class Inventory(NamedTuple):
             return self.list_login_address(host)
         if "{{" in str(configured):  # before 2.19, Ansible leaves an undefined variable in the text
             return []
-        result = [str(one).split("/", 1)[0] for one in (configured if isinstance(configured, list) else [configured])]
+        result = [format_name(one).split("/", 1)[0] for one in habits.as_list(configured)]
         return [one for one in result if one]
 
     def list_login_address(self, host: str) -> list[str]:
@@ -90,7 +92,8 @@ class Inventory(NamedTuple):
 
     def cluster_name(self, host: str) -> str:
         """The name of the cluster that a director belongs to."""
-        return str(self.variables(host).get("lvs_cluster_name") or DEFAULT_NAME)
+        name = self.variables(host).get("lvs_cluster_name") or DEFAULT_NAME
+        return format_name(name) if is_nested(name) else str(name)
 
     def is_director(self, host: str) -> bool:
         """Whether the host is in the group of the directors."""
@@ -157,11 +160,12 @@ class Inventory(NamedTuple):
             hosts = self.hosts(str(variables.get("drill_probe_host") or "drill_probes")) or []
         else:
             hosts = []
-            probe_names = named if isinstance(named, list) else filter(None, str(named).split(","))
+            probe_names = filter(None, named.split(",")) if isinstance(named, str) else habits.as_list(named)
             for name in probe_names:
                 members = self.hosts(str(name).strip())
                 if members is None:
-                    raise ValueError(f"lvs_probe_hosts: the inventory has no host or group {name!r}; add it there")
+                    shown = format_name(name)
+                    raise ValueError(f"lvs_probe_hosts: the inventory has no host or group {shown!r}; add it there")
                 hosts += members
         return [host for host in dict.fromkeys(hosts) if host not in self.directors(director)]
 
@@ -169,7 +173,7 @@ class Inventory(NamedTuple):
         given = self.variables(host).get(name)
         value = str(default if given in (None, "") else given).lower()
         if value not in ("true", "yes", "on", "1", "false", "no", "off", "0"):
-            raise ValueError(f"{name}: {value!r} is neither true nor false")
+            raise ValueError(f"{name}: {quote_value(plain(given))} is neither true nor false")
         return value in ("true", "yes", "on", "1")
 
     def description(self, host: str) -> Any:

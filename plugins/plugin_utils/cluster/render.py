@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import list_secrets, mask_quoted
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, includes
 
 if TYPE_CHECKING:
@@ -23,6 +24,7 @@ class Rendering(NamedTuple):
     """text: the file, or None if there are errors. errors and notes: findings as text, each with its path in the YAML.
     origins: the place in the YAML that each line comes from. None if the description was already a text.
     lines: for a text with includes, the file that each line comes from.
+    secrets: those of the YAML, which a slip may have put where a finding quotes them.
     """
 
     text: str | None
@@ -31,10 +33,14 @@ class Rendering(NamedTuple):
     origins: mapping.Origins | None = None
     lines: Sequence[includes.Line] = ()
     lacks_facts: bool = False
+    secrets: Sequence[str] = ()
 
     def render_finding(self, finding: Finding, host: str = "") -> str:
         """A finding about the text, reported at the place in the YAML where the user wrote the value. host: its
         director."""
+        return mask_quoted(self._place_finding(finding, host), self.secrets)
+
+    def _place_finding(self, finding: Finding, host: str) -> str:
         if finding.column and 0 < finding.line <= len(self.lines):
             line = self.lines[finding.line - 1]
             return replace(finding, file=f"{host}:{line.file}" if host else line.file, line=line.number).render()
@@ -47,7 +53,7 @@ def render_description(config: object, path: str) -> Rendering:
     """The file for a mapping of keywords. A text is returned unchanged. path: the name of the description in errors."""
     if isinstance(config, dict) and includes.has_includes(config):
         return _join_parts(config, None, path)
-    return _render_derived(derive.Derivation(config, []), path)
+    return _mask_secrets(_render_derived(derive.Derivation(config, []), path), config)
 
 
 def of_host(description: object, host: str, inventory: Inventory, path: str, engine: str | None = None) -> Rendering:
@@ -58,7 +64,14 @@ def of_host(description: object, host: str, inventory: Inventory, path: str, eng
     """
     if isinstance(description, dict) and includes.has_includes(description):
         return _join_parts(description, host.split(".", 1)[0], path)
-    return _render_derived(derive.derive(description, host, inventory, path, engine), path)
+    return _mask_secrets(_render_derived(derive.derive(description, host, inventory, path, engine), path), description)
+
+
+def _mask_secrets(rendered: Rendering, description: object) -> Rendering:
+    """The findings about a text have their own masking, which knows its syntax."""
+    secrets = () if isinstance(description, str) else tuple(dict.fromkeys(list_secrets(description)))
+    errors, notes = ([mask_quoted(text, secrets) for text in texts] for texts in (rendered.errors, rendered.notes))
+    return rendered._replace(errors=errors, notes=notes, secrets=secrets)
 
 
 def _join_parts(description: Mapping[str, object], config_id: str | None, path: str) -> Rendering:

@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.host.connection_table import MAX_BITS, MIN_BITS
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import service as load_agent
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 
 _ROLES = Path(__file__).parents[3] / "roles"
 OF_PLAYBOOKS = {
@@ -67,7 +68,7 @@ def find_invalid_choices(host: str, role: str, variables: Mapping[str, Any]) -> 
         value = variables.get(name) if "choices" in option else None
         if isinstance(value, str) and value not in option["choices"] and not value.startswith("__omit_place_holder__"):
             choices = ", ".join(option["choices"])
-            yield f"{host}: {name}: '{value}' is not a valid value\n  help: write one of {choices}"
+            yield f"{host}: {name}: {quote_value(value)} is not a valid value\n  help: write one of {choices}"
 
 
 def warn_of_misspelt_names(names: Collection[str]) -> Iterator[str]:

@@ -20,9 +20,10 @@ from typing import Any, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, InvalidValue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.blocks import PathFinding, join
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, text_of, unknown_key
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import text_of, unknown_key
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import instead_of_number, nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import settings
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils import schema
 from ansible_collections.lvs.cluster.plugins.plugin_utils.schema import vol
 

@@ -10,6 +10,7 @@ import re
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Any, TypedDict
 
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, fwmarks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import is_address, plain
 
@@ -162,5 +163,5 @@ def _check_ports(words: list[str], place: str) -> None:
 
 def _read_list(value: object) -> list[str]:
     if isinstance(value, (list, tuple)):
-        return [str(item) for item in value]
-    return str(value or "").replace(",", " ").split()
+        return [format_name(item) for item in value]
+    return format_name(value or "").replace(",", " ").split()

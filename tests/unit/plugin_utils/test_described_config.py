@@ -12,7 +12,7 @@ TEXT = "vrrp_instance V {\n    interface eth0\n    virtual_router_id 51\n    vir
 
 
 def test_a_text_is_taken_as_it_is():
-    assert render_description("anything", "x") == ("anything", [], [], None, (), False)
+    assert render_description("anything", "x") == ("anything", [], [], None, (), False, ())
 
 
 def test_a_mapping_becomes_the_file():

@@ -10,6 +10,7 @@ from contextlib import suppress
 from functools import cache, partial
 from typing import Any
 
+from ...quoting import shape_of
 from ...text import octets
 from ..findings import ERROR, NOTE, WARNING, InvalidValue, SuspectValue
 from ..kinds.blocks import Block, Checks
@@ -22,7 +23,7 @@ from . import habits
 from .help_texts import convert_value_help
 from .keys import find_keys
 from .path_findings import PathFinding, mask_secret, mask_stray_secrets
-from .values import InvalidPart, key_of, mask_key, shape_of, text_of, unknown_key, value_of
+from .values import InvalidPart, key_of, mask_key, text_of, unknown_key, value_of
 
 __all__ = ["MappingReader", "PathFinding", "join"]
 

@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from ...quoting import format_name
 from ..findings import ERROR, WARNING
 from .blocks import PathFinding, join
 from .habits import truth
@@ -81,7 +82,7 @@ class _Selection:
             message = f"{BY_DIRECTOR} must be the only key here, with a mapping of directors to values"
             self.findings.append(PathFinding(ERROR, "bad-value", message, "{by_director: {d1: 150, d2: 100}}", path))
             return _LEFT_OUT
-        values = {str(name): value for name, value in values.items()}
+        values = {format_name(name): value for name, value in values.items()}
         name = next((name for name in (self.host, self.host.partition(".")[0], OTHERS) if name in values), None)
         if name is None:
             message = f"there is no value for {self.host}, only for {', '.join(values) or 'nobody'}"

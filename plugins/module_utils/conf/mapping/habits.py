@@ -12,6 +12,7 @@ import re
 from functools import cache
 from typing import Callable
 
+from ...quoting import format_name
 from ..findings import ERROR, WARNING, InvalidValue
 from ..kinds import scalars
 from ..kinds.blocks import Block, Checks
@@ -186,7 +187,7 @@ def is_by_name(block: type, item: object) -> bool:
 def by_name(block: type, item: dict[object, object]) -> InvalidValue:
     """The error for such a mapping."""
     examples = []
-    for name in map(str, list(item)[:2]):
+    for name in map(format_name, list(item)[:2]):
         key = _key_for_name(head_names(block), name)
         examples.append(f"{{{key}: {json.dumps(name)}, ...}}" if key else "{...}")
     more = ", ..." if len(item) > len(examples) else ""

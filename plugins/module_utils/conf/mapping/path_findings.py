@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
+from ...quoting import list_secrets
 from ...text import printable, printable_lines
 
 
@@ -54,7 +55,7 @@ def _list_stray_secrets(item: object, *, is_secret: bool) -> list[str]:
     if isinstance(item, (list, tuple)):
         return [text for part in item for text in _list_stray_secrets(part, is_secret=is_secret)]
     if not isinstance(item, dict):
-        return list(masking.secrets(item)) if isinstance(item, str) else []
+        return [*list_secrets(item), *masking.secrets(item)] if isinstance(item, str) else []
     stray = []
     for key, part in item.items():
         if is_secret and part is None and key not in ("id", "name", "value"):

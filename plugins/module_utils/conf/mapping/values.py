@@ -19,6 +19,7 @@ from dataclasses import MISSING
 from functools import cache
 from typing import Any, get_type_hints
 
+from ...quoting import format_name, quote_value, shape_of
 from .. import model
 from ..findings import InvalidValue, SuspectValue
 from ..kinds import scalars
@@ -120,7 +121,7 @@ def mask_key(key: str) -> str:
         return key
     from ..masking import masked  # noqa: PLC0415 - only a mistake needs it
 
-    return masked(key)
+    return format_name(masked(key))
 
 
 def unknown_key(key: str, valid_keys: Iterable[str]) -> InvalidValue:
@@ -172,12 +173,6 @@ def text_of(item: Any) -> str:
     if isinstance(item, bool):
         raise InvalidValue("a boolean does not belong here", "put the word in quotes if you mean a string")
     raise InvalidValue(f"{shape_of(item)} does not belong here", "a string or a number")
-
-
-def shape_of(item: Any) -> str:
-    """The type of a YAML value, in words."""
-    names = {bool: "a boolean", dict: "a mapping", list: "a list", type(None): "nothing", str: "a string"}
-    return names.get(type(item), "a number" if isinstance(item, (int, float)) else f"a {type(item).__name__}")
 
 
 def _range(item: Any) -> str:
@@ -247,7 +242,9 @@ def _of_parts(kind: scalars.Kind, value_class: type, item: dict[Any, Any]) -> An
     changed = next((name for name in sure if getattr(reparsed, name) != getattr(value, name)), None)
     if changed is not None:
         original = getattr(value, changed)
-        raise InvalidPart(f".{key_of(changed)}", InvalidValue(f"{original!r} is not allowed here", _shape_help(kind)))
+        raise InvalidPart(
+            f".{key_of(changed)}", InvalidValue(f"{quote_value(original)} is not allowed here", _shape_help(kind))
+        )
     if suspect is not None:
         raise InvalidPart(_find_faulty_part(kind, value_class, item, suspect.code), suspect)
     return reparsed
@@ -348,5 +345,5 @@ def _number(part: str, decimal: bool) -> float | str:
 def _truth(part: Any) -> bool:
     truth = habits.truth(part)
     if truth is None:
-        raise InvalidValue(f"{part!r} is neither true nor false", "true or false", code="not-a-truth-value")
+        raise InvalidValue(f"{quote_value(part)} is neither true nor false", "true or false", code="not-a-truth-value")
     return truth

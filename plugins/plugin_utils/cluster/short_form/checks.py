@@ -11,6 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import is_on, override
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES, ServiceType
@@ -51,7 +52,8 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
         meant = nearest(name, tuple(TYPES))
         remedy = f"did you mean '{meant}'?" if meant else f"write one of {', '.join(TYPES)}"
         if name:
-            reading.refuse("bad-value", f"{path}.type", f"{name!r} is not a type of service", remedy)
+            message = f"{quote_value(written['type'])} is not a type of service"
+            reading.refuse("bad-value", f"{path}.type", message, remedy)
         else:
             reading.refuse("missing-keyword", f"{path}.type", "this required key is missing", remedy)
         return None

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested, shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
@@ -39,7 +39,7 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
         remedy = "write a mapping such as {type: http, real_servers: web}"
         reading.refuse("bad-value", path, f"{shape_of(written)} does not belong here", remedy)
         return
-    if isinstance(written.get("port"), list) and written["port"]:
+    if isinstance(written.get("port"), list) and written["port"] and not any(map(is_nested, written["port"])):
         for port in written["port"]:
             add_service(reading, config, {**written, "port": port}, path, vips, method)
         return
@@ -85,7 +85,7 @@ def _list_addresses(reading: Reading, written: Block, path: str, vips: Sequence[
     if not addresses and not reading.findings:
         remedy = "add `vip: ADDRESS` beside `services`"
         reading.refuse("missing-keyword", path, "the service has no address", remedy)
-    return [({"address": str(address).partition("/")[0]}, origin) for address, origin in addresses]
+    return [({"address": format_name(address).partition("/")[0]}, origin) for address, origin in addresses]
 
 
 def _select_keywords(written: Block, other_protocols: Sequence[str]) -> Block:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import is_nested, quote_value, shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
@@ -45,7 +45,11 @@ def read_track(reading: Reading, value: object) -> Block:
     reading.check_keys(written, path, keys.OF_TRACK, list_keywords(model.VrrpTrackCheck))
     port = str(written.get("port", 1))
     if not (port.isdecimal() and int(port) in _PORTS):  # it may become a part of a shell command
-        reading.refuse("bad-value", f"{path}.port", f"{port!r} is not a port", "write a number from 1 to 65535")
+        message = f"{quote_value(written['port'])} is not a port"
+        reading.refuse("bad-value", f"{path}.port", message, "write a number from 1 to 65535")
+    for key in ("name", "path"):  # so may these
+        if is_nested(written.get(key)):
+            reading.refuse("bad-value", f"{path}.{key}", f"{shape_of(written[key])} does not belong here", "a string")
     if "path" in written:
         written.setdefault("type", "https" if str(written.get("port")) == "443" else "http")
     elif "patroni" in written:

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
@@ -58,12 +59,13 @@ def read_vips(reading: Reading, description: Block, key: str, common: Block) -> 
     for item, path in list_items(description.get(key), f"{reading.root}.{key}"):
         own = dict(item) if isinstance(item, dict) else {"address": item}
         reading.check_keys(own, path, keys.OF_VIP, INSTANCE_KEYS)
-        text = str(own.pop("address", "")).strip()
+        written = own.pop("address", "")
+        text = str(written).strip()
         try:
             parsed = ipaddress.ip_interface(text)
         except ValueError:
             remedy = "write an address such as 192.0.2.80 or 192.0.2.80/24, and several of them as a list"
-            reading.refuse("bad-value", path, f"{text!r} is not a valid IP address", remedy)
+            reading.refuse("bad-value", path, f"{quote_value(written)} is not a valid IP address", remedy)
             continue
         prefix = str(parsed.network.prefixlen) if "/" in text else keys.AUTO
         vips.append(Vip(parsed.ip, prefix, own, common, path))
