@@ -270,6 +270,8 @@ class Directors:
                     stream.send(wire.encode(wire.AskSample()))
         if cluster.here.master:
             self.missing.is_failing = False
+        if self._needs_copies():
+            self._ask_for_copies(now)
         if not cluster.here.settled:
             self._send(messages.AskSettled())
         self._compare_reach(now)
@@ -279,6 +281,18 @@ class Directors:
         self._check_partition(now)
         self._log_silences()
         self.loop.wake("turn", now + self._choose_interval(), self._turn)
+
+    def _needs_copies(self) -> bool:
+        """Only a backup takes copies (copies.py). On a director that serves, they would overwrite newer states."""
+        plan, is_backup = self.cluster.plan, not self.cluster.here.master and not self.handover.gate.is_closed
+        return plan.syncs and plan.is_unicast and is_backup
+
+    def _ask_for_copies(self, now: float) -> None:
+        if self.cluster.here.syncid < 0:
+            self.handover.find_daemon()
+        for stream in map(self.host.streams.find_stream, self.cluster.find_serving(now)):
+            if stream is not None and self.cluster.here.syncid >= 0:
+                stream.send(wire.encode(wire.AskCopies(self.cluster.here.syncid)))
 
     def _log_silences(self) -> None:
         """Log the directors that answered at the last turn, and do not now."""
@@ -440,6 +454,9 @@ class Directors:
             exchange.receive(name, message.data, returning=is_returning)
         elif isinstance(message, wire.EndOfConnections):
             exchange.complete(name, message.count, returning=is_returning)
+        elif isinstance(message, wire.Copies):
+            if self._needs_copies() and exchange.receiver is not None:
+                exchange.receiver.take(message.data)
         elif isinstance(message, wire.Sample):
             self.missing.compare_later(message.keys)
         elif isinstance(message, wire.Refused):
@@ -451,6 +468,8 @@ class Directors:
             self.host.exchange.give(stream, message.syncid, whole=message.whole)
         elif isinstance(message, wire.AskProof):
             self.comparison.on_question(stream, message)
+        elif isinstance(message, wire.AskCopies):
+            self.host.exchange.give_copies(stream, message.syncid)
         elif isinstance(message, wire.AskSample):
             self.host.exchange.give_sample(stream)
         elif isinstance(message, wire.AskFetch):

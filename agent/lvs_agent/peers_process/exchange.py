@@ -17,12 +17,14 @@ from ..ipvs.sync_interface_io import find_index, is_deaf
 from ..ipvs.transfer import SYNC_DELAY
 from ..system.namespaces_io import inside
 from . import samples, wire
+from .copies import CopySender
 from .transfer_io import ConnectionReceiver, ConnectionSender, Receipt
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager
 
-    from ..ipvs.stats import Daemon
+    from ..ipvs.stats import Daemon, Timeouts
+    from ..ipvs.table import Table
     from ..loop import Loop
     from ..peers.stream_io import Stream
 
@@ -77,6 +79,7 @@ class Exchange:
         self.transfers: dict[str, TransferProgress] = {}
         self.receiver: ConnectionReceiver | None = None
         self.givers: dict[Stream, ConnectionSender] = {}
+        self._copy_senders: dict[Stream, CopySender] = {}
         self._asked_on: dict[str, Stream] = {}
         """By director: the stream of the last request."""
         self._daemon: Daemon | None = None
@@ -147,6 +150,7 @@ class Exchange:
     def forget(self, stream: Stream) -> None:
         """An accepted connection has ended."""
         self.givers.pop(stream, None)
+        self._copy_senders.pop(stream, None)
 
     def is_receiving_many(self) -> bool:
         """Whether a long answer is arriving, which can take minutes."""
@@ -230,14 +234,26 @@ class Exchange:
         """Answer a request. whole: miss no connection, which takes twice as long."""
         sender = self.givers.setdefault(stream, ConnectionSender(self._loop, stream))
         try:
-            with self._inside(), Ipvs() as ipvs:
-                table, timeouts = ipvs.dump(), ipvs.timeouts()
+            table, timeouts = self._read_table()
             files = [self.unbuffered() for _each in range(2 if whole else 1)]
             sender.give(
                 syncid, table, timeouts, files, lambda count: stream.send(wire.encode(wire.EndOfConnections(count)))
             )
         except OSError as error:
             stream.send(wire.encode(wire.Refused(f"its table is out of reach: {error}")))
+
+    def give_copies(self, stream: Stream, syncid: int) -> None:
+        """Answer a request for copies, unless the last answer is too recent or there is no table."""
+        sender = self._copy_senders.setdefault(stream, CopySender(self._loop, stream))
+        try:
+            if sender.is_ready():
+                sender.give(syncid, *self._read_table(), self.unbuffered())
+        except OSError as error:  # the backup finds out by its samples
+            log.debug("the connections cannot be listed: %s", error)
+
+    def _read_table(self) -> tuple[Table, Timeouts]:
+        with self._inside(), Ipvs() as ipvs:
+            return ipvs.dump(), ipvs.timeouts()
 
     def give_sample(self, stream: Stream) -> None:
         """Answer a request for a sample, if there is a table."""

@@ -81,8 +81,15 @@ def _gather(pieces: Iterator[list[str]]) -> Iterator[list[str]]:
 class ConnectionSender:
     """Sends this director's connections to another one: first all, then each time the new ones."""
 
-    def __init__(self, loop: Loop, stream: Stream) -> None:
-        self._loop, self._stream = loop, stream
+    def __init__(
+        self,
+        loop: Loop,
+        stream: Stream,
+        memory: float = SENT_MEMORY,
+        make_message: Callable[[bytes], wire.Message] = wire.Datagram,
+    ) -> None:
+        """memory: the seconds after which all are sent again."""
+        self._loop, self._stream, self._memory, self._make_message = loop, stream, memory, make_message
         self._sent_heads: set[str] = set()
         self._early_ends: dict[str, float] = {}
         """Those sent just after their end, and when they are due once more: a late sync record may revive them."""
@@ -124,14 +131,14 @@ class ConnectionSender:
             for lines in _gather(connections.read_in_pieces(files) if len(files) > 1 else _pieces(files[0])):
                 datagrams = list(sync.join(syncid, transfer.encode(new(lines), ways), LENGTH))
                 count += sum(datagram[4] for datagram in datagrams)
-                self._stream.send(*(wire.encode(wire.Datagram(datagram)) for datagram in datagrams))
+                self._stream.send(*(wire.encode(self._make_message(datagram)) for datagram in datagrams))
                 yield self._stream.full
 
         def over() -> None:
             for file in files:
                 file.close()
             self._sent_heads, self._busy = seen, False
-            self._forget_at = min(self._forget_at, self._loop.now() + SENT_MEMORY)
+            self._forget_at = min(self._forget_at, self._loop.now() + self._memory)
             done(count)
 
         slices.work(self._loop, self, steps(), over)

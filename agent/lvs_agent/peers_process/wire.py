@@ -86,6 +86,20 @@ class Refused:
 
 
 @dataclass(frozen=True)
+class AskCopies:
+    """A backup's request for Copies of the connections that have changed. It may go unanswered."""
+
+    syncid: int
+
+
+@dataclass(frozen=True)
+class Copies:
+    """Like Datagram, but outside of any transfer: it stands for a multicast packet of the sync daemon."""
+
+    data: bytes
+
+
+@dataclass(frozen=True)
 class AskSample:
     """A request for Sample."""
 
@@ -166,6 +180,8 @@ Message = Union[
     Datagram,
     EndOfConnections,
     Refused,
+    AskCopies,
+    Copies,
     AskSample,
     Sample,
     AskFetch,
@@ -244,6 +260,7 @@ _SCHEMA = vol.Schema(
         "ask": str,
         "syncid": _integer(0, 255),
         "whole": bool,
+        "copies": _integer(0, 255),
         "given": _COUNT,
         "refused": str,
         "fetch": _COUNT,
@@ -269,6 +286,8 @@ def decode(body: bytes) -> Message | None:
     """The message in an authenticated body; None if it is unknown. Raises ValueError if it is malformed."""
     if body[:1] == b"D":
         return Datagram(body[1:])
+    if body[:1] == b"C":
+        return Copies(body[1:])
     try:
         fields = _SCHEMA(json.loads(body))
     except (vol.Invalid, RecursionError) as error:
@@ -292,6 +311,8 @@ def decode(body: bytes) -> Message | None:
         message = AskConnections(fields["syncid"], fields.get("whole", False))
     elif fields.get("ask") == "sample":
         message = AskSample()
+    elif "copies" in fields:
+        message = AskCopies(fields["copies"])
     elif "given" in fields:
         message = EndOfConnections(fields["given"])
     elif "refused" in fields:
@@ -366,8 +387,8 @@ def _encode_ability(ability: Ability, grants: Mapping[str, Terms]) -> dict[str, 
 def encode(message: Message) -> bytes:
     """The body of a message."""
     fields: Mapping[str, object]
-    if isinstance(message, Datagram):
-        return b"D" + message.data
+    if isinstance(message, (Datagram, Copies)):
+        return (b"D" if isinstance(message, Datagram) else b"C") + message.data
     if isinstance(message, Report):
         shares = {
             address: {key: value for key, value in vars(share).items() if value is not None}
@@ -386,6 +407,8 @@ def encode(message: Message) -> bytes:
         fields = {"masters": sorted(message.identities)}
     elif isinstance(message, AskConnections):
         fields = {"ask": "connections", "syncid": message.syncid, "whole": message.whole}
+    elif isinstance(message, AskCopies):
+        fields = {"copies": message.syncid}
     elif isinstance(message, AskSample):
         fields = {"ask": "sample"}
     elif isinstance(message, EndOfConnections):

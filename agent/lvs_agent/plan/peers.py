@@ -60,6 +60,8 @@ class Plan:
     has_short_timers: bool = False
     floating: frozenset[str] = frozenset()
     """The VIPs without a virtual service. No link brings their connections, so their resets are not delayed."""
+    is_unicast: bool = False
+    """Whether adverts go by unicast. The network may then drop the multicast of the sync daemon."""
 
 
 def is_configured(document: model.Document) -> bool:
@@ -109,6 +111,7 @@ def plan(document: model.Document) -> Plan:
         compared=plan_units(document, services.services),
         has_short_timers=any(_has_short_timers(document, one) for one in document.vrrp_instances),
         floating=_find_floating(document, services),
+        is_unicast=any(one.unicast_peer for one in document.vrrp_instances),
     )
 
 

@@ -315,6 +315,10 @@ class Exchange(exchange.Exchange):
         director.table_reads.append(director.cluster.now)
         self._loop.wake(object(), self._loop.now() + director.table_seconds, lambda _now: self._send_table(stream, new))
 
+    def give_copies(self, stream, _syncid):
+        if self._kernel.director.has_ipvs:
+            stream.send(wire.encode(wire.Copies(json.dumps(sorted(self._kernel.connections)).encode())))
+
     def _send_table(self, stream, new):
         if new:
             stream.send(wire.encode(wire.Datagram(json.dumps(new).encode())))
