@@ -38,7 +38,7 @@ FLUSH_TIME = 4.0
 """Seconds in which a master daemon has sent what it holds: every second it sends a buffer that is two seconds old. What
 it holds when it is stopped is lost."""
 MIN_BACKUP_MAXLEN = 1024
-"""The kernel raises a backup daemon's maxlen to this."""
+"""The kernel raises a backup daemon's maxlen to this, and drops a longer message."""
 BACKUP_ONLY = "/proc/sys/net/ipv4/vs/backup_only"
 _ROLE_NAMES = {STATE_MASTER: "master", STATE_BACKUP: "backup"}
 
@@ -76,8 +76,12 @@ def desired_daemons(
         may_do_both = is_master or configured.instance in yielded
         if not (may_do_both and effective.global_defs(document).peers and not is_backup_only()):
             roles = (STATE_MASTER,) if is_master else (STATE_BACKUP,)
-    options = (configured.maxlen or 0, configured.group or "", configured.port or 0, configured.ttl or 0)
-    return tuple(Daemon(role, configured.interface, syncid, *options) for role in roles)
+    # A small maxlen is meant for the sender. The receiver keeps the kernel's default, so that it still hears a master
+    # whose file has no maxlen yet.
+    maxlen = configured.maxlen or 0
+    lengths = {STATE_MASTER: maxlen, STATE_BACKUP: maxlen if maxlen >= MIN_BACKUP_MAXLEN else 0}
+    options = (configured.group or "", configured.port or 0, configured.ttl or 0)
+    return tuple(Daemon(role, configured.interface, syncid, lengths[role], *options) for role in roles)
 
 
 def assume_states(document: model.Document, current: tuple[Daemon, ...]) -> Mapping[str, str]:
@@ -103,9 +107,8 @@ def plan_changes(
 def _matches(running: Daemon | None, desired: Daemon) -> bool:
     if running is None or (running.interface, running.syncid) != (desired.interface, desired.syncid):
         return False
-    is_raised = desired.state == STATE_BACKUP and desired.maxlen < running.maxlen == MIN_BACKUP_MAXLEN
     pairs = (
-        (running.maxlen, 0 if is_raised else desired.maxlen),
+        (running.maxlen, desired.maxlen),
         (running.group, desired.group),
         (running.port, desired.port),
         (running.ttl, desired.ttl),

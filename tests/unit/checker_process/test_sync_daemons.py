@@ -80,10 +80,6 @@ def test_what_leads_there(have, want, stop, start) -> None:
     assert (stopped, len(started)) == (stop, start)
 
 
-@pytest.mark.parametrize(
-    ("state", "running", "configured", "stays"),
-    [(STATE_BACKUP, 1024, 500, True), (STATE_BACKUP, 1200, 500, False), (STATE_MASTER, 1024, 500, False)],
-)
-def test_a_maxlen_that_the_kernel_has_raised_is_no_difference(state, running, configured, stays):
-    changes = plan_changes((Daemon(state, "eth0", 7, running),), (Daemon(state, "eth0", 7, configured),))
-    assert (changes == ((), ())) == stays
+def test_a_small_maxlen_leaves_the_receiver_able_to_hear_full_messages():
+    document = read("global_defs {\n lvs_sync_daemon eth0 maxlen 44\n}\n", "x").document
+    assert {daemon.state: daemon.maxlen for daemon in desired_daemons(document, {})} == {MASTER: 44, BACKUP: 0}
