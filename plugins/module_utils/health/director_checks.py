@@ -18,6 +18,11 @@ from .ruleset import Packet
 if TYPE_CHECKING:
     from .records import Link, Requirements, Router, Service
 
+_OTHER_SCHEDULERS = {
+    "mh": "`lvs_sched: wlc`, or `lvs_sched: sh` with `sh_fallback: true` if it needs a hash",
+    "fo": "`lvs_sched: wlc`, provided that only the primary passes its checks",
+}
+"""What can replace each scheduler that the short form chooses, and that some kernels lack."""
 PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing", "no-such-unit", "nft-missing", "mark-in-use")
 """The codes of the faults that no play repairs and that keep the engine from working."""
 FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
@@ -120,6 +125,9 @@ def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Findi
         )
         if module == "ip_vs_twos":
             remedy = f"Enterprise Linux and Linux before 5.12 have no twos: use lvs_sched wlc. Elsewhere, {remedy}"
+        elif module.removeprefix("ip_vs_") in _OTHER_SCHEDULERS:
+            other = _OTHER_SCHEDULERS[module.removeprefix("ip_vs_")]
+            remedy += f". If the kernel is built without it, as on Raspberry Pi OS, give the service {other}"
         yield Finding(ERROR, "module-missing", f"the kernel module {module} cannot be loaded", remedy)
     if not facts.has_nft and any(service["snat"] or service["ports"] for service in expected["services"]):
         yield Finding(ERROR, "nft-missing", "snat and ports need the program nft", "install the package nftables")

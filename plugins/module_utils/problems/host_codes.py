@@ -37,7 +37,7 @@ CODES = (
         ERROR,
         Source.HOST | Source.PREFLIGHT,
         "ip_vs or the module of a scheduler cannot be loaded.",
-        "install the modules of the running kernel; `modprobe` shows the error",
+        "install the modules of the running kernel, or choose another `lvs_sched`; `modprobe` shows the error",
         no_outage=OBSERVED,
     ),
     Code(

@@ -94,6 +94,12 @@ def test_director(text, facts, findings):
     assert [f"{one.level} {one.code}" for one in check_director(expect(text), HEALTHY._replace(**facts))] == findings
 
 
+@pytest.mark.parametrize("module", ["ip_vs_mh", "ip_vs_fo"])
+def test_a_kernel_without_a_scheduler_of_the_short_form_gets_another_one(module):
+    (finding,) = check_director(expect(DR), HEALTHY._replace(missing_modules=[module]))
+    assert "`lvs_sched: wlc`" in finding.remedy
+
+
 @pytest.mark.parametrize(("mode", "codes"), [("1", ["rp-filter"]), ("2", [])])
 def test_strict_rp_filter_on_a_macvlan(mode, codes):
     devices = {**HEALTHY.links, "vrrp.51": links(f"{VIP}/24")["eth0"]}
