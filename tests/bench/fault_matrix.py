@@ -7,11 +7,11 @@
 All contenders run at the same time in one guest, share the real servers, and get each fault together. Their keywords are
 in matrix/settings.yml. A file for --extra adds contenders; each overrides `agent`, or the one named by `like`:
 
-    hashing:
+    turns:
       engine: agent                     # or keepalived
       cluster: {peer_link: null, global_defs: {lvs_sync_daemon: eth0 VI_1}}     # null removes a keyword
-      sysctls: {net.ipv4.vs.sloppy_tcp: 1, net.ipv4.vs.sync_threshold: 0 0}
-      web: {lvs_sched: mh, mh-port: true, mh-fallback: true}
+      sysctls: {net.ipv4.vs.sync_threshold: 0 0}
+      web: {lvs_sched: rr}
 
 A run replaces the stored results of its kernel, methods, faults and contenders, and keeps the others. Beside each result
 is a log, with the master's file and sysctls.
@@ -32,7 +32,7 @@ import unpacked_servers
 from matrix import results, tables
 from matrix.clients import MAX_LOAD
 from matrix.contenders import read_contenders
-from matrix.faults import FAULTS
+from matrix.faults import FAULTS, GROUPS
 from matrix.server import PORTS
 from matrix.trial import Conditions, StartError, run_trial
 
@@ -42,8 +42,8 @@ METHODS = ("DR", "NAT", "TUN")
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
-    add("--faults", help=f"some of {', '.join(FAULTS)}")
-    add("--contenders", help="some of agent, keepalived, defaults, haproxy, and those of --extra")
+    add("--faults", help=f"some of {', '.join(FAULTS)}, or of their groups: {', '.join(GROUPS)}")
+    add("--contenders", help="some of agent, hash, keepalived, defaults, haproxy, and those of --extra")
     add("--kinds", help=f"the services on the directors: some of {', '.join(PORTS)}")
     add("--method", help="some of DR, NAT, TUN (default: DR; with --stored, all)")
     add("--kernel", choices=tables.KERNELS, default="debian", help="`new` has nftables: tools/setup newkernel")
@@ -67,9 +67,14 @@ def parse_options() -> argparse.Namespace:
     for option, known in (("faults", FAULTS), ("contenders", names), ("kinds", PORTS), ("method", METHODS)):
         text = getattr(options, option)
         chosen = text.split(",") if text else list(known)
+        if option == "faults":
+            chosen = [name for word in chosen for name in GROUPS.get(word, [word])]
         if unknown := [name for name in chosen if name not in known]:
             parser.error(f"--{option}: {', '.join(unknown)} is unknown; there are: {', '.join(known)}")
         setattr(options, option, chosen)
+    options.faults = [name for name in options.faults if set(options.kinds) & set(FAULTS[name].kinds)]
+    if not options.faults:
+        parser.error("--kinds: none of these faults has such a service")
     return options
 
 

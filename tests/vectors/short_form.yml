@@ -1,7 +1,8 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# What the short form stands for. Clusters rely on it, so a release may add cases, and changes none.
+# What the short form stands for. Clusters rely on it, so a release may add cases. It changes one only to
+# correct a result that harms clients, and the play then says so.
 ---
 - engine: agent
   short:
@@ -18,6 +19,7 @@
       - {type: dns, protocol: UDP, port: 5353, query: example.com, real_servers: pool}
   long:
     peer_link: true
+    global_defs: {lvs_sync_daemon: {maxlen: 44}, lvs_timeouts: {tcp: 7800}}
     vrrp_instances:
       - name: VIP_192.0.2.80
         interface: auto
@@ -30,10 +32,7 @@
         port: 80
         protocol: TCP
         lvs_method: DR
-        lvs_sched: mh
-        mh_port: true
-        mh_fallback: true
-        sloppy_tcp: true
+        lvs_sched: wlc
         delay_loop: 1
         delay_before_retry: 0.2
         inhibit_on_failure: true
@@ -49,10 +48,7 @@
         port: 443
         protocol: TCP
         lvs_method: DR
-        lvs_sched: mh
-        mh_port: true
-        mh_fallback: true
-        sloppy_tcp: true
+        lvs_sched: wlc
         delay_loop: 1
         delay_before_retry: 0.2
         inhibit_on_failure: true
@@ -69,10 +65,7 @@
         port: 22
         protocol: TCP
         lvs_method: DR
-        lvs_sched: mh
-        mh_port: true
-        mh_fallback: true
-        sloppy_tcp: true
+        lvs_sched: wlc
         delay_loop: 1
         delay_before_retry: 0.2
         inhibit_on_failure: true
@@ -111,10 +104,7 @@
         port: 53
         protocol: TCP
         lvs_method: DR
-        lvs_sched: mh
-        mh_port: true
-        mh_fallback: true
-        sloppy_tcp: true
+        lvs_sched: wlc
         delay_loop: 1
         delay_before_retry: 0.2
         inhibit_on_failure: true
@@ -200,6 +190,7 @@
       - {type: postgresql, patroni: true, real_servers: pool}
   long:
     peer_link: true
+    global_defs: {lvs_sync_daemon: {maxlen: 44}, lvs_timeouts: {tcp: 7800}}
     vrrp_instances:
       - name: VIP_192.0.2.80
         interface: auto
@@ -391,3 +382,33 @@
     vrrp_sync_groups:
       - name: VIPS
         group: [VIP_192.0.2.80, 'VIP_2001:db8::80', VIP_10.0.0.1]
+- engine: agent
+  short:
+    vip: 192.0.2.80
+    services:
+      - {type: tcp, port: 22, real_servers: pool, lvs_sched: mh}
+  long:
+    peer_link: true
+    vrrp_instances:
+      - name: VIP_192.0.2.80
+        interface: auto
+        virtual_router_id: 80
+        version: 3
+        advert_int: 0.2
+        virtual_ipaddress: [192.0.2.80/auto]
+    virtual_servers:
+      - address: 192.0.2.80
+        port: 22
+        protocol: TCP
+        lvs_method: DR
+        lvs_sched: mh
+        mh_port: true
+        mh_fallback: true
+        sloppy_tcp: true
+        delay_loop: 1
+        delay_before_retry: 0.2
+        inhibit_on_failure: true
+        redispatch: true
+        fail_open: true
+        TCP_CHECK: {connect_timeout: 1}
+        real_servers: pool

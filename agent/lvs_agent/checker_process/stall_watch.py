@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Acts on servers that have just fallen silent, in services with sloppy_tcp or reset_connections (pool/stalls.py).
+"""Acts on servers that have just fallen silent, in the services that `is_watched` names (pool/stalls.py).
 
 With mh, a stalled server is limited to one connection, so that the fallback chooses another. Unlike a weight of 0, that
 moves no persistent client, and no other program takes it for a failure.
@@ -38,6 +38,11 @@ REST_FACTOR = 50
 """With thousands of checks, the next look waits so many times the duration of the last."""
 
 
+def is_watched(service: Service) -> bool:
+    """Return whether a false alarm would move or reset clients of this service."""
+    return bool(service.block.sloppy_tcp or service.block.reset_connections or service.block.redispatch)
+
+
 class StallWatch:
     """`on_changed` gets the virtual servers whose limits have changed."""
 
@@ -50,7 +55,7 @@ class StallWatch:
 
     def configure(self, services: Iterable[Service]) -> None:
         """Take the services of a plan whose checks run."""
-        self._services = [each for each in services if each.block.sloppy_tcp or each.block.reset_connections]
+        self._services = [each for each in services if is_watched(each)]
         self._stalls = {each.name: self._stalls.get(each.name, Stalls()) for each in self._services}
         self._loop.wake(self, self._loop.now() + INTERVAL if self._services else None, self._examine)
 

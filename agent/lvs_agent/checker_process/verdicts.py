@@ -18,6 +18,7 @@ from ..pool import state as pool_state
 from .history import Failure
 from .notices import CheckChange
 from .records import list_checks
+from .stall_watch import is_watched
 
 if TYPE_CHECKING:
     from ..checks import scheduler
@@ -95,7 +96,7 @@ class Verdicts:
             if self._pools.states[key.service].server_states[key.server].up:
                 self._checks.stalls.note_failure(key.service)
             return
-        if service.block.reset_connections or service.block.sloppy_tcp:  # a slower check would time out only now
+        if is_watched(service):  # a slower check would time out only now
             self._checks.runner.restart_attempts(list_checks(service.pool.by_key[key.server]))
         if key.service in self._checks.stalls.list_doubts():
             waiting = self.waiting.get(key.service, ())

@@ -187,6 +187,10 @@ class Turn:
             self.old, unmasked, changes_host=bool(self.preview.diffs)
         )
 
+    def describe_lost_hash(self) -> str:
+        """Return the warning that services leave the hash which was once their default, or ''."""
+        return diffs.describe_lost_hash(self.old, self.wanted) if self.old and self.wanted else ""
+
     def describe_hand_edit(self, host: str) -> str:
         """Return the warning about an edit on the director that the change replaces, or ''."""
         edit = self.preview.hand_edit

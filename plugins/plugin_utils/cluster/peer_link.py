@@ -44,11 +44,13 @@ def expand(config: Block, host: str, path: str) -> tuple[Block, list[PathFinding
         message, help_text = "the peer link needs a vrrp_instance", f"remove {WORD}"
         return config, [PathFinding(ERROR, "bad-value", message, help_text, f"{path}.{WORD}")]
     settings = {**settings, "peer_key": settings.get("peer_key", MANAGED_KEY)}
-    if "lvs_sync_daemon" in settings:
-        if habits.truth(settings["lvs_sync_daemon"]) is False:
-            del settings["lvs_sync_daemon"]
-    elif _list_blocks(config, "virtual_server") and not any("lvs_sync_daemon_interface" in one for one in routers):
-        settings.update(_derive_sync_daemon(routers, host))
+    daemon = settings.get("lvs_sync_daemon", {})
+    if isinstance(daemon, dict) and "interface" not in daemon:  # at most options, such as maxlen
+        settings.pop("lvs_sync_daemon", None)
+        if _list_blocks(config, "virtual_server") and not any("lvs_sync_daemon_interface" in one for one in routers):
+            settings.update(_derive_sync_daemon(routers, host, daemon))
+    elif habits.truth(daemon) is False:
+        del settings["lvs_sync_daemon"]
     return {**config, "global_defs": settings}, []
 
 
@@ -57,7 +59,7 @@ def _list_blocks(config: Block, word: str) -> list[Block]:
     return [block for block in blocks if isinstance(block, dict)]
 
 
-def _derive_sync_daemon(routers: Sequence[Block], host: str) -> Block:
+def _derive_sync_daemon(routers: Sequence[Block], host: str, options: Block) -> Block:
     """With several instances each director may be a master, so it sends and receives. The id keeps clusters apart."""
     first = routers[0]
     interface, name, vrid = (first.get(word) for word in ("interface", "name", "virtual_router_id"))
@@ -66,7 +68,7 @@ def _derive_sync_daemon(routers: Sequence[Block], host: str) -> Block:
     daemon = {"interface": interface, "id": vrid}
     if len(routers) == 1 and host in habits.as_list(first.get("directors") or host):
         daemon["instance"] = name
-    return {"lvs_sync_daemon": daemon}
+    return {"lvs_sync_daemon": {**daemon, **options}}
 
 
 def choose_fingerprint(fingerprints: Iterable[str]) -> str:

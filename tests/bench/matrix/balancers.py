@@ -21,6 +21,8 @@ from .server import PORTS, UDP_KINDS
 SURVIVOR, VICTIM, SPARE = "r1", "r2", "r3"
 POOL = (SURVIVOR, VICTIM)
 """The victim begins as the database's primary. The database's servers are never added, drained or removed."""
+ADDRESSES = {f"r{number}": 10 + number % 10 for number in range(1, 11)}
+"""The last byte of each server that a trial can have. The first balancer has 20."""
 NICENESS = -10
 """Of clients, servers and HAProxy, which would have processors of their own."""
 PROXY_HEAD = """global
@@ -38,11 +40,11 @@ defaults
 
 
 class Pair(Cluster):
-    def __init__(self, site: Site, contender: Contender, kinds: list[str], agent: tuple) -> None:
+    def __init__(self, site: Site, contender: Contender, kinds: list[str], pool: tuple[str, ...], agent: tuple) -> None:
         super().__init__(site, contender.engine, agent=agent)
-        self.contender, self.kinds = contender, kinds
+        self.contender, self.kinds, self.pool = contender, kinds, pool
         self.master, self.backup = self.directors
-        self.write_files(POOL)
+        self.write_files(pool)
 
     def write_files(self, servers: tuple[str, ...]) -> None:
         pools = {}
@@ -51,7 +53,7 @@ class Pair(Cluster):
         self.configure(self.contender.describe(self.site.method, pools), self.contender.settings.get("sysctls"))
 
     def is_ready(self) -> bool:
-        expected = {f"{self.site.addresses[name]}:{PORTS[kind]}" for kind in self.kinds for name in POOL}
+        expected = {f"{self.site.addresses[name]}:{PORTS[kind]}" for kind in self.kinds for name in self.pool}
         expected.discard(f"{self.site.addresses[SURVIVOR]}:{PORTS['database']}")
         for director in self.directors:
             # The private services of data_path checks have their servers without a port.
@@ -105,7 +107,7 @@ class Pair(Cluster):
 class Proxy:
     engine = "haproxy"
 
-    def __init__(self, site: Site, contender: Contender, kinds: list[str]) -> None:
+    def __init__(self, site: Site, contender: Contender, kinds: list[str], pool: tuple[str, ...]) -> None:
         number = site.take_number()
         self.vip, self.client_network = f"10.0.0.{number}", f"10.2.{number}.0/24"
         self.kinds = [kind for kind in kinds if kind in contender.settings]
@@ -118,7 +120,7 @@ class Proxy:
         for kind in self.kinds:
             lines += [f"listen {kind}", f"bind :{PORTS[kind]}", *contender.settings[kind]]
             for name, address in site.addresses.items():
-                lines.append(f"server {name} {address}:{PORTS[kind]} {'' if name in POOL else 'disabled'}")
+                lines.append(f"server {name} {address}:{PORTS[kind]} {'' if name in pool else 'disabled'}")
         file.write_text("\n".join(lines) + "\n")
         self.log.write_text("")
         self.socket.unlink(missing_ok=True)

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from .contenders import TCP_TIMEOUT
 from .results import Cell
-from .server import CHUNK_SECONDS, PORTS
+from .server import CHUNK_SECONDS, PORTS, WORKERS
 
 PATIENCE, UDP_PATIENCE = 10, 3
 """The silent seconds after which a client gives up."""
@@ -28,13 +28,23 @@ OLD = TCP_TIMEOUT + 3
 FAILURES = (OSError, asyncio.TimeoutError)
 PAGE, DOWNLOAD, LINE = b"GET /page HTTP/1.0\r\n\r\n", b"GET /download HTTP/1.0\r\n\r\n", b"query\n"
 DNS_QUERY = b"\0\1\1\0\0\1\0\0\0\0\0\0\6client\0\0\1\0\1"
+CAPACITY = 20
+"""The requests a second that the workers of all servers can do together, however many servers there are."""
+RANDOM_CLIENTS = 4
+
+
+class Demand(NamedTuple):
+    """What the clients of servers with workers ask for. share: of the capacity of so many servers."""
+
+    share: float
+    servers: int
 
 
 class Timeline:
     """Times on the monotonic clock. The thread that causes the fault sets `end`."""
 
-    def __init__(self, age: float, patience: float) -> None:
-        self.start, self.patience = time.monotonic(), patience
+    def __init__(self, age: float, patience: float, demand: Demand) -> None:
+        self.start, self.patience, self.demand, self.seed = time.monotonic(), patience, demand, random.random()
         self.lead = self.start + max(0, age - LEAD)
         self.fault = self.lead + LEAD + random.random()  # not in step with the clients or the adverts
         self.end, self.stall = math.inf, 0.0
@@ -97,17 +107,27 @@ class Client:
             yield due
             due += period
 
+    async def count(self, attempt: Callable, *arguments) -> None:
+        self.cell.total += 1
+        try:
+            await attempt(*arguments)
+        except FAILURES:
+            self.cell.lost += 1
+
     async def repeat(self, period: float, attempt: Callable, *arguments) -> None:
         """Begin an attempt in each period, whether or not the earlier ones have ended."""
+        await asyncio.gather(
+            *[asyncio.create_task(self.count(attempt, *arguments)) async for _due in self.tick(period)]
+        )
 
-        async def count() -> None:
-            self.cell.total += 1
-            try:
-                await attempt(*arguments)
-            except FAILURES:
-                self.cell.lost += 1
-
-        await asyncio.gather(*[asyncio.create_task(count()) async for _due in self.tick(period)])
+    async def arrive_at_random(self) -> None:
+        """Ask for work at random times. The clients of all contenders draw the same times and the same work."""
+        dice, demand = random.Random(self.timeline.seed + self.phase), self.timeline.demand
+        due, attempts = self.timeline.lead, []
+        while await self.timeline.sleep_until(due := due + dice.expovariate(demand.share * CAPACITY / RANDOM_CLIENTS)):
+            seconds = dice.uniform(0.5, 1.5) * demand.servers * WORKERS / CAPACITY
+            attempts.append(asyncio.create_task(self.count(self.fetch, b"GET /work/%.3f HTTP/1.0\r\n\r\n" % seconds)))
+        await asyncio.gather(*attempts)
 
     async def fetch(self, request: bytes) -> bytes:
         begin = time.monotonic()
@@ -213,6 +233,8 @@ class Workload(NamedTuple):
 
 
 WORKLOADS = {
+    "pages": Workload("app", RANDOM_CLIENTS, Client.arrive_at_random),
+    "sessions": Workload("tcp", RANDOM_CLIENTS, Client.arrive_at_random),
     "requests": Workload("web", 8, lambda client: client.repeat(1, client.fetch, PAGE)),
     "downloads": Workload("web", 3, lambda client: client.repeat(1, client.fetch, DOWNLOAD)),
     "sticky": Workload("sticky", 6, lambda client: client.repeat(2, client.fetch_sticky)),

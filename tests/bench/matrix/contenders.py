@@ -11,10 +11,17 @@ import yaml
 
 from .server import PORTS, UDP_KINDS
 
-OURS, SAME, DEFAULTS, PROXY = "agent", "keepalived", "defaults", "haproxy"
-TITLES = {OURS: "lvs-agent", SAME: "keepalived, same settings", DEFAULTS: "keepalived, defaults", PROXY: "HAProxy"}
+OURS, HASH, SAME, DEFAULTS, PROXY = "agent", "hash", "keepalived", "defaults", "haproxy"
+TITLES = {
+    OURS: "lvs-agent",
+    HASH: "lvs-agent, `mh`",
+    SAME: "keepalived, same settings",
+    DEFAULTS: "keepalived, defaults",
+    PROXY: "HAProxy",
+}
 TCP_TIMEOUT = 20
 """Seconds instead of IPVS's 900. Below 20, sync_refresh_period would no longer be limited to half the timeout."""
+_KERNEL_TIMEOUT = 900
 _KEYS = ("like", "engine", "cluster", "instance", "sysctls", *PORTS)
 
 
@@ -25,7 +32,11 @@ class Contender(NamedTuple):
     settings: dict
 
     def shorten_timeout(self) -> Contender:
-        overrides = {"cluster": {"global_defs": {"lvs_timeouts": {"tcp": TCP_TIMEOUT}}}}
+        """A timeout of its own shrinks by the same factor as the kernel's."""
+        own = (
+            self.settings.get("cluster", {}).get("global_defs", {}).get("lvs_timeouts", {}).get("tcp", _KERNEL_TIMEOUT)
+        )
+        overrides = {"cluster": {"global_defs": {"lvs_timeouts": {"tcp": own * TCP_TIMEOUT // _KERNEL_TIMEOUT}}}}
         return self._replace(settings=merge(self.settings, overrides))
 
     def describe(self, method: str, pools: dict[str, list[str]]) -> dict:
@@ -58,10 +69,11 @@ def merge(settings: dict, overrides: dict) -> dict:
 
 
 def read_contenders(extra: Path | None = None) -> dict[str, Contender]:
-    """The usual four, and those of a file with overrides. Raises ValueError."""
+    """The usual five, and those of a file with overrides. Raises ValueError."""
     settings = yaml.safe_load(Path(__file__).with_name("settings.yml").read_text())
     contenders = {
         OURS: Contender("agent", settings["recommended"]),
+        HASH: Contender("agent", merge(settings["recommended"], settings["hash"])),
         SAME: Contender("keepalived", settings["recommended"]),
         DEFAULTS: Contender("keepalived", settings["defaults"]),
         PROXY: Contender("haproxy", settings["haproxy"]),

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The faults. Each strikes all contenders together, and all but a pause and a restart last until the trial ends."""
+"""The faults. Each strikes all contenders together, and all but a pause, a blip and a restart last until the trial ends."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, NamedTuple
 from netns import SLOWER, becomes
 from quick_start import set_cables
 
-from .balancers import POOL, SPARE, SURVIVOR, VICTIM
-from .server import CHANGE_ROLE, FAIL_CHECKS, SLOW_DOWN
+from .balancers import ADDRESSES, POOL, SPARE, SURVIVOR, VICTIM
+from .server import CHANGE_ROLE, FAIL_BRIEFLY, FAIL_CHECKS, LIMITED_PORTS, SLOW_DOWN, UNLIMITED_PORTS, WORK_SLOWLY
 
 if TYPE_CHECKING:
     from .trial import Trial
@@ -25,12 +25,49 @@ if TYPE_CHECKING:
 class Fault(NamedTuple):
     """seconds: how long clients go on after `cause` has returned.
     of_director: it waits until connections are older than the timeout, and HAProxy takes no part.
+    demand: the share of the servers' capacity that clients ask for; 0 for the services without a limit.
     """
 
     title: str
     cause: Callable[[Trial], None]
     seconds: float = 12
     of_director: bool = False
+    demand: float = 0
+    servers: int = len(POOL)
+
+    @property
+    def pool(self) -> tuple[str, ...]:
+        return tuple(ADDRESSES)[: self.servers]
+
+    @property
+    def kinds(self) -> tuple[str, ...]:
+        return tuple(LIMITED_PORTS if self.demand else UNLIMITED_PORTS)
+
+
+def do_nothing(_trial: Trial) -> None:
+    pass
+
+
+def signal_victim(number: int, trial: Trial) -> None:
+    trial.programs[VICTIM].send_signal(number)
+
+
+def restart_servers(trial: Trial) -> None:
+    """As a deployment without a drain does."""
+    for name in list(trial.programs):
+        trial.programs[name].kill()
+        trial.programs[name].wait()
+        time.sleep(1)
+        trial.start_servers([name])
+        trial.observe(4)
+
+
+def cut_masters_from_servers(trial: Trial) -> None:
+    """Each master reaches only one server, and its backup all. No such host has their MAC addresses."""
+    lost = [address for name, address in trial.site.addresses.items() if name != SURVIVOR]
+    device = "eth1" if trial.site.method == "NAT" else "eth0"
+    for pair in trial.pairs:
+        pair.master.batch(*(f"neighbour replace {address} lladdr 02:00:00:00:99:99 dev {device}" for address in lost))
 
 
 def signal_servers(number: int, trial: Trial) -> None:
@@ -116,21 +153,41 @@ def stop_backups(trial: Trial) -> None:
     stop_engines([pair.backup for pair in trial.pairs])
 
 
-FAULTS = {
-    "power": Fault("a server loses power", cut_server),
-    "refuses": Fault("a server refuses", partial(fail_server, signal.SIGKILL)),
-    "hangs": Fault("a server hangs", partial(fail_server, signal.SIGSTOP), 18),
-    "vip": Fault("a server loses the VIP", remove_vip, 45),
-    "slow": Fault("all are slow", partial(signal_servers, SLOW_DOWN)),
-    "checks": Fault("all fail only their check", partial(signal_servers, FAIL_CHECKS)),
-    "added": Fault("a server is added", partial(change_pool, (*POOL, SPARE)), 6),
-    "drained": Fault("a server is drained", drain_server, 6),
-    "removed": Fault("a server is removed", partial(change_pool, (SURVIVOR,)), 6),
-    "switchover": Fault("the primary changes", partial(signal_servers, CHANGE_ROLE), 9),
-    "none": Fault("no fault", lambda _trial: None, 6, of_director=True),
-    "crash": Fault("the master crashes", cut_masters, 9, of_director=True),
-    "pause1": Fault("the master pauses for 1 s", partial(pause_masters, 1), 6, of_director=True),
-    "pause8": Fault("the master pauses for 8 s", partial(pause_masters, 8), 6, of_director=True),
-    "restart": Fault("the master stops and returns", restart_masters, 6, of_director=True),
-    "backup": Fault("the backup stops", stop_backups, 6, of_director=True),
+GROUPS = {
+    "daily": {
+        "busy": Fault("3 servers are 85% busy", do_nothing, 18, demand=0.85, servers=3),
+        "busy10": Fault("10 servers are 85% busy", do_nothing, 18, demand=0.85, servers=10),
+        "slow3": Fault("1 of 3 is four times slower", partial(signal_victim, WORK_SLOWLY), 18, demand=0.5, servers=3),
+        "slow10": Fault(
+            "1 of 10 is four times slower", partial(signal_victim, WORK_SLOWLY), 18, demand=0.5, servers=10
+        ),
+        "deploy": Fault("3 restart in turn, undrained", restart_servers, 1, demand=0.5, servers=3),
+        "stuck": Fault("1 of 3 hangs", partial(signal_victim, signal.SIGSTOP), 18, demand=0.5, servers=3),
+    },
+    "frequent": {
+        "blip": Fault("a server gives 503 for 1.5 s", partial(signal_victim, FAIL_BRIEFLY), 6),
+        "drained": Fault("a server is drained", drain_server, 6),
+        "added": Fault("a server is added", partial(change_pool, (*POOL, SPARE)), 6),
+        "removed": Fault("a server is removed", partial(change_pool, (SURVIVOR,)), 6),
+        "slow": Fault("all are slow", partial(signal_servers, SLOW_DOWN)),
+        "refuses": Fault("a server refuses", partial(fail_server, signal.SIGKILL)),
+        "hangs": Fault("a server hangs", partial(fail_server, signal.SIGSTOP), 18),
+        "checks": Fault("all fail only their check", partial(signal_servers, FAIL_CHECKS)),
+        "switchover": Fault("the primary changes", partial(signal_servers, CHANGE_ROLE), 9),
+        "power": Fault("a server loses power", cut_server),
+        "vip": Fault("a server loses the VIP", remove_vip, 45),
+    },
+    "rare": {
+        "none": Fault("no fault", do_nothing, 6, of_director=True),
+        "restart": Fault("the master stops and returns", restart_masters, 6, of_director=True),
+        "backup": Fault("the backup stops", stop_backups, 6, of_director=True),
+        "pause1": Fault("the master pauses for 1 s", partial(pause_masters, 1), 6, of_director=True),
+        "pause8": Fault("the master pauses for 8 s", partial(pause_masters, 8), 6, of_director=True),
+        "crash": Fault("the master crashes", cut_masters, 9, of_director=True),
+        "funnel": Fault(
+            "the master reaches 1 of 3", cut_masters_from_servers, 18, of_director=True, demand=0.5, servers=3
+        ),
+    },
 }
+"""The most frequent first. A default may give up a little in a later row to win an earlier one, never the reverse."""
+FAULTS = {name: fault for group in GROUPS.values() for name, fault in group.items()}

@@ -5,13 +5,12 @@
 # of service has those of its virtual server, without address, port, protocol, method and real servers.
 ---
 recommended:
-  cluster: {peer_link: true}
+  cluster:
+    peer_link: true
+    global_defs: {lvs_sync_daemon: {maxlen: 44}, lvs_timeouts: {tcp: 7800}}
   instance: {version: 3, advert_int: 0.2}
   pool: &pool
-    lvs_sched: mh
-    mh-port: true
-    mh-fallback: true
-    sloppy_tcp: true
+    lvs_sched: wlc
     delay_loop: 1
     delay_before_retry: 0.2
     TCP_CHECK: {connect_timeout: 1}
@@ -21,9 +20,10 @@ recommended:
   web: &web
     <<: *pool
     HTTP_GET: {url: [{path: /}]}
+  tcp: *pool
+  app: *web
   sticky:
     <<: *web
-    mh-port: false
     persistence_timeout: 600
   dns:
     lvs_sched: rr
@@ -51,11 +51,22 @@ recommended:
     standby_status: 503
     reset_connections: true
 
+# What `lvs_sched: mh` changes in the short form. Up to version 1.3 this was the default.
+hash:
+  cluster: {global_defs: null}
+  pool: &hash {lvs_sched: mh, mh-port: true, mh-fallback: true, sloppy_tcp: true}
+  web: *hash
+  tcp: *hash
+  app: *hash
+  sticky: {<<: *hash, mh-port: false}
+
 # Without `warmup`, the first check comes at a random time within a minute, and until then a standby gets writes.
 defaults:
   web: {warmup: 1, HTTP_GET: {url: [{path: /}]}}
   sticky: {warmup: 1, HTTP_GET: {url: [{path: /}]}, persistence_timeout: 600}
   pool: {warmup: 1, TCP_CHECK: {}}
+  tcp: {warmup: 1, TCP_CHECK: {}}
+  app: {warmup: 1, HTTP_GET: {url: [{path: /}]}}
   dns: {warmup: 1, DNS_CHECK: {type: SOA, name: example.com}}
   udp: {warmup: 1, UDP_CHECK: {payload: "00", require_reply: "00"}}
   database: {warmup: 1, HTTP_GET: {connect_port: 8008, url: [{path: /primary}]}}
@@ -65,4 +76,6 @@ haproxy:
   web: [option httpchk GET /]
   sticky: [option httpchk GET /, stick-table type ip size 1k expire 600s, stick on src]
   pool: []
+  tcp: []
+  app: [option httpchk GET /]
   database: [option httpchk GET /primary, default-server port 8008 on-marked-down shutdown-sessions]

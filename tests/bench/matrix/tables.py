@@ -8,7 +8,7 @@ from report.figures import Headline, Target, show
 from stage import table
 
 from .clients import WORKLOADS
-from .contenders import DEFAULTS, OURS, PROXY, SAME, TITLES
+from .contenders import DEFAULTS, HASH, OURS, PROXY, SAME, TITLES
 from .faults import FAULTS
 from .results import MAX_BUSY, MAX_STALL, NOTICEABLE, Cell, Key, Results, Round, add_rounds
 
@@ -62,12 +62,13 @@ def format_matrix(corner: str, results: Results) -> str:
     return table((corner, "balancer", *workloads, "`status`"), rows)
 
 
-def list_worse_cells(results: Results) -> list[tuple[str, ...]]:
+def list_worse_cells(results: Results, peer: str) -> list[tuple[str, ...]]:
+    """The cells of the agent, and of the contenders of --extra, that are worse than this peer's."""
     rows = []
     for key, rounds in results.items():
-        if key.contender in (SAME, DEFAULTS, PROXY):
+        if key.contender in TITLES and key.contender != OURS:
             continue
-        theirs = add_rounds(results.get(key._replace(contender=DEFAULTS), []))
+        theirs = add_rounds(results.get(key._replace(contender=peer), []))
         for name, cell in add_rounds(rounds).items():
             if name in theirs and cell.is_worse(theirs[name]):
                 place = (f"{FAULTS[key.fault].title} ({key.method})", name, TITLES.get(key.contender, key.contender))
@@ -77,32 +78,31 @@ def list_worse_cells(results: Results) -> list[tuple[str, ...]]:
 
 def show_headlines(results: Results) -> None:
     cells = {(key.fault, key.contender): add_rounds(rounds) for key, rounds in results.items() if key.method == "DR"}
-    for what, fault, workloads, figure, unit in (
-        ("lost when a server dies", "power", ("requests",), "lost", "requests"),
-        ("longest wait when the master crashes", "crash", ("requests",), "wait", "s"),
-        ("lost when the master crashes", "crash", CONNECTIONS, "lost", "connections"),
-        ("lost when the master pauses for 1 s", "pause1", CONNECTIONS, "lost", "connections"),
+    for what, fault, workloads, unit, peer in (
+        ("lost when servers are busy", "busy", ("pages", "sessions"), "requests", DEFAULTS),
+        ("lost when a server is slow", "slow3", ("pages", "sessions"), "requests", DEFAULTS),
+        ("lost when a server dies", "power", ("requests",), "requests", DEFAULTS),
+        ("lost when the master crashes", "crash", CONNECTIONS, "connections", SAME),
     ):
-        rows = [cells.get((fault, name), {}) for name in (OURS, SAME)]
+        rows = [cells.get((fault, name), {}) for name in (OURS, peer)]
         if all(name in row for row in rows for name in workloads):
-            ours, theirs = (getattr(sum((row[name] for name in workloads), Cell()), figure) for row in rows)
-            show(Headline(what, ours, theirs, unit, TITLES[SAME]))
-            if figure == "lost":
-                show(Target(f"{unit} {what}", ours, 0))
+            ours, theirs = (sum(row[name].lost for name in workloads) for row in rows)
+            show(Headline(what, ours, theirs, unit, TITLES[peer]))
 
 
 def print_tables(results: Results) -> None:
     results = {key: results[key] for key in sorted(results, key=rank)}
     groups: dict[tuple, Results] = {}
     for key, rounds in results.items():
-        groups.setdefault((key.kernel, key.method, FAULTS[key.fault].of_director), {})[key] = rounds
-    for (kernel, method, _of_director), group in groups.items():
+        fault = FAULTS[key.fault]
+        groups.setdefault((key.kernel, key.method, fault.of_director, fault.kinds), {})[key] = rounds
+    for (kernel, method, *_columns), group in groups.items():
         print(format_matrix(f"{method}, {KERNELS[kernel]}", group), end="\n\n")
-    if all(key._replace(contender=DEFAULTS) in results for key in results):
-        worse = list_worse_cells(results)
-        head = ("worse than keepalived's defaults", "workload", "balancer", "its cell", TITLES[DEFAULTS])
-        print(table(head, worse or [("no cell", "", "", "", "")]), end="\n\n")
-        show(Target("cells worse than keepalived's defaults", len(worse), 0))
-        show_headlines(results)  # only here, or the ten crashes would repeat rows of the page's summary
-    else:
-        print(f"No list of worse cells: some faults have no result of the contender `{DEFAULTS}`.")
+    for peer in (DEFAULTS, HASH, PROXY):
+        if any(key.contender == peer for key in results):
+            worse = list_worse_cells(results, peer)
+            head = (f"worse than {TITLES[peer]}", "workload", "balancer", "its cell", TITLES[peer])
+            print(table(head, worse or [("no cell", "", "", "", "")]), end="\n\n")
+            if peer == DEFAULTS:
+                show(Target("cells worse than keepalived's defaults", len(worse), 0))
+    show_headlines(results)

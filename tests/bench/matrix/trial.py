@@ -11,7 +11,7 @@ import resource
 import shutil
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -21,7 +21,7 @@ from netns import becomes, wait
 from quick_start import Site
 
 from . import clients, server
-from .balancers import NICENESS, SPARE, SURVIVOR, VICTIM, Pair, Proxy
+from .balancers import ADDRESSES, NICENESS, SPARE, VICTIM, Pair, Proxy
 from .results import Round
 
 if TYPE_CHECKING:
@@ -60,21 +60,24 @@ class Trial:
     def pairs(self) -> list[Pair]:
         return [balancer for balancer in self.balancers.values() if isinstance(balancer, Pair)]
 
-    def start_servers(self) -> None:
-        for name, host in self.site.servers.items():
+    def start_servers(self, names: Collection[str]) -> None:
+        hosts = {name: self.site.servers[name] for name in names}
+        for name, host in hosts.items():
             role = "primary" if name == VICTIM else "standby"
             self.programs[name] = host.start(sys.executable, "-IS", server.__file__, name, role, log="/dev/stderr")
             os.setpriority(os.PRIO_PROCESS, self.programs[name].pid, NICENESS)
-        for host in self.site.servers.values():
-            becomes(lambda host=host: f":{server.ROLE_PORT:04X} " in host.read("/proc/thread-self/net/tcp"), True)
+        for host in hosts.values():
+            becomes(
+                lambda host=host: f":{server.ROLE_PORT:04X} 00000000:" in host.read("/proc/thread-self/net/tcp"), True
+            )
 
     def start_balancers(self, contenders: dict[str, Contender], fault: Fault) -> None:
-        kinds = list(self.conditions.kinds)
+        kinds = [kind for kind in self.conditions.kinds if kind in fault.kinds]
         for name, contender in contenders.items():
             if contender.engine != "haproxy":
-                self.balancers[name] = Pair(self.site, contender, kinds, self.conditions.agent)
+                self.balancers[name] = Pair(self.site, contender, kinds, fault.pool, self.conditions.agent)
             elif not fault.of_director and set(kinds) & set(contender.settings):
-                self.balancers[name] = Proxy(self.site, contender, kinds)
+                self.balancers[name] = Proxy(self.site, contender, kinds, fault.pool)
         for pair in self.pairs:
             for director in pair.directors:
                 pair.start(director)
@@ -101,9 +104,10 @@ class Trial:
         return cells
 
     def measure(self, fault: Fault) -> dict[str, Round]:
-        is_old = fault.of_director and not self.conditions.is_young
+        is_old = fault.of_director and not fault.demand and not self.conditions.is_young
         workloads = [name for name in clients.WORKLOADS if is_old or name != "expired"]
-        timeline = clients.Timeline(clients.OLD if is_old else 0, self.conditions.patience)
+        demand = clients.Demand(fault.demand, fault.servers)
+        timeline = clients.Timeline(clients.OLD if is_old else 0, self.conditions.patience, demand)
         with ThreadPoolExecutor(1) as thread:
             running = thread.submit(asyncio.run, self._run_clients(timeline, workloads))
             try:
@@ -134,10 +138,11 @@ def run_trial(
     resource.setrlimit(resource.RLIMIT_NOFILE, (8192, 8192))
     for folder in ("/run/lvs-agent", "/var/lib/lvs-agent"):
         shutil.rmtree(folder, ignore_errors=True)
-    with contextlib.closing(Site(conditions.method, {SURVIVOR: 11, VICTIM: 12, SPARE: 13}, web=False)) as site:
+    servers = {name: ADDRESSES[name] for name in (*fault.pool, SPARE)}
+    with contextlib.closing(Site(conditions.method, servers, web=False)) as site:
         trial = Trial(site, conditions)
         try:
-            trial.start_servers()
+            trial.start_servers(servers)
             trial.start_balancers(contenders, fault)
             return trial.measure(fault)
         finally:

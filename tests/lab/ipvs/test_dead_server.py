@@ -27,10 +27,9 @@ def site():
 def run_director(site, engine, **settings):
     """fo sends every client to r2 while that serves."""
     description = read_example()
-    del description["peer_link"]
+    del description["peer_link"], description["global_defs"]
     servers = [{"address": f"10.0.0.{last}", "port": 80, "weight": last} for last in SERVERS.values()]
     description["virtual_servers"][0].update({"lvs_sched": "fo", "real_servers": servers, **settings})
-    del description["virtual_servers"][0]["mh_port"], description["virtual_servers"][0]["mh_fallback"]
     site.client.run("modprobe", "ip_vs_fo")
     vip, (director,) = site.start_cluster(description, engine, count=1)
     try:

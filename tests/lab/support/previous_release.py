@@ -33,6 +33,8 @@ WITH_COMPARISON = "ab65e0fb649f3c201575011615625d7220007541"
 """Version 1.1, whose directors compare their services, but take no leases."""
 WITH_LEASES = "a789b83f3a99f56cc84d52f62fd7bdb04dd1835d"
 """Version 1.2."""
+WITH_HASH = "011db3be1def12b100d425b99179490bc6186025"
+"""Version 1.3, whose short form gives TCP services the scheduler mh."""
 METHODS = ("DR", "NAT", "TUN")
 SETTLED = 60  # s
 STATE = ("/var/lib/lvs-cluster", "/var/lib/lvs-agent", "/run/lvs-cluster", "/run/lvs-agent")

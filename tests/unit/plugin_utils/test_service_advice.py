@@ -19,6 +19,7 @@ from .inventories import GROUPS, ROUTER, SERVICE, inventory
 
 MATRIX = yaml.safe_load((Path(__file__).parents[2] / "bench/matrix/settings.yml").read_text())
 GOOD = MATRIX["recommended"]
+HASHED = {**GOOD["web"], **MATRIX["hash"]["web"]}
 HASTY = {"delay_loop": 1, "HTTP_GET": {"url": [{"path": "/"}], "connect_timeout": 1}}
 
 
@@ -56,9 +57,10 @@ def test_keepaliveds_defaults_get_a_note(kind):
         ({"delay_loop": 1, "connect_timeout": 1, "DNS_CHECK": {}}, "agent", ["short-timeout"]),
         ({"delay_loop": 1, "connect_timeout": 1, "UDP_CHECK": {}}, "agent", []),
         ({"delay_loop": 1, "MISC_CHECK": {"misc_path": "/bin/true"}}, "agent", ["short-timeout"]),
-        (GOOD["web"], "keepalived", ["hash-ignores-hang"]),
-        ({**GOOD["web"], "sloppy_tcp": False}, "agent", ["hash-ignores-hang"]),
-        ({**GOOD["web"], "lvs_sched": "wlc"}, "keepalived", []),
+        (HASHED, "agent", []),
+        (HASHED, "keepalived", ["hash-ignores-hang"]),
+        ({**HASHED, "sloppy_tcp": False}, "agent", ["hash-ignores-hang"]),
+        (GOOD["web"], "keepalived", []),
         (GOOD["udp"], "keepalived", []),
         ({**GOOD["database"], "alpha": False}, "agent", ["standby-gets-clients"]),
         (

@@ -18,7 +18,8 @@ from .inventories import GROUPS, ROUTER, SERVICE, with_networks
 
 TESTS = Path(__file__).parents[2]
 PROMISED = yaml.safe_load((TESTS / "vectors/short_form.yml").read_text())
-MATRIX = yaml.safe_load((TESTS / "bench/matrix/settings.yml").read_text())["recommended"]
+SETTINGS = yaml.safe_load((TESTS / "bench/matrix/settings.yml").read_text())
+MATRIX = SETTINGS["recommended"]
 VIP = "192.0.2.80"
 WEB = {"type": "http", "real_servers": "real_servers"}
 
@@ -65,6 +66,14 @@ def test_every_type_has_a_promised_expansion():
 def test_the_types_have_what_the_fault_matrix_measures(kind, service):
     (server,) = long_form(cluster(service))["virtual_servers"]
     assert {word: server.get(word.replace("-", "_"), False) for word in MATRIX[kind]} == MATRIX[kind]
+    if kind in SETTINGS["hash"]:
+        (server,) = long_form(cluster(f"{service}, lvs_sched: mh"))["virtual_servers"]
+        expected = {**MATRIX[kind], **SETTINGS["hash"][kind]}
+        assert {word: server.get(word.replace("-", "_"), False) for word in expected} == expected
+
+
+def test_the_fault_matrix_has_the_global_settings_of_the_short_form():
+    assert long_form(cluster("type: tcp, port: 22"))["global_defs"] == MATRIX["cluster"]["global_defs"]
 
 
 ORDINARY = [
@@ -82,6 +91,7 @@ ORDINARY = [
     ("persistence_timeout: 600", ""),
     ("ports: [80, 443], persistence_timeout: 600", ""),
     ("lvs_sched: wlc", ""),
+    ("lvs_sched: mh", ""),
     ("lvs_method: TUN", ""),
     ("snat: true", ""),
     ("type: dns, snat: true", ""),
@@ -126,7 +136,7 @@ def test_the_long_form_gives_the_same_files(service, beside, engine):
 def test_the_types_together_keep_the_sysctls_that_each_needs():
     services = [WEB, {**WEB, "type": "dns"}, {**WEB, "type": "postgresql", "patroni": True}]
     sysctls = director_needs.needs(document({"vip": VIP, "services": services})).sysctls
-    assert sysctls[director_needs.SLOPPY_SYSCTL] == "1"
+    assert director_needs.SYNC_BY_TIME.items() <= sysctls.items()
     assert sysctls[director_needs.EXPIRE_SYSCTL] == "1"
 
 
@@ -145,7 +155,7 @@ def test_the_types_together_keep_the_sysctls_that_each_needs():
         ("type: mysql, login: lvs, sorry_server: 192.0.2.99 3306", "floor", False),
         ("type: postgresql, login: lvs, patroni: true", "floor", False),
         ("type: dns, lb_kind: NAT", "ops", False),
-        ("type: dns, protocol: TCP", "lvs_sched", "mh"),
+        ("type: dns, protocol: TCP", "lvs_sched", "wlc"),
     ],
 )
 def test_a_keyword_overrides_the_type(service, attribute, value):
@@ -222,7 +232,7 @@ def test_long_blocks_stand_beside_short_ones():
     long = {"vrrp_instances": [ROUTER], "virtual_server": SERVICE}
     both = document({**cluster(beside="vip: 192.0.2.81"), **long})
     assert [one.virtual_router_id for one in both.vrrp_instances] == [51, 81]
-    assert [one.lvs_sched for one in both.virtual_servers] == [None, "mh"]
+    assert [one.lvs_sched for one in both.virtual_servers] == [None, "wlc"]
 
 
 @pytest.mark.parametrize("vips", [[VIP], ["192.0.2.7", VIP], [VIP, "2001:db8::1"], ["10.0.0.80", f"{VIP}/25"]])

@@ -263,7 +263,8 @@ ip_vs into /etc/modules-load.d, or remove the keyword.
 @ sloppy-tcp-obstacle
 The sync daemon tells a backup of a new connection after up to three seconds. With net.ipv4.vs.sloppy_tcp=1, a new
 master schedules a connection that it does not know, and with mh or fo it chooses the same server again. The sysctl
-applies to all services, so the director role sets it only if every TCP service has one of these schedulers.
+applies to all services, so the director role sets it only if every TCP service has one of these schedulers. With
+other schedulers, add maxlen 44 to lvs_sync_daemon, which then holds back only the newest connection.
 - virtual_server 10.0.0.1 80 {
 -     protocol TCP
 -     lvs_sched wlc

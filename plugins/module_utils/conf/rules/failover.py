@@ -21,6 +21,16 @@ if TYPE_CHECKING:
     from .. import model
     from .context import RuleContext
 
+PROMPT_MAXLEN = 44
+"""The bytes of a sync message with one IPv4 connection. The kernel sends a message when the next connection does not
+fit into it, so with this maxlen it holds back only the newest one (ip_vs_sync_conn in ip_vs_sync.c)."""
+
+
+def has_prompt_sync(document: model.Document) -> bool:
+    """Return whether the sync daemon sends each connection in a message of its own."""
+    daemon = effective.sync_daemon(document)
+    return daemon is not None and daemon.maxlen is not None and daemon.maxlen <= PROMPT_MAXLEN
+
 
 def needs_sloppy_tcp(document: model.Document) -> bool:
     """Return whether the role sets net.ipv4.vs.sloppy_tcp for the keyword."""
@@ -36,7 +46,7 @@ def find_obstacle(document: model.Document) -> Obstacle | None:
         name = f"virtual_server {lvs.name(server)}"
         if server.lvs_sched != "mh":
             harm = f"with {server.lvs_sched or 'wlc'}, a new master would send connections of {name} to other servers"
-            return Obstacle(harm, "write lvs_sched mh and mh-fallback there, or turn sloppy_tcp off in all services")
+            return Obstacle(harm, f"add maxlen {PROMPT_MAXLEN} to lvs_sync_daemon, or write lvs_sched mh there")
         if effective.persistence_timeout(server, document.virtual_server_groups) and (server.mh_port or server.flag_2):
             harm = f"with mh-port, a new master would send persistent clients of {name} to other servers"
             return Obstacle(harm, "remove mh-port there")
@@ -44,12 +54,14 @@ def find_obstacle(document: model.Document) -> Obstacle | None:
 
 
 def unknown_connections_can_continue(context: RuleContext) -> None:
-    """The keyword needs the sysctl."""
+    """The keyword needs the sysctl. Where that cannot be set, a prompt sync daemon does nearly as well."""
     asking = next((server for server in context.document.virtual_servers if server.sloppy_tcp), None)
     if asking is None:
         return
     obstacle = find_obstacle(context.document)
     message = "a crash of the master breaks the connections of its last seconds"
+    if obstacle is not None and has_prompt_sync(context.document):
+        return
     if obstacle is not None:
         message = f"sloppy_tcp has no effect, so {message}: {obstacle.harm}"
         context.warning("sloppy-tcp-obstacle", message, asking, "sloppy_tcp", help_text=obstacle.remedy)

@@ -18,7 +18,13 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys, services, tracking, vips
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
+    connections,
+    keys,
+    services,
+    tracking,
+    vips,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
     is_on,
@@ -64,6 +70,7 @@ def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
     served = [str(vip.address) for vip in addresses]
     for service, place in list_items(description.get("services"), f"{path}.services"):
         services.add_service(reading, config, service, place, served, "NAT" if gateways else "DR")
+    connections.add_settings(config, description.get("services"))
     derived = [str(vip.address) for vip in (*addresses, *gateways) if "virtual_router_id" not in vip.keywords]
     return Expansion(config, list(dict.fromkeys(reading.findings)), reading.places, derived)
 
@@ -127,4 +134,6 @@ def _add_sync_daemon(config: Block, instance: Block) -> None:
     settings = config.get("global_defs") or {}
     if isinstance(settings, dict):
         daemon = {"interface": instance["interface"], "instance": instance["name"], "id": instance["virtual_router_id"]}
-        config["global_defs"] = {"lvs_sync_daemon": daemon, **settings}
+        written = settings.get("lvs_sync_daemon", {})
+        has_only_options = isinstance(written, dict) and "interface" not in written
+        config["global_defs"] = {**settings, "lvs_sync_daemon": {**daemon, **written} if has_only_options else written}

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The types of service, each with the keywords that lost the fewest requests in the fault matrix.
 
-docs/howto/services.md gives the reason for each keyword. Users rely on these values, so a release does not change them.
+docs/howto/services.md gives the reason for each keyword. Users rely on these values, so a release changes one only
+to correct a result that harms clients.
 """
 
 from __future__ import annotations
@@ -29,14 +30,17 @@ class ServiceType(NamedTuple):
     """Those of keys.OF_CHECK."""
     primary_query: str = ""
     """For a database: gives a row only on a server that accepts writes."""
+    has_idle_clients: bool = False
+    """Whether connections commonly stay open for hours without a packet."""
 
 
 _HASH: Keywords = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True}
+HASHED_CONNECTIONS: Keywords = {**_HASH, "sloppy_tcp": True}
+"""In place of wlc. Every director then chooses the same server for a connection, however busy that server is."""
 _TIMERS: Keywords = {"delay_loop": 1, "delay_before_retry": 0.2}
 _HOST_CHECK: Keywords = {"TCP_CHECK": {"connect_timeout": 1}}
 _CONNECTIONS: Keywords = {
-    **_HASH,
-    "sloppy_tcp": True,
+    "lvs_sched": "wlc",
     **_TIMERS,
     "inhibit_on_failure": True,
     "redispatch": True,
@@ -61,7 +65,7 @@ _ACCOUNT = ("login", "password", "database")
 TYPES = {
     "http": ServiceType(80, {"TCP": _CONNECTIONS}, "HTTP_GET", _PAGE),
     "https": ServiceType(443, {"TCP": _CONNECTIONS}, "SSL_GET", _PAGE),
-    "tcp": ServiceType(None, {"TCP": _CONNECTIONS}),
+    "tcp": ServiceType(None, {"TCP": _CONNECTIONS}, has_idle_clients=True),
     "udp": ServiceType(None, {"UDP": _FLOWS}, "UDP_CHECK"),
     "dns": ServiceType(53, {"UDP": _QUERIES, "TCP": {**_CONNECTIONS, **_QUERY_TIMERS}}, "DNS_CHECK", ("query",)),
     "postgresql": ServiceType(
@@ -70,6 +74,7 @@ TYPES = {
         "PGSQL_CHECK",
         ("patroni", *_ACCOUNT),
         "select 1 where not pg_is_in_recovery()",
+        has_idle_clients=True,
     ),
     # It has no TCP_CHECK, because MySQL blocks a host that connects without logging in.
     "mysql": ServiceType(
@@ -78,5 +83,6 @@ TYPES = {
         "MYSQL_CHECK",
         _ACCOUNT,
         "select 1 from dual where concat(@@global.read_only) in ('0', 'OFF')",
+        has_idle_clients=True,
     ),
 }

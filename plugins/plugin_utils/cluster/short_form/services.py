@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested, shape_of
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, connections, keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
     get_attribute,
@@ -20,12 +20,15 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.rea
     list_items,
     list_keywords,
 )
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import HASHED_CONNECTIONS
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import ServiceType
 
 _OF_HASH = ("mh_port", "mh_fallback")
+_HASH_FLAGS = (*_OF_HASH, "sh_port", "sh_fallback", "flag_1", "flag_2")
+"""All spellings of the flags of mh."""
 _ONLY_FOR = {
     "UDP": ("ops",),
     "TCP": ("TCP_CHECK", "sloppy_tcp", "redispatch", "reset_connections", "inhibit_on_failure"),
@@ -56,6 +59,8 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
         for protocol in protocols:
             own = _select_keywords(written, [other for other in protocols if other != protocol])
             defaults = {**head, **_list_defaults(kind, protocol, written, method)}
+            if defaults["lvs_sched"] == "wlc" and _uses_hash(config, own, has_keepalived=reading.has_keepalived):
+                defaults.update(HASHED_CONNECTIONS)
             _adapt_defaults(defaults, own, has_keepalived=reading.has_keepalived)
             service = checks.merge_keywords(defaults, own, model.VirtualServer)
             long_path = reading.append_block(config, "virtual_server", service, path)
@@ -120,6 +125,22 @@ def _keeps_last_primary(kind: ServiceType, written: Block) -> bool:
     return bool(kind.primary_query) and is_checked_first and not others and not is_on(written.get("patroni"))
 
 
+def _uses_hash(config: Block, written: Block, *, has_keepalived: bool) -> bool:
+    """Return whether a TCP service gets mh: because its keywords ask for it, or because only a hash saves connections.
+
+    Even `mh_port: false` asks for it, since that keeps each client address on one server.
+    """
+    values = {get_attribute(key, model.VirtualServer): value for key, value in written.items()}
+    if is_on(values.get("lvs_sched")):
+        return values["lvs_sched"] in ("mh", "fo")  # of the keywords of the hash, fo keeps sloppy_tcp
+    # keepalived does not limit a server that hangs. With snat or dns_pool, a hash would not save a connection.
+    if has_keepalived or is_on(values.get("snat")) or is_on(values.get("dns_pool")):
+        return False
+    if not values.keys().isdisjoint(_HASH_FLAGS) or is_on(values.get("sloppy_tcp")):
+        return True
+    return connections.needs_hash(config) and not is_on(values.get("agent_check"))
+
+
 def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) -> None:
     """Change the defaults that would do harm beside the user's keywords, or with keepalived."""
     chosen = {get_attribute(key, model.VirtualServer): value for key, value in written.items() if is_on(value)}
@@ -130,10 +151,6 @@ def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) ->
         unfit.append("ops")  # the response needs the entry of its query
     if has_keepalived:
         unfit += ["fail_open", "sloppy_tcp"]
-    # keepalived does not limit a server that hangs. With snat or dns_pool, a hash would not save a connection.
-    hash_is_useless = has_keepalived or "snat" in chosen or "dns_pool" in chosen
-    if hash_is_useless and defaults["protocol"] == "TCP" and defaults["lvs_sched"] == "mh":
-        defaults["lvs_sched"] = "wlc"
     scheduler = chosen.get("lvs_sched", defaults["lvs_sched"])
     if scheduler != "mh":
         unfit += _OF_HASH

@@ -1,0 +1,83 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Chooses the settings with which open TCP connections survive a failover and a long pause; pure.
+
+With a hash and sloppy_tcp, any director can work out the server of any connection. With a scheduler that follows the
+load, only the connection's entry knows it. So a backup must get each entry at once, and IPVS must keep it long enough.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.failover import PROMPT_MAXLEN
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import is_on
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+
+IDLE_TIMEOUT = 7800
+"""Seconds. Linux sends its first TCP keepalive after 7,200, and so long a timer can be over five minutes late."""
+
+
+def needs_hash(config: Block) -> bool:
+    """Return whether clients can move to a director that has no means to learn their connections."""
+    settings = _get_settings(config)
+    if "announce" in config or "announce_table" in settings:
+        return True
+    instances = _list_blocks(config, "vrrp_instance")
+    if not instances:
+        return False
+    if not is_on(config.get("peer_link")) or habits.truth(settings.get("lvs_sync_daemon", True)) is False:
+        return True
+    # Without multicast the peer link brings the connections, but only to a director that has no clients of its own.
+    move_apart = len(instances) > 1 and not _list_blocks(config, "vrrp_sync_group")
+    all_serve = move_apart or any(is_on(instance.get("active_active")) for instance in instances)
+    return all_serve and any(is_on(instance.get("unicast_peer")) for instance in instances)
+
+
+def add_settings(config: Block, services: object) -> None:
+    """Complete global_defs if some TCP service depends on its entries. services: as the user has written them."""
+    blocks = _list_blocks(config, "virtual_server")
+    tcp_blocks = [block for block in blocks if str(block.get("protocol", "TCP")).upper() == "TCP"]
+    if not services or all(is_on(block.get("sloppy_tcp")) for block in tcp_blocks):
+        return
+    if "lvs_sync_daemon" in _get_settings(config) or _derives_sync_daemon(config):
+        _add_options(config, "lvs_sync_daemon", {"maxlen": PROMPT_MAXLEN})
+    # The timeout holds for all services, and keeps the entries of vanished clients too. Web sites have many of those.
+    names = {str(service.get("type")).lower() for service in habits.as_list(services) if isinstance(service, dict)}
+    if any(TYPES[name].has_idle_clients for name in names & TYPES.keys()):
+        _add_options(config, "lvs_timeouts", {"tcp": IDLE_TIMEOUT})
+
+
+def _add_options(config: Block, keyword: str, options: Block) -> None:
+    """Give a keyword of global_defs the options that the user has left out. The reader judges all other values."""
+    settings = config.get("global_defs") or {}
+    if not isinstance(settings, dict):
+        return
+    written = settings.get(keyword, {})
+    if isinstance(written, dict):
+        config["global_defs"] = {**settings, keyword: {**options, **written}}
+    elif isinstance(written, str) and written.strip() and habits.truth(written) is None:
+        missing = [f"{word} {value}" for word, value in options.items() if word not in written.split()]
+        config["global_defs"] = {**settings, keyword: " ".join([written, *missing])}
+
+
+def _derives_sync_daemon(config: Block) -> bool:
+    """As peer_link.py decides."""
+    instances = _list_blocks(config, "vrrp_instance")
+    has_own = any("lvs_sync_daemon_interface" in instance for instance in instances)
+    return is_on(config.get("peer_link")) and bool(instances) and not has_own
+
+
+def _get_settings(config: Block) -> Block:
+    settings = config.get("global_defs")
+    return settings if isinstance(settings, dict) else {}
+
+
+def _list_blocks(config: Block, keyword: str) -> list[Block]:
+    blocks = [*habits.as_list(config.get(keyword)), *habits.as_list(config.get(f"{keyword}s"))]
+    return [block for block in blocks if isinstance(block, dict)]
