@@ -169,6 +169,11 @@ tiers:
     test_after_random_faults_*: all
     test_after_random_faults_*[?]: ci
   tests/scenarios/test_able_master.py: {"*": ci, test_it_fails_back_*: quick}
+  tests/scenarios/test_best_host.py:
+    "*": ci
+    test_a_fault_of_all_hosts_is_critical: quick
+    test_after_random_faults_*: all
+    test_after_random_faults_*[0-*: ci
   tests/scenarios/test_degraded.py: ci
   tests/scenarios/test_yield_on_failure.py: {"*": ci, test_a_failing_backup_*: quick}
   tests/scenarios/test_lease.py: {"*": ci, test_the_status_says_why: quick, test_the_moves_stop_*: all, "test_the_moves_stop_*[-priorities0*": ci}

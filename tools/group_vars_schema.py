@@ -101,11 +101,13 @@ class Definitions:
         vip = {"properties": of_instance | self._list_short_keys(keys.OF_VIP)}
         service = {"properties": self.list_keys(model.VirtualServer) | self._list_short_keys(keys.OF_SERVICE)}
         track = {"properties": self.list_keys(model.VrrpTrackCheck) | self._list_short_keys(keys.OF_TRACK)}
+        track["properties"]["unit"] = self.define_plain("the systemd units that must be active", is_list=True)
         short_form = self._list_short_keys(keys.OF_CLUSTER)
+        for place in (short_form, vip["properties"]):
+            place["track"] |= self.define_value("TrackedService", track, is_list=True)
         short_form["vip"] |= self.define_value("Vip", vip, is_list=True)
         short_form["gateway"] |= self.define_value("Vip", vip, is_list=True)
         short_form["services"] |= self.define_value("Service", BLOCK | service, is_list=True)
-        short_form["track"] |= self.define_value("TrackedService", track)
         form = {
             "type": ["string", "null"],
             "properties": of_instance | long_form | short_form,

@@ -197,6 +197,7 @@
         virtual_router_id: 80
         version: 3
         advert_int: 1
+        garp_master_refresh: 10
         virtual_ipaddress: [192.0.2.80/auto]
     virtual_servers:
       - address: 192.0.2.80
@@ -314,6 +315,9 @@
           url:
             - {path: /health}
         unit: haproxy
+        yield_on_failure: true
+        yield_after: 3
+    interface_up_down_delays: [{interface: auto, down: 1.8, up: 0}]
     vrrp_instances:
       - name: VIP_192.0.2.80
         interface: auto
@@ -348,6 +352,7 @@
         virtual_router_id: 80
         version: 3
         advert_int: 1
+        garp_master_refresh: 10
         nopreempt: true
         track_script: [service_unit, service_page]
         virtual_ipaddress: [192.0.2.80/auto]
@@ -357,6 +362,7 @@
     gateway: 10.0.0.1
   long:
     peer_link: true
+    interface_up_down_delays: [{interface: auto, down: 1.8, up: 0}]
     vrrp_instances:
       - name: VIP_192.0.2.80
         interface: auto

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from ..control.recent import Entry
     from ..peers.ability import Health, Masters
     from ..problem import Finding
+    from ..vrrp.fitness import Fitness
     from ..vrrp.reasons import Reason
     from .events import StateEvent
 
@@ -190,6 +191,7 @@ class TrackedChecks(Fact):
     unchecked: frozenset[str] = frozenset()
     standbys: frozenset[str] = frozenset()
     failing_open: frozenset[str] = frozenset()
+    fitness: Mapping[str, Fitness] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

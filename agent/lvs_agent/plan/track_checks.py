@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import trac
 from ..checks.outcome import StandbySigns
 from ..checks.protocols.mysql import MysqlCheck
 from ..checks.protocols.pgsql import PgsqlCheck
+from ..vrrp.fitness import NO_PATIENCE, Patience, make_patience
 from .checkers import Real, checks_of, unsupported_settings
 from .checks import service_name, service_numbers
 
@@ -66,6 +67,7 @@ class TrackCheck:
     init_fail: bool
     standby_signs: StandbySigns
     """The failures by which a condition says that this host is a working standby."""
+    patience: Patience = NO_PATIENCE
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
@@ -78,6 +80,7 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             block.fall or 1,
             bool(block.init_fail),
             read_standby_signs(block),
+            make_patience(block.yield_after, track_check.timeout(block)),
         )
         for block in track_check.list_tracked_checks(document)
     }

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
+from ..vrrp.fitness import NO_PATIENCE, Patience, make_patience
 from ..vrrp.process import Pattern, Quorum
 from ..vrrp.track import Tracked
 from . import bfd as plan_bfd
@@ -33,6 +34,7 @@ class TrackScript:
     rise: int
     fall: int
     init_fail: bool
+    patience: Patience = NO_PATIENCE
 
 
 @dataclass(frozen=True)
@@ -154,6 +156,7 @@ def _track_script(document: model.Document, block: model.VrrpScript) -> TrackScr
         rise=block.rise or 1,
         fall=block.fall or 1,
         init_fail=bool(block.init_fail),
+        patience=make_patience(block.yield_after, effective.script_timeout(block)),
     )
 
 

@@ -145,41 +145,39 @@ class Tracker:
 
     def _on_unit_state(self, name: str, condition: UnitCondition, state: str) -> None:
         if (name, condition) in self._unanswered:  # answers that arrive together after a delay count once
-            self._record(name, condition, state, success=state in RUNNING_STATES, unchecked=state in UNUSABLE_STATES)
+            runs, unchecked = state in RUNNING_STATES, state in UNUSABLE_STATES
+            self._record(name, condition, state, success=runs, unchecked=unchecked, is_refusal=not runs)
 
     def _on_attempt(self, key: CheckKey, state: State, outcome: Outcome) -> None:
         if not outcome.ok or (state.up and state.has_run):  # with several urls, a success needs all of them
             unchecked = key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.STANDBY
             is_standby = self._plans[key.service].standby_signs.match(outcome)
             self._record(
-                key.service, key.condition, outcome.text, success=outcome.ok, unchecked=unchecked, is_standby=is_standby
+                key.service,
+                key.condition,
+                outcome.text,
+                success=outcome.ok,
+                unchecked=unchecked,
+                is_standby=is_standby,
+                is_refusal=outcome.kind is FailureKind.REFUSED,
             )
 
     def _on_postponed(self, key: CheckKey, error: OSError) -> None:
         self._verdicts.record_not_made(key.service, key.condition, f"cannot be made: {error.strerror or error}")
         self._report()
 
-    def _record(
-        self,
-        name: str,
-        condition: track_checks.Condition,
-        text: str,
-        *,
-        success: bool,
-        unchecked: bool = False,
-        is_standby: bool = False,
-    ) -> None:
+    def _record(self, name: str, condition: track_checks.Condition, text: str, **result: bool) -> None:
+        """result: the flags of Verdicts.record."""
         self._unanswered.discard((name, condition))
-        self._verdicts.record(
-            name, condition, text, self._loop.now(), success=success, unchecked=unchecked, is_standby=is_standby
-        )
+        self._verdicts.record(name, condition, text, self._loop.now(), **result)
         self._report()
 
     def _report(self) -> None:
         texts = {name: self._verdicts.describe(name) for name in self._plans}
         unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
         failing_open = frozenset(name for name, up in self._without_floor.verdicts.items() if not up)
-        report = messages.TrackedChecks(dict(self._verdicts.verdicts), texts, unchecked, standbys, failing_open)
+        verdicts, fitness = dict(self._verdicts.verdicts), self._verdicts.list_fitness()
+        report = messages.TrackedChecks(verdicts, texts, unchecked, standbys, failing_open, fitness)
         if report != self._reported:
             self._send(report)
             if self._reported is None or report.verdicts != self._reported.verdicts:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ..memory import match_predecessors
 from ..vrrp import track
+from ..vrrp.fitness import Attempt, Fitness, Grade, begin_grade, grade_attempt
 
 if TYPE_CHECKING:
     from ..plan.track_checks import Condition, TrackCheck
@@ -28,6 +29,7 @@ class Result(NamedTuple):
     score: track.Hysteresis
     text: str
     answered: float
+    grade: Grade
     unchecked: bool = False
     is_stale: bool = False
     is_standby: bool = False
@@ -52,8 +54,9 @@ class Verdicts:
             if old_name in verdicts:
                 self.verdicts[name] = verdicts[old_name]
             for condition in plan.conditions:
+                first = _first_score(plan, verdicts.get(old_name))
                 result = results.get((old_name, condition)) or Result(
-                    _first_score(plan, verdicts.get(old_name)), "", now
+                    first, "", now, begin_grade(now, is_up=first.verdict)
                 )
                 self._results[name, condition] = result._replace(
                     score=track.carry_over(result.score, plan.rise, plan.fall)
@@ -70,13 +73,16 @@ class Verdicts:
         success: bool,
         unchecked: bool = False,
         is_standby: bool = False,
+        is_refusal: bool = False,
     ) -> None:
-        """Count a result."""
+        """Count a result. is_refusal: the failure shows that the application does not run."""
         before = self._results.get((name, condition))
         if before is None:
             return  # removed by a reload
         score = track.after_result(before.score, success=success)
-        self._results[name, condition] = Result(score, text, now, unchecked, is_standby=is_standby)
+        attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
+        grade = grade_attempt(before.grade, attempt, self._plans[name].patience, now, is_up=score.up)
+        self._results[name, condition] = Result(score, text, now, grade, unchecked, is_standby=is_standby)
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
@@ -111,6 +117,13 @@ class Verdicts:
         results = (self._results[name, each] for each in self._plans[name].conditions)
         failures = [result for result in results if not result.score.verdict]
         return bool(failures) and all(result.is_standby for result in failures)
+
+    def list_fitness(self) -> dict[str, Fitness]:
+        """Return the worst grade among the conditions of each check that has a verdict."""
+        return {
+            name: max(self._results[name, condition].grade.fitness for condition in self._plans[name].conditions)
+            for name in self.verdicts
+        }
 
     def describe(self, name: str) -> str:
         """The last result of each condition."""

@@ -14,8 +14,8 @@ from dataclasses import dataclass, replace
 from typing import Callable
 
 from .events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
-from .planned import BRIEF, STANDBY, TAKEOVER
-from .reasons import Decision, Offer, Reason
+from .planned import BRIEF, INSISTING, STANDBY, TAKEOVER
+from .reasons import Decision, Decline, Offer, Reason
 from .router import Router, State
 
 FIRST_OFFER = 1.5
@@ -68,8 +68,8 @@ class View:
     """The advert interval that the first offer counts with."""
     claims: bool = False
     """Whether the director that has granted the lease is master."""
-    has_declined: bool = False
-    """Whether the master still has priority 1, and has made an offer that this group declined."""
+    declined: Decline = Decline.NONE
+    """If the master still has priority 1, and this group has declined its offer: the least that declines it."""
     at_once: str = ""
     """Why the VIPs move now if the new priority says so; '' leaves that to VRRP's timers."""
 
@@ -83,11 +83,19 @@ def step(timers: Timers, view: View, now: float) -> Step:
     if not _is_lowered(view.decision):
         timers = replace(timers, asked_at=math.inf)
     if now >= timers.asked_at and phase in (Phase.SERVING, Phase.OFFERING):
-        return Timers(wake_at=now + POLL_INTERVAL), (PlannedStandBy(warns=view.decision.declines),)
+        offer = _make_full_offer(view.decision)
+        return Timers(math.inf, now + OFFER_INTERVAL, view.decision.offer, wake_at=now + POLL_INTERVAL), (offer,)
     after, events = TABLE[phase, _find_aim(view)](timers, view, now)
     if now < timers.claim_at:
         after = replace(after, claim_at=max(after.claim_at, timers.claim_at))
     return after, (*_align_priority(phase, view), *events)
+
+
+def _make_full_offer(decision: Decision) -> Event:
+    """A master that would decline such an offer itself lets the backups decline it, also one that has just started."""
+    if decision.offer is Offer.INSISTENT:
+        return PlannedStandBy(notice=INSISTING)
+    return PlannedStandBy(notice=0 if decision.declines is Decline.NONE else STANDBY)
 
 
 def _is_lowered(decision: Decision) -> bool:
@@ -104,11 +112,12 @@ def _find_phase(routers: Sequence[Router]) -> Phase:
 
 
 def _find_aim(view: View) -> Aim:
+    """A backup that has become fit since it declined an offer takes the VIPs now: the next offer may be 10 s away."""
     if view.decision.offer is not Offer.NONE:
         return Aim.OFFER
     if view.claims and Reason.SERVES_MORE in view.decision.reasons and not _is_lowered(view.decision):
         return Aim.CLAIM
-    if view.has_declined and not view.decision.reasons and view.decision.own > STANDBY:
+    if view.declined > view.decision.declines and not view.decision.reasons and view.decision.own > STANDBY:
         return Aim.CLAIM
     return Aim.ELECT
 
@@ -143,8 +152,14 @@ def _claim(timers: Timers, view: View, now: float) -> Step:
     return Timers(claim_at=now + OFFER_INTERVAL), (PlannedTakeOver(is_claim=True),)
 
 
-def _serve(timers: Timers, _view: View, _now: float) -> Step:
-    return Timers(asked_at=timers.asked_at, wake_at=timers.asked_at), ()
+def _serve(timers: Timers, view: View, _now: float) -> Step:
+    return Timers(asked_at=timers.asked_at, wake_at=timers.asked_at), _withdraw_offer(timers, view)
+
+
+def _withdraw_offer(timers: Timers, view: View) -> tuple[Event, ...]:
+    """A master that has recovered says so at once. Otherwise a backup that recovers just after it would take over."""
+    has_recovered = timers.offer >= Offer.FULL and view.decision.offer < timers.offer
+    return (PlannedEnd(waiting=True, withdraws=True),) if has_recovered and view.decision.planned is None else ()
 
 
 def _offer(timers: Timers, view: View, now: float) -> Step:
@@ -154,11 +169,13 @@ def _offer(timers: Timers, view: View, now: float) -> Step:
     if now < due:
         return Timers(timers.asked_at, due, kind, wake_at=min(due, timers.asked_at)), ()
     after = Timers(timers.asked_at, now + OFFER_INTERVAL, kind, wake_at=now + POLL_INTERVAL)
-    return after, (PlannedStandBy(is_brief=kind is Offer.BRIEF),)
+    return after, (PlannedStandBy(is_brief=True) if kind is Offer.BRIEF else _make_full_offer(view.decision),)
 
 
 def _await_end(timers: Timers, view: View, now: float) -> Step:
     if any(router.farewells not in (None, BRIEF) for router in view.routers):
+        if withdrawal := _withdraw_offer(timers, view):
+            return Timers(wake_at=now + POLL_INTERVAL), withdrawal
         timers = replace(timers, offer_at=now + OFFER_INTERVAL, offer=view.decision.offer)
     return replace(timers, wake_at=now + POLL_INTERVAL), ()
 

@@ -76,6 +76,11 @@ class ConfigChanged:
 
 
 @dataclass(frozen=True)
+class Paused:
+    """The host has not run for a while, and may have missed the adverts of that time."""
+
+
+@dataclass(frozen=True)
 class TakeOver:
     """Become MASTER now: the sync group agrees."""
 
@@ -101,22 +106,25 @@ class PlannedStandBy:
 
     `offers`: False for a master that has just found no successor, and only takes that priority.
     `is_brief`: the offer ends before a backup with the lowest priority would take it, and changes no priority.
-    `warns`: an advert with the lowest priority goes first, so that a backup with the same fault can decline.
+    `notice`: the priority of an advert before each one with priority 0, by which a backup with a fault of its own
+    decides whether to decline; 0 for none.
     """
 
     offers: bool = True
     is_brief: bool = False
-    warns: bool = False
+    notice: int = 0
 
 
 @dataclass(frozen=True)
 class PlannedEnd:
     """The operator's request is over: the file's priority applies again. `waiting`: a router that would preempt a
     present master does so by its timer, as after a start, not at once, and a master hands nothing back.
-    `reason`: why it becomes MASTER, for the log.
+    `reason`: why it becomes MASTER, for the log. `withdraws`: a master ends an offer that nobody took, and
+    advertises its priority at once.
     """
 
     waiting: bool = False
+    withdraws: bool = False
     reason: str = "the standby is over"
 
 
@@ -130,6 +138,7 @@ Event = Union[
     FaultCleared,
     PriorityChanged,
     ConfigChanged,
+    Paused,
     TakeOver,
     StandBy,
     PlannedTakeOver,

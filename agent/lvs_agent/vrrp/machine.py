@@ -28,6 +28,7 @@ from .events import (
     FaultRaised,
     Notice,
     Notify,
+    Paused,
     PriorityChanged,
     RemoveAddresses,
     Resume,
@@ -164,7 +165,22 @@ def _backup_advert(router: Router, event: AdvertReceived, now: float) -> Step:
         preempt_at = now + settings.preempt_delay if router.preempt_at is None else router.preempt_at
     router = _record_master(router, event)
     deadline = now + active_down_interval(router)
-    return replace(router, wants_master=False, preempt_at=preempt_at, deadline=deadline, lost_master=True), ()
+    router = replace(
+        router, wants_master=False, preempt_at=preempt_at, deadline=deadline, lost_master=True, has_listened_again=False
+    )
+    return router, ()
+
+
+def _backup_paused(router: Router, _event: Paused, now: float) -> Step:
+    """A host that wakes from a snapshot has heard no advert, although the master may have sent all of them.
+
+    So it listens for the next one. It does that only once, because a host that stalls again and again must still
+    replace a dead master.
+    """
+    heard_by = now + router.active_adver_interval + skew_time(router)
+    if router.has_listened_again or not router.lost_master or router.deadline is None or router.deadline >= heard_by:
+        return router, ()
+    return replace(router, deadline=heard_by, has_listened_again=True), ()
 
 
 def _record_master(router: Router, event: AdvertReceived) -> Router:
@@ -317,7 +333,7 @@ def _rank(event: AdvertReceived, router: Router) -> str:
 def _master_fault_raised(router: Router, event: FaultRaised, now: float) -> Step:
     # as in keepalived: priority 0, so that the next master need not wait for its down timer; lost if the link is down
     router = _fault(replace(router, faults=router.faults | {event.cause}), now)
-    return router, (SendAdvert(0), *_left(router, Notice.FAULT))
+    return router, (*planned.resign(router), *_left(router, Notice.FAULT))
 
 
 def _master_priority(router: Router, event: PriorityChanged, _now: float) -> Step:
@@ -396,7 +412,7 @@ def _shutdown(router: Router, _event: Shutdown, now: float) -> Step:
 
 def _master_shutdown(router: Router, _event: Shutdown, now: float) -> Step:
     # RFC 9568 6.4.3: an ADVERTISEMENT with priority 0
-    return _resting(router, State.INIT, now, "shutdown"), (SendAdvert(0), *_left(router, Notice.STOP))
+    return _resting(router, State.INIT, now, "shutdown"), (*planned.resign(router), *_left(router, Notice.STOP))
 
 
 TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] = {
@@ -409,6 +425,7 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.INIT, FaultCleared): _init_fault_cleared,
     (State.INIT, PriorityChanged): _inactive_priority,
     (State.INIT, ConfigChanged): _inactive_config,
+    (State.INIT, Paused): _ignore,
     (State.INIT, TakeOver): _ignore,
     (State.INIT, StandBy): _ignore,
     (State.BACKUP, Startup): _ignore,
@@ -420,6 +437,7 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.BACKUP, FaultCleared): _ignore,
     (State.BACKUP, PriorityChanged): _backup_priority,
     (State.BACKUP, ConfigChanged): _backup_config,
+    (State.BACKUP, Paused): _backup_paused,
     (State.BACKUP, TakeOver): _backup_take_over,
     (State.BACKUP, StandBy): _backup_stand_by,
     (State.MASTER, Startup): _ignore,
@@ -431,6 +449,7 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.MASTER, FaultCleared): _ignore,
     (State.MASTER, PriorityChanged): _master_priority,
     (State.MASTER, ConfigChanged): _master_config,
+    (State.MASTER, Paused): _ignore,  # its late timer tells it more
     (State.MASTER, TakeOver): _ignore,
     (State.MASTER, StandBy): _master_stand_by,
     (State.FAULT, Startup): _ignore,
@@ -442,6 +461,7 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.FAULT, FaultCleared): _fault_cleared,
     (State.FAULT, PriorityChanged): _inactive_priority,
     (State.FAULT, ConfigChanged): _inactive_config,
+    (State.FAULT, Paused): _ignore,
     (State.FAULT, TakeOver): _ignore,
     (State.FAULT, StandBy): _ignore,
     **planned.TABLE,

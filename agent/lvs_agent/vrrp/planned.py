@@ -37,6 +37,8 @@ Step = tuple[Router, Effects]
 
 TAKEOVER, STANDBY = 254, 1
 """The priorities after a takeover and during a standby: the highest and lowest possible ones."""
+INSISTING = STANDBY + 1
+"""The priority of the advert before an insistent offer. A failing backup declines only after an advert with STANDBY."""
 ANNOUNCE_LEAD = 0.02
 """Seconds between our announcements and the advert at which the old master yields, so that packets on their way to it
 still arrive."""
@@ -124,15 +126,25 @@ def _master_stand_by(router: Router, event: PlannedStandBy, now: float) -> Step:
     if event.is_brief:
         return replace(router, farewells=BRIEF, deadline=now + BRIEF_SHARE * skew_time(router)), (SendAdvert(0),)
     router = replace(router, planned=STANDBY, priority=STANDBY)
-    if not event.offers or router.let_go_at is not None or router.farewells not in (None, BRIEF):
+    is_offered = router.farewells not in (None, BRIEF) and event.notice <= router.offer_notice
+    if not event.offers or router.let_go_at is not None or is_offered:
         return router, ()
-    router, effects = _yield(router, now)
-    return router, (SendAdvert(STANDBY), *effects) if event.warns else effects
+    return _yield(router, now, event.notice)
 
 
-def _yield(router: Router, now: float) -> Step:
-    deadline = now + GRACE_INTERVALS * router.settings.advert_int
-    return replace(_stop_announcing(router), farewells=1, deadline=deadline), (SendAdvert(0),)
+def _yield(router: Router, now: float, notice: int = 0) -> Step:
+    return _send_farewell(replace(_stop_announcing(router), offer_notice=notice), 1, now)
+
+
+def _send_farewell(router: Router, number: int, now: float) -> Step:
+    router = replace(router, farewells=number, deadline=now + GRACE_INTERVALS * router.settings.advert_int)
+    return router, (SendAdvert(router.offer_notice), SendAdvert(0)) if router.offer_notice else (SendAdvert(0),)
+
+
+def resign(router: Router) -> Effects:
+    """Return the last adverts of a master that leaves in any case. The last resort insists, or backups might wait."""
+    is_last_resort = router.own == STANDBY and router.settings.priority != STANDBY
+    return (SendAdvert(INSISTING), SendAdvert(0)) if is_last_resort else (SendAdvert(0),)
 
 
 def _stop_announcing(router: Router) -> Router:
@@ -167,8 +179,12 @@ def yielding_timer(router: Router, now: float) -> Step:
         stays = replace(router, farewells=None, master=settings.source, master_priority=router.priority)
         return replace(stays, deadline=now + settings.advert_int), (SendAdvert(router.priority),)
     if router.farewells < FAREWELLS:
-        deadline = now + GRACE_INTERVALS * settings.advert_int
-        return replace(router, farewells=router.farewells + 1, deadline=deadline), (SendAdvert(0),)
+        return _send_farewell(router, router.farewells + 1, now)
+    return _end_offer(router, now)
+
+
+def _end_offer(router: Router, now: float) -> Step:
+    settings = router.settings
     stays = replace(router, farewells=None, planned=None, priority=router.own, master_priority=router.own)
     refresh = now + settings.garp_master_refresh if settings.garp_master_refresh else None
     stays = replace(stays, deadline=now + settings.advert_int, garp_refresh_at=refresh, reason="nobody took over")
@@ -210,6 +226,8 @@ def _backup_end(router: Router, event: PlannedEnd, now: float) -> Step:
 
 
 def _master_end(router: Router, event: PlannedEnd, now: float) -> Step:
+    if event.withdraws and router.let_go_at is None:
+        return (router, (SendAdvert(router.priority),)) if router.farewells is None else _end_offer(router, now)
     if router.planned is None:
         return router, ()
     after = replace(router, priority=router.own, planned=None, master_priority=router.own)

@@ -12,6 +12,7 @@ import enum
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
+from .fitness import Fitness
 from .planned import STANDBY, TAKEOVER
 
 MAX_LEASE = TAKEOVER - 1
@@ -45,6 +46,27 @@ class Offer(enum.IntEnum):
     """Too short for a backup with priority 1, so that two directors with such a reason do not pass the VIPs around."""
     FULL = 2
     """Any backup takes it that does not decline."""
+    INSISTENT = 3
+    """The master's application is dead or its agent stops, so a backup takes it even if its own is failing."""
+
+
+class Decline(enum.IntEnum):
+    """Which offers a backup ignores, because it would serve no better than the master."""
+
+    NONE = 0
+    LAST_RESORT = 1
+    """Those of a master with priority 1, so that nothing moves if all directors fail."""
+    ALL = 2
+    """It still takes over from a master that falls silent."""
+
+
+_DECLINES = {
+    Fitness.FIT: Decline.NONE,
+    Fitness.UNSTEADY: Decline.LAST_RESORT,
+    Fitness.RESTARTING: Decline.ALL,
+    Fitness.FAILING: Decline.LAST_RESORT,
+    Fitness.DEAD: Decline.ALL,
+}
 
 
 class Failback(enum.Enum):
@@ -85,8 +107,7 @@ class Rule:
     """The priority changes without a line in the log and without a notification."""
     offer: Offer = Offer.NONE
     """Repeated for as long as the router is master."""
-    declines: bool = False
-    """A backup ignores the offer of a master with priority 1, so that nothing moves if all directors fail."""
+    declines: Decline = Decline.NONE
     is_urgent: bool = False
     """It stands in for a FAULT: when it begins, a master offers at once, and a takeover ends."""
     failback: Failback = Failback.NONE
@@ -101,7 +122,7 @@ RULES: Mapping[Reason, Rule] = {
     Reason.IMPAIRED: Rule(
         "the director is impaired",
         offer=Offer.FULL,
-        declines=True,
+        declines=Decline.LAST_RESORT,
         failback=Failback.DELAYED,
         condition=Condition.IMPAIRED,
     ),
@@ -132,7 +153,7 @@ RULES: Mapping[Reason, Rule] = {
         "a script or check with yield_on_failure fails",
         is_urgent=True,
         offer=Offer.FULL,
-        declines=True,
+        declines=Decline.LAST_RESORT,
         failback=Failback.DELAYED,
         condition=Condition.FAILING,
     ),
@@ -159,13 +180,13 @@ class Decision:
     planned: int | None = None
     """The priority by those."""
     offer: Offer = Offer.NONE
-    declines: bool = False
+    declines: Decline = Decline.NONE
 
 
-def decide(tracked: int, reasons: Collection[Reason], leased: int = 0) -> Decision:
+def decide(tracked: int, reasons: Collection[Reason], leased: int = 0, fitness: Fitness = Fitness.FIT) -> Decision:
     """Apply the rules. tracked: the priority by the file and its tracking. leased: the priority of SERVES_MORE."""
     if not reasons:
-        return Decision((), tracked)
+        return Decision((), tracked, declines=_DECLINES[fitness])
     counted = []
     for reason, rule in RULES.items():
         if reason in reasons:
@@ -173,7 +194,7 @@ def decide(tracked: int, reasons: Collection[Reason], leased: int = 0) -> Decisi
             if rule.overrides:
                 break
     own = leased if Reason.SERVES_MORE in counted else tracked
-    planned, offer, declines = None, Offer.NONE, False
+    planned, offer, declines = None, Offer.NONE, _DECLINES[fitness]
     for reason in counted:
         rule = RULES[reason]
         if not rule.is_planned:
@@ -181,7 +202,10 @@ def decide(tracked: int, reasons: Collection[Reason], leased: int = 0) -> Decisi
         elif planned is None:
             planned = rule.limit
         offer = max(offer, rule.offer)
-        declines = declines or rule.declines
+        declines = max(declines, rule.declines)
+    is_dead = fitness is Fitness.DEAD and Reason.TRACKED_FAILS in counted
+    if is_dead or (Reason.STOPPING in counted and declines is not Decline.NONE):
+        offer = Offer.INSISTENT
     return Decision(tuple(counted), own, planned, offer, declines)
 
 

@@ -18,8 +18,9 @@ from typing import TYPE_CHECKING, Callable
 from ..control import events
 from ..vrrp import arbiter, reasons
 from ..vrrp.events import Event, PriorityChanged
+from ..vrrp.fitness import Fitness
 from ..vrrp.planned import STANDBY
-from ..vrrp.reasons import RULES, Decision, Failback, Reason
+from ..vrrp.reasons import RULES, Decision, Decline, Failback, Reason
 from ..vrrp.router import OWNER, Router, State
 
 if TYPE_CHECKING:
@@ -54,7 +55,8 @@ class _Entry:
     lease: Lease | None = None
     timers: arbiter.Timers = field(default_factory=arbiter.Timers)
     """Equal in all members of a group, so that a reload can remove any of them."""
-    has_declined: bool = False
+    fitness: Fitness = Fitness.FIT
+    declined: Decline = Decline.NONE
     heard_interval: float = math.inf
     """The advert interval of the master that it has just replaced, whose standby waits only so long for an offer."""
 
@@ -149,6 +151,17 @@ class Arbiter:
         before, entry.tracked = entry.tracked, priority
         return priority != before
 
+    def set_fitness(self, name: str, fitness: Fitness) -> None:
+        """Take the worst grade of what an instance tracks. A dead application must not wait for the next offer."""
+        entry = self._find_entry(name)
+        before, entry.fitness = entry.fitness, fitness
+        if fitness is before:
+            return
+        if fitness is Fitness.DEAD:
+            self.offer(name)
+        else:
+            self.update(name)
+
     def update(self, name: str, at_once: str = "") -> None:
         """Give an instance and its group what their reasons say."""
         first = self._ports.members(name)[0]
@@ -158,7 +171,7 @@ class Arbiter:
     def on_moved(self, name: str, before: Router) -> None:
         """Follow a change of state, after the present work."""
         entry = self._find_entry(name)
-        entry.has_declined = False
+        entry.declined = Decline.NONE
         if entry.texts or entry.lease is not None or before.planned is not None:
             entry.heard_interval = before.active_adver_interval
             self._wake(self._ports.members(name)[0], self._loop.now())
@@ -188,7 +201,7 @@ class Arbiter:
 
     def decide(self, name: str) -> Decision:
         """Return what follows from an instance's reasons."""
-        return _decide(self._find_entry(name), self.list_reasons(name))
+        return _decide(self._find_entry(name), self.list_reasons(name), self._find_fitness(name))
 
     def find_base_priority(self, name: str) -> int:
         """As in vrrp/reasons.py."""
@@ -197,10 +210,10 @@ class Arbiter:
     def interpret_resignation(self, name: str) -> int:
         """Return the priority that an advert with priority 0 counts for. A declined offer is a sign of life."""
         router = self._ports.routers[name].machine
-        is_from_last_resort = router.state is State.BACKUP and router.master_priority == STANDBY
-        entry = self._find_entry(name)
-        entry.has_declined = is_from_last_resort and self.decide(name).declines
-        return STANDBY if entry.has_declined else 0
+        needed = Decline.LAST_RESORT if router.master_priority == STANDBY else Decline.ALL
+        declines = router.state is State.BACKUP and self.decide(name).declines >= needed
+        self._find_entry(name).declined = needed if declines else Decline.NONE
+        return STANDBY if declines else 0
 
     # the step
 
@@ -209,23 +222,27 @@ class Arbiter:
             self._entries[name] = _Entry(self._ports.routers[name].plan.settings.priority)
         return self._entries[name]
 
+    def _find_fitness(self, name: str) -> Fitness:
+        return max(self._find_entry(member).fitness for member in self._ports.members(name))
+
     def _find_interval(self, members: tuple[str, ...]) -> float:
         return max(self._ports.routers[member].machine.settings.advert_int for member in members)
 
     def _step(self, name: str, at_once: str) -> None:
         members, routers, texts = self._ports.members(name), self._ports.routers, self.list_reasons(name)
         entries = [self._find_entry(member) for member in members]
+        fitness = self._find_fitness(name)
         for member, entry in zip(members, entries):
-            own = _decide(entry, texts).own
+            own = _decide(entry, texts, fitness).own
             if own != routers[member].machine.own:
                 log.info(events.VRRP_PRIORITY, member, routers[member].machine.own, own)
                 self._ports.deliver(member, PriorityChanged(own))
         view = arbiter.View(
             [routers[member].machine for member in members],
-            _decide(entries[0], texts),
+            _decide(entries[0], texts, fitness),
             min(self._find_interval(members), *(entry.heard_interval for entry in entries)),
             claims=any(entry.lease is not None and entry.lease.claims for entry in entries),
-            has_declined=entries[0].has_declined and routers[name].machine.master_priority == STANDBY,
+            declined=entries[0].declined if routers[name].machine.master_priority == STANDBY else Decline.NONE,
             at_once=at_once,
         )
         timers, planned = arbiter.step(entries[0].timers, view, self._loop.now())
@@ -240,8 +257,8 @@ class Arbiter:
         self._loop.wake(("arbiter", name), when if math.isfinite(when) else None, lambda _now: self.update(name))
 
 
-def _decide(entry: _Entry, texts: Mapping[Reason, str]) -> Decision:
-    return reasons.decide(entry.tracked, texts, 0 if entry.lease is None else entry.lease.priority)
+def _decide(entry: _Entry, texts: Mapping[Reason, str], fitness: Fitness) -> Decision:
+    return reasons.decide(entry.tracked, texts, 0 if entry.lease is None else entry.lease.priority, fitness)
 
 
 def _has_valid_lease(entry: _Entry, texts: Mapping[Reason, str]) -> bool:

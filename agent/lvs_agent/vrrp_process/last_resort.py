@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING
 
 from ..problem import Finding, make_finding
 from ..vrrp import track
+from ..vrrp.fitness import Fitness
 from ..vrrp.reasons import Reason
+from ..vrrp.router import State
 
 if TYPE_CHECKING:
     from .arbiter import Arbiter
@@ -48,8 +50,10 @@ class LastResort:
         texts = {}
         if self._impairments:
             texts[Reason.IMPAIRED] = f"the director is impaired ({'; '.join(self._impairments.values())})"
-        for each in self._routers[name].plan.tracked:
-            if each.yields and track.is_failing(each, self._tracking.verdicts.get((each.kind, each.name))):
+        router = self._routers[name]
+        grades = {each: self._tracking.find_fitness(each) for each in router.plan.tracked if each.yields}
+        for each in router.plan.tracked:
+            if each.yields and self._must_yield(router, each, grades[each]):
                 texts[Reason.TRACKED_FAILS] = f"{each.kind} {each.name} fails"
             if each.kind == "check" and each.name in self._tracking.failing_open and not each.reverse:
                 texts[Reason.FAILS_OPEN] = f"check {each.name} has its quorum only because floor keeps failed servers"
@@ -59,6 +63,13 @@ class LastResort:
         for reason in (Reason.IMPAIRED, *_TRACKED_REASONS):
             if reason not in texts:
                 self._arbiter.remove(name, reason)
+        self._arbiter.set_fitness(name, max(grades.values(), default=Fitness.FIT))
+
+    def _must_yield(self, router: VirtualRouter, tracked: track.Tracked, fitness: Fitness) -> bool:
+        """A master has clients to lose, so it sits out a short failure. A backup has none, and must not preempt."""
+        if router.machine.state is State.MASTER:
+            return fitness >= Fitness.FAILING
+        return track.is_failing(tracked, self._tracking.verdicts.get((tracked.kind, tracked.name)))
 
     def list_problems(self) -> list[Finding]:
         """One problem for each reason."""

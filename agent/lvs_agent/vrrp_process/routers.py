@@ -30,6 +30,7 @@ from ..vrrp.events import (
     FaultRaised,
     Notice,
     Notify,
+    Paused,
     Resume,
     SendAdvert,
     Shutdown,
@@ -72,6 +73,8 @@ log = logging.getLogger("lvs-agent")
 
 AUDIT_INTERVAL, ROUTES_AUDIT_INTERVAL = 1.0, 5.0
 """Seconds between two attempts at what has failed, and between two checks of routes, rules and the packet filter."""
+PAUSE = 1.0
+"""Seconds by which the audit is late when the host counts as paused."""
 _EXPIRED = TimerExpired()
 _advert_received = functools.lru_cache(maxsize=256)(AdvertReceived)  # a master repeats the same values
 _FREQUENT = (TimerExpired, AdvertReceived)
@@ -149,7 +152,7 @@ class Routers:
         self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
         self.reloads = 0
         self._resumed: Mapping[str, str] = {}
-        self._routes_audit_at = 0.0
+        self._audit_at, self._routes_audit_at = math.inf, 0.0
         self._masters_due_at = math.inf  # when `_serve_masters` has work again
         self._is_report_due = False
         self._refused: set[str] = set()  # the masters of which the kernel has refused something
@@ -375,7 +378,9 @@ class Routers:
 
     def _audit(self, now: float) -> None:
         """Try again what has failed, and check what the kernel changes without a message."""
-        self.loop.wake("audit", self.loop.next_round(AUDIT_INTERVAL), self._audit)
+        self._detect_pause(now)
+        self._audit_at = self.loop.next_round(AUDIT_INTERVAL)
+        self.loop.wake("audit", self._audit_at, self._audit)
         if any(router.socket_faults for router in self.routers.values()):
             self._arrange_sockets()
         for router in self.routers.values():
@@ -397,6 +402,13 @@ class Routers:
             self.static_objects.restore_routes(self.view.reported)
             self.repairs.routes_gone()
             self.filter.audit()
+
+    def _detect_pause(self, now: float) -> None:
+        """A pause may end before a backup's own timer is due, so only the audit, which runs each second, shows all."""
+        if now - self._audit_at >= PAUSE:
+            self._audit_at = math.inf
+            for name in [name for name, router in self.routers.items() if router.machine.state is State.BACKUP]:
+                self._deliver(name, Paused())
 
     def _settle(self, router: VirtualRouter) -> None:
         """Update a router after a change of its interface. New faults are handled first, with the old messages: the
@@ -554,6 +566,7 @@ class Routers:
         if router.machine.state is State.BACKUP:
             # after a stall the master's adverts wait in the socket: read them before treating it as gone
             self.sockets.read(router)
+            self._detect_pause(now)
             group.rehearse({each: self.routers[each].machine for each in self.members[name]}, name, self.loop.now())
         was_backup = router.machine.state is State.BACKUP
         self._deliver(name, _EXPIRED)

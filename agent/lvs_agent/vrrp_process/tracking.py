@@ -21,6 +21,7 @@ from ..link import state as link
 from ..memory import match_predecessors
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
 from ..vrrp import track
+from ..vrrp.fitness import Attempt, Fitness, Grade, begin_grade, grade_attempt
 from .watching import Files, Processes
 
 if TYPE_CHECKING:
@@ -55,6 +56,7 @@ class Tracking:
         self._traits: Mapping[tuple[str, str], Hashable] = {}
         self._plans: dict[str, TrackScript] = {}
         self.scores: dict[str, track.Hysteresis] = {}
+        self._grades: dict[str, Grade] = {}
         self._generations: dict[str, int] = {}  # of plans; name and generation identify a run
         self._generation = 0
         self._running: set[str] = set()
@@ -65,6 +67,7 @@ class Tracking:
         self._check_names: frozenset[str] = frozenset()
         self._check_verdicts: Mapping[str, bool] = {}
         self._check_texts: Mapping[str, str] = {}
+        self._check_fitness: Mapping[str, Fitness] = {}
         self._unchecked: frozenset[str] = frozenset()
         self._files, self._processes = Files(loop, self.set_verdict), Processes(loop, self.set_verdict)
         self._bfd_states = BfdSessions(loop, lambda name, verdict: self.set_verdict("bfd", name, verdict), settled)
@@ -108,11 +111,21 @@ class Tracking:
     def on_checks(self, message: TrackedChecks) -> None:
         """Take the tracker process's report, which may come before or after the plan that names its checks."""
         self._check_verdicts, self._check_texts, self._unchecked = message.verdicts, message.texts, message.unchecked
-        self.standbys = message.standbys
+        is_graded_anew = (message.failing_open, message.fitness) != (self.failing_open, self._check_fitness)
+        self.standbys, self.failing_open, self._check_fitness = message.standbys, message.failing_open, message.fitness
         self._apply_checks()
-        if message.failing_open != self.failing_open:
-            self.failing_open = message.failing_open
+        if is_graded_anew:
             self._changed()
+
+    def find_fitness(self, each: track.Tracked) -> Fitness:
+        """Return the grade of a script or check. Before its first result, and with `reverse`, the verdict decides."""
+        is_failing = track.is_failing(each, self.verdicts.get((each.kind, each.name)))
+        by_verdict = Fitness.FAILING if is_failing else Fitness.FIT
+        if each.reverse:
+            return by_verdict
+        if each.kind == "check":
+            return self._check_fitness.get(each.name, by_verdict)
+        return self._grades[each.name].fitness if each.name in self._grades else by_verdict
 
     def _apply_checks(self) -> None:
         for name in self._check_names & self._check_verdicts.keys():
@@ -142,6 +155,7 @@ class Tracking:
             self._outputs.pop(name, None)
             self._late.discard(name)
         self.scores = {name: score for name, score in self.scores.items() if name in plans}
+        self._grades = {name: grade for name, grade in self._grades.items() if name in plans}
         for name, plan in plans.items():
             if name not in self._plans:
                 self._plans[name] = plan
@@ -179,11 +193,13 @@ class Tracking:
             self._late.discard(name)
             self._outputs[name] = (outputs or {}).get(ident, "")
             if status != self._exit_statuses.get(name):
-                log.info("script %s %s", name, _how(status))
+                log.info("script %s %s", name, _describe_exit(status))
                 self._exit_statuses[name] = status
             if status == NOT_STARTED and self.scores[name].verdict is False:
                 continue
-            score = track.after_result(self.scores[name], success=status in (0, NOT_STARTED))
+            has_passed = status in (0, NOT_STARTED)
+            score = track.after_result(self.scores[name], success=has_passed)
+            changed |= self._grade_script(name, has_passed=has_passed, is_up=score.up)
             if score != self.scores[name]:
                 self.scores[name] = score
                 self._on_score()
@@ -194,6 +210,14 @@ class Tracking:
             changed = changed or self.verdicts["script", name] != before
         if changed:
             self._changed()
+
+    def _grade_script(self, name: str, *, has_passed: bool, is_up: bool) -> bool:
+        """Return whether its fitness has changed. An exit status does not tell a dead application from a slow one."""
+        now = self._loop.now()
+        before = self._grades.get(name) or begin_grade(now, is_up=self.scores[name].verdict)
+        attempt = Attempt.PASSED if has_passed else Attempt.FAILED
+        self._grades[name] = grade_attempt(before, attempt, self._plans[name].patience, now, is_up=is_up)
+        return self._grades[name].fitness is not before.fitness
 
     def forget_running(self) -> None:
         """The results of running scripts are lost; their verdicts stay until the next run."""
@@ -253,7 +277,9 @@ class Tracking:
         if kind != "script":
             return {}
         status = self._exit_statuses.get(name)
-        fields: status_types.LastRun = {} if status is None else {"last": _how(status)}
+        fields: status_types.LastRun = {} if status is None else {"last": _describe_exit(status)}
+        if status == TIMED_OUT:  # the file may not show the limit, which is the interval by default
+            fields["last"] += f" after its timeout of {self._plans[name].timeout:g} s"
         return {**fields, "running": True} if name in self._running else fields
 
     def _publish(self, name: str) -> None:
@@ -278,7 +304,7 @@ def _verdict_text(kind: str, verdict: track.Verdict) -> str:
     return str(verdict) if kind == "file" else words[verdict]
 
 
-def _how(status: int) -> str:
+def _describe_exit(status: int) -> str:
     if status == TIMED_OUT:
         return "timed out"
     if status == NOT_STARTED:

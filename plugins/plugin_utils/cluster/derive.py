@@ -98,6 +98,7 @@ def derive(description: object, host: str, inventory: Inventory, path: str, engi
     expanded = _expand_selected(selected, host, inventory, path, engine)
     if expanded.errors:
         return Derivation(None, [*findings, *(placed(error, [moved_paths]) for error in expanded.errors)])
+    findings += [placed(warning, [moved_paths]) for warning in expanded.warnings]
     deriving = _Deriving(host, inventory, engine or inventory.variables(host).get("director_engine"))
     config = deriving.derive_config(expanded.config, path)
     places = [expanded.places, moved_paths]

@@ -21,6 +21,7 @@ Address = Union[ipaddress.IPv4Address, ipaddress.IPv6Address]
 Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 _USUAL_PREFIX = {4: 24, 6: 64}
 _AUTO_PREFIX = f"/{AUTO}"
+_DELAYS = "interface_up_down_delays"
 _INSTANCE_KEYS = ("vrrp_instance", "vrrp_instances")
 
 
@@ -77,6 +78,8 @@ class Resolver:
                 if isinstance(instance, dict) and _has_auto(instance):
                     instances[number] = self._resolve_instance(instance, f"{path}.{key}[{number}]")
                     config[key] = instances
+        if isinstance(config.get(_DELAYS), list):
+            config[_DELAYS] = _resolve_delays(config[_DELAYS], _list_instances(config))
         settings = config.get("global_defs")
         daemon = settings.get("lvs_sync_daemon") if isinstance(settings, dict) else None
         if isinstance(daemon, dict) and daemon.get("interface") == AUTO:
@@ -152,6 +155,16 @@ def select_address(addresses: Sequence[str], network: Network) -> str | None:
         if address is not None and address in network:
             return text
     return None
+
+
+def _resolve_delays(lines: list[Any], instances: Sequence[Block]) -> list[Any]:
+    """Replace the line for `auto` by one for each interface of an instance that has no line of its own."""
+    names = [line.get("interface") if isinstance(line, dict) else None for line in lines]
+    if AUTO not in names:
+        return lines
+    interfaces = dict.fromkeys(str(instance["interface"]) for instance in instances if "interface" in instance)
+    added = [{**lines[names.index(AUTO)], "interface": name} for name in interfaces if name not in names]
+    return [*added, *(line for line, name in zip(lines, names) if name != AUTO)]
 
 
 def _list_instances(config: Block) -> list[Block]:

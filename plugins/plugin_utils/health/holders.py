@@ -220,7 +220,8 @@ def _check_trackers(survey: Survey, host: str, router: Router, address: str) -> 
         yield Problem(host, Finding(WARNING, "no-engine", cause, "start lvs-agent or keepalived there"))
     failed = report["instances"][router["name"]]["failed"] if router["name"] in report["instances"] else []
     if failed:
-        is_dark = len(failed) == len(router["trackers"]) and not survey.expected[host]["services"]
+        is_last_resort = report["instances"][router["name"]]["priority"] == 1
+        is_dark = (is_last_resort or len(failed) == len(router["trackers"])) and not survey.expected[host]["services"]
         cause = f"it holds {router['name']} although its tracked {' and '.join(failed)} fails"
         finding = Finding(
             ERROR if is_dark else WARNING, "tracker-down", cause, "start or repair what is tracked", router["name"]

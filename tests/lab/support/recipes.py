@@ -47,7 +47,7 @@ SCRIPTS = {
     "primary": IS_PRIMARY,
     "apiserver": "curl -fsk https://127.0.0.1:6443/readyz",
 }
-MARKS = {"proxy": "unit: haproxy", "primary": "login: vip", "leader": "patroni: true", "apiserver": "/readyz"}
+MARKS = {"proxy": "unit: haproxy", "primary": "login: vip", "leader": "patroni: true", "apiserver": "port: 6443"}
 
 
 def find_recipe(check):
@@ -65,10 +65,8 @@ def description(check, script=None, address=VIP):
         "unit", None
     )  # namespaces have no systemd; test_page_floating_address.py has
     if script:
-        weight = {"weight": -120} if "weight" in description.pop("vrrp_track_checks")[0] else {}
-        description["vrrp_scripts"] = [
-            {"name": check, "script": script, "interval": 2, "timeout": 20, "fall": 2, **weight}
-        ]
+        del description["vrrp_track_checks"]
+        description["vrrp_scripts"] = [{"name": check, "script": script, "interval": 2, "timeout": 20, "fall": 2}]
         instance = description["vrrp_instances"][0]
         del instance["track_check"]
         instance.update(track_script=[check], advert_int=1)

@@ -11,6 +11,7 @@ from ipaddress import IPv4Address, IPv6Address, ip_address, ip_interface
 from typing import TYPE_CHECKING, Any
 
 from ..model import effective
+from ..rules.weights import tracked_weights
 from .context import Member, routers, segment
 
 if TYPE_CHECKING:
@@ -22,6 +23,7 @@ _MIN_SKEW_DIFFERENCE = 0.01
 # The step of derived priorities. It suffices at any interval: a network that carries a short one delivers adverts fast.
 _ENOUGH_PRIORITY = 10
 _PASSWORD_LENGTH = 8
+_OWNER = 255
 
 
 def _pairs(cluster: Cluster) -> Iterator[tuple[Member, Member]]:
@@ -232,8 +234,9 @@ def one_master_is_configured(cluster: Cluster) -> None:
 
 
 def preemption_agrees(cluster: Cluster) -> None:
-    """Either all directors of a router must have nopreempt, or none of them."""
-    for members in routers(cluster):
+    """Either all directors of a router must have nopreempt, or none of them. The address owner always preempts."""
+    for all_members in routers(cluster):
+        members = [member for member in all_members if effective.priority(member.instance) != _OWNER]
         with_it = [member for member in members if effective.nopreempt(member.instance)]
         if not with_it or len(with_it) == len(members):
             continue
@@ -248,23 +251,22 @@ def preemption_agrees(cluster: Cluster) -> None:
 
 
 def tracked_scripts_weigh_enough(cluster: Cluster) -> None:
-    """If a script fails on the director with the highest priority, the next director must take over."""
+    """If a script or check fails on the director with the highest priority, the next director must take over."""
     for members in routers(cluster):
         ranked = sorted(members, key=lambda one: -effective.priority(one.instance))
         if len(ranked) < 2:
             continue
         first, second = ranked[0], ranked[1]
         gap = effective.priority(first.instance) - effective.priority(second.instance)
-        own = {script.name: script.weight for script in first.document.vrrp_scripts}
-        for at, track in enumerate(first.instance.track_script):
-            default = own.get(track.name)
-            weight = track.weight if track.weight is not None else default.weight if default else 0
-            if weight and abs(weight) <= gap and gap:
+        yielding = effective.list_yielding(first.document)
+        for keyword, at, weight in tracked_weights(first.document, first.instance):
+            kind, name = keyword.removeprefix("track_"), getattr(first.instance, keyword)[at].name
+            if kind in ("script", "check") and (kind, name) not in yielding and abs(weight) <= gap:
                 message = (
-                    f"{track.name} changes the priority by {abs(weight)}, but that of "
+                    f"{name} changes the priority by {abs(weight)}, but that of "
                     f"{second.director.name} is {gap} lower, so it never takes over"
                 )
-                path = first.path("track_script", at)
+                path = first.path(keyword, at)
                 cluster.warning("track-too-weak", first.director, path, message, f"use a weight of more than {gap}")
 
 

@@ -1180,8 +1180,8 @@ again.
 + }
 
 @ track-too-weak
-If the script fails, the priority of the master must fall below that of the next director. Otherwise nothing
-happens.
+If the script or check fails, the priority of the master must fall below that of the next director. Otherwise
+nothing happens.
 - # director d1
 - vrrp_script chk {
 -     script /usr/bin/chk

@@ -26,6 +26,28 @@ one, or several have. The VIP may be mistyped. If a router sends it to the direc
 + vip: fe80::80
 + interface: eth0
 
+@ track-fails-closed
+A check of a role, such as that of a primary database, must fail closed: while it fails on all hosts, none has the
+VIP. A check of health should fail open, so that a fault of something that all hosts share does not take a working
+site down. This port or page could be either, so the check fails closed until you say which it is.
+- vip: 192.0.2.80
+- track: {port: 9000, path: /check}
++ vip: 192.0.2.80
++ track: {port: 9000, path: /check, fail_open: true}
+
+@ tracks-differ
+The VIPs of a cluster move together, so a host that fails the check of one VIP loses all of them. If one check asks
+for a primary and another for a replica, no host gets any VIP. A VIP with its own `track` moves by itself.
+- vip:
+-   - {address: 192.0.2.80, track_check: [primary]}
+-   - {address: 192.0.2.81, track_check: [replica]}
+- vrrp_track_checks:
+-   - {name: primary, HTTP_GET: {connect_port: 8008, url: [{path: /primary}]}}
+-   - {name: replica, HTTP_GET: {connect_port: 8008, url: [{path: /replica}]}}
++ vip:
++   - {address: 192.0.2.80, track: {port: 8008, path: /primary}}
++   - {address: 192.0.2.81, track: {port: 8008, path: /replica}}
+
 @ unknown-director
 A virtual router is assigned to a host that is not a director of this cluster. The host is not in the group
 directors, or it has another lvs_cluster_name.

@@ -34,6 +34,9 @@ class VrrpScript(Declared):
     yield_on_failure: bool | None = key(
         Flag(), "a failure gives priority 1 instead of FAULT, and moves the VIP also with nopreempt", agent=True
     )
+    yield_after: float | None = key(
+        Seconds(0, 4294), "with yield_on_failure: seconds without a success before the master yields", agent=True
+    )
 
 
 @declared
@@ -57,6 +60,10 @@ class VrrpTrackCheck(Declared):
     init_fail: bool | None = key(Flag(), "treat the check as failed until it has succeeded `rise` times")
     yield_on_failure: bool | None = key(
         Flag(), "a failure gives priority 1 instead of FAULT, and moves the VIP also with nopreempt"
+    )
+    yield_after: float | None = key(
+        Seconds(0, 4294),
+        "with yield_on_failure: seconds without a success before the master yields, unless the application is dead",
     )
     no_row_is_standby: bool | None = key(
         Flag(), "a database whose query gives no row is a standby: its FAULT is no problem while there is a master"

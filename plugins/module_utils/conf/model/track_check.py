@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 LOCAL_ADDRESS = "127.0.0.1"
 MIN_DEFAULT_TIMEOUT = 1.0
 """Seconds. A dead service refuses at once, so a short interval needs no short timeout, which a busy host would miss."""
+UNIT_NAME = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\@-]+)?\Z")
 _UNIT_TYPES = ("service", "socket", "target", "mount", "automount", "device", "swap", "path", "timer", "slice", "scope")
 
 

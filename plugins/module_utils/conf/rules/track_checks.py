@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING
 
 from .. import model
@@ -17,7 +16,6 @@ if TYPE_CHECKING:
     from ..kinds.fields import Declared
     from .context import RuleContext
 
-_UNIT_NAME = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\@-]+)?\Z")
 _OTHER_KEYWORD = {model.MiscCheck: "track_script", model.FileCheck: "track_file", model.BfdCheck: "track_bfd"}
 _REPLACED = {
     "retry": "fall",
@@ -45,7 +43,7 @@ def conditions_are_usable(context: RuleContext) -> None:
             context.error(
                 "bad-track-check", f"vrrp_track_check {block.name} checks nothing", block, help_text=help_text
             )
-        if block.unit is not None and not _UNIT_NAME.match(block.unit):
+        if block.unit is not None and not track_check.UNIT_NAME.match(block.unit):
             help_text = "write one unit as `systemctl list-units` shows it"
             context.error(
                 "bad-track-check", f"'{block.unit}' is not the name of a unit", block, "unit", help_text=help_text
@@ -68,6 +66,16 @@ def conditions_are_usable(context: RuleContext) -> None:
             _check_fits(context, check)
         for rule in _CHECK_RULES:
             rule(context, *track_check.as_servers(block))
+
+
+def patience_has_a_use(context: RuleContext) -> None:
+    """Only a director that yields can wait before it does."""
+    document = context.document
+    blocks: list[model.VrrpScript | model.VrrpTrackCheck] = [*document.vrrp_scripts, *document.vrrp_track_checks]
+    for block in blocks:
+        if block.yield_after and not block.yield_on_failure:
+            message, help_text = "yield_after needs yield_on_failure", "add that keyword, or raise `fall`"
+            context.warning("useless-option", message, block, "yield_after", help_text=help_text, word=0)
 
 
 def _has_query(check: Declared) -> bool:
@@ -110,4 +118,4 @@ def checks_do_not_need_the_address(context: RuleContext) -> None:
                     context.error("bad-track-check", message, check, "connect_ip", help_text=help_text)
 
 
-RULES = (conditions_are_usable, checks_do_not_need_the_address)
+RULES = (conditions_are_usable, patience_has_a_use, checks_do_not_need_the_address)

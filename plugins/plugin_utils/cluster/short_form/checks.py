@@ -13,7 +13,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import is_on, override
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
+    is_on,
+    list_keywords,
+    override,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES, ServiceType
 
 if TYPE_CHECKING:
@@ -179,8 +183,12 @@ def set_port(keywords: Block, port: object) -> Block:
     """Return the keywords with this port in each check that needs one."""
     completed = dict(keywords)
     for word in CHECKS:
-        if word in keywords and word != "PING_CHECK":
-            completed[word] = {"connect_port": port, **keywords[word]}
+        if (
+            isinstance(keywords.get(word), dict)
+            and "connect_port" in list_keywords(_BLOCKS[word])
+            and word != "PING_CHECK"
+        ):
+            completed[word] = override({"connect_port": port}, keywords[word], _BLOCKS[word])
     return completed
 
 

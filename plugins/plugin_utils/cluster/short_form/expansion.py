@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
     connections,
     keys,
@@ -31,15 +32,22 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.rea
     list_items,
     list_keywords,
 )
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.tracks import Track, read_tracks
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
 
 _LONG_FORM_KEYS = ("peer_link", "announce", *list_keywords(model.Document))
 _TRACKERS = ("track_", "vrrp_script", "vrrp_track_", "bfd_instance")
+_TRACKED_LISTS = ("track_check", "track_script")
 _GROUP = "VIPS"
 _FAST_ADVERTS, _USUAL_ADVERTS = 0.2, 1
 """Seconds. Fast adverts cause needless failovers, which are harmless only while the agents hand connections over."""
+_LINK_DELAYS = {"down": 1.8 * _USUAL_ADVERTS, "up": 0}
+"""Seconds. No more than two adverts are lost in that time, and a backup waits for three."""
+_KEEPALIVED_REFRESH = 10
+"""Seconds between two announcements. After a pause of its host, keepalived does not notice that a backup has drawn the
+clients to itself meanwhile."""
 
 
 class Expansion(NamedTuple):
@@ -51,6 +59,15 @@ class Expansion(NamedTuple):
     """The path in the short form, by the path in the long form."""
     derived_vrids: list[str]
     """The addresses for which the user has chosen no VRID."""
+    warnings: Sequence[PathFinding] = ()
+
+
+class _Group(NamedTuple):
+    """The addresses that follow one `track`. suffix: for the names of their blocks."""
+
+    suffix: str
+    tracks: list[Track]
+    members: list[vips.Vip]
 
 
 def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
@@ -72,7 +89,7 @@ def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
         services.add_service(reading, config, service, place, served, "NAT" if gateways else "DR")
     connections.add_settings(config, description.get("services"))
     derived = [str(vip.address) for vip in (*addresses, *gateways) if "virtual_router_id" not in vip.keywords]
-    return Expansion(config, list(dict.fromkeys(reading.findings)), reading.places, derived)
+    return Expansion(config, list(dict.fromkeys(reading.findings)), reading.places, derived, reading.warnings)
 
 
 def _split_keywords(reading: Reading, description: Block) -> tuple[Block, Block]:
@@ -92,41 +109,85 @@ def _has_blocks(config: Block, keyword: str) -> bool:
 
 
 def _add_routers(reading: Reading, config: Block, description: Block, addresses: Sequence[vips.Vip]) -> None:
-    track: Block = {}
-    if is_on(description.get("track")):
-        track = tracking.read_track(reading, description["track"])
+    groups = _group_by_track(reading, description, addresses)
     balances = bool(description.get("services")) or _has_blocks(config, "virtual_server")
     syncs = balances and is_on(config["peer_link"])
-    hands_over = syncs and not track and not reading.has_keepalived
-    defaults: Block = {"version": 3, "advert_int": _FAST_ADVERTS if hands_over else _USUAL_ADVERTS}
-    has_preferences = any("directors" in vip.own or "priority" in vip.own for vip in addresses)
-    # Each move breaks the connections of a floating IP. But weights and preferences work only by preemption.
-    if not balances and not has_preferences and not _may_have_weights(description, track):
-        defaults["nopreempt"] = True
-    tracked = tracking.add_tracker(reading, config, track) if track else {}
-    instances = vips.add_instances(reading, config, addresses, {**defaults, **tracked})
-    for word in tracked.keys() & {"track_check", "track_script"}:  # a list of the user's has replaced it
-        for instance in instances:
-            if instance[word] != tracked[word]:
-                instance[word] = [*habits.as_list(instance[word]), *tracked[word]]
-    is_shared = any(is_on(instance.get("active_active")) for instance in instances)
-    if len(instances) > 1 and not has_preferences and not is_shared:
-        _add_sync_group(reading, config, instances, has_weights=_may_have_weights(description, track))
-        if syncs and not _has_blocks(description, "vrrp_instance") and "directors" not in description:
-            _add_sync_daemon(config, instances[0])
+    hands_over = syncs and not any(group.tracks for group in groups) and not reading.has_keepalived
+    common: Block = {"version": 3, "advert_int": _FAST_ADVERTS if hands_over else _USUAL_ADVERTS}
+    if reading.has_keepalived and "garp_master_refresh" not in str(config.get("global_defs")):
+        common["garp_master_refresh"] = _KEEPALIVED_REFRESH
+    if not reading.has_keepalived and not balances:
+        _add_link_delays(config, addresses)
+    for group in groups:
+        members = group.members
+        has_preferences = any("directors" in vip.own or "priority" in vip.own for vip in members)
+        has_weights = _may_have_weights(description) or any(tracking.has_weight(reading, one) for one in group.tracks)
+        is_shared = any(is_on(vip.keywords.get("active_active")) for vip in members)
+        defaults = dict(common)
+        # Each move breaks the connections of a floating IP. But weights and preferences work only by preemption.
+        if not balances and not has_preferences and not has_weights:
+            defaults["nopreempt"] = True
+        tracked = tracking.add_trackers(
+            reading, config, group.tracks, f"service{group.suffix}", may_yield=not is_shared
+        )
+        instances = vips.add_instances(reading, config, members, {**defaults, **tracked})
+        for word in tracked.keys() & _TRACKED_LISTS:  # a list of the user's has replaced it
+            for instance in instances:
+                if instance[word] != tracked[word]:
+                    instance[word] = [*habits.as_list(instance[word]), *tracked[word]]
+        if len(instances) > 1 and not has_preferences and not is_shared:
+            _add_sync_group(reading, config, group, instances, has_weights=has_weights)
+            is_alone = len(groups) == 1 and not _has_blocks(description, "vrrp_instance")
+            if syncs and is_alone and "directors" not in description:
+                _add_sync_daemon(config, instances[0])
 
 
-def _may_have_weights(description: Block, track: Block) -> bool:
+def _group_by_track(reading: Reading, description: Block, addresses: Sequence[vips.Vip]) -> list[_Group]:
+    """Addresses move together only if they follow the same checks."""
+    groups: dict[str, _Group] = {}
+    for vip in addresses:
+        if vip.track is not None and description.get("gateway"):
+            remedy = "write `track` beside `vip`"
+            reading.refuse("bad-value", f"{vip.path}.track", "with a gateway, all addresses must move together", remedy)
+        if repr(vip.track) not in groups:
+            if vip.track is None:
+                group = _Group("", read_tracks(reading, description.get("track"), f"{reading.root}.track"), [])
+            else:
+                group = _Group(f"_{vip.address}", read_tracks(reading, vip.track, f"{vip.path}.track"), [])
+            groups[repr(vip.track)] = group
+        groups[repr(vip.track)].members.append(vip)
+    return list(groups.values())
+
+
+def _add_link_delays(config: Block, addresses: Sequence[vips.Vip]) -> None:
+    """Let a master keep its VIPs while its link is down for less time than the backups wait for its adverts.
+
+    A link that stays down delays no failover by this, because the master could not have told the backups anyway.
+    """
+    has_own_timers = any(not vip.keywords.keys().isdisjoint(("advert_int", "down_timer_adverts")) for vip in addresses)
+    if not has_own_timers and not _has_blocks(config, "vrrp_instance"):
+        names = dict.fromkeys(format_name(vip.keywords.get("interface", keys.AUTO)) for vip in addresses)
+        config.setdefault("interface_up_down_delays", [{"interface": name, **_LINK_DELAYS} for name in names])
+
+
+def _may_have_weights(description: Block) -> bool:
     """A tracked file has a weight by default."""
     trackers = [value for key, value in description.items() if key.startswith(_TRACKERS)]
-    return "weight" in track or "track_file" in description or "weight" in str(trackers)
+    return "track_file" in description or "weight" in str(trackers)
 
 
-def _add_sync_group(reading: Reading, config: Block, instances: Sequence[Block], *, has_weights: bool) -> None:
-    group: Block = {"name": _GROUP, "group": [instance["name"] for instance in instances]}
+def _add_sync_group(
+    reading: Reading, config: Block, group: _Group, instances: Sequence[Block], *, has_weights: bool
+) -> None:
+    block: Block = {"name": f"{_GROUP}{group.suffix}", "group": [instance["name"] for instance in instances]}
     if has_weights:
-        group["sync_group_tracking_weight"] = True
-    reading.append_block(config, "vrrp_sync_group", group, f"{reading.root}.vip")
+        block["sync_group_tracking_weight"] = True
+    reading.append_block(config, "vrrp_sync_group", block, f"{reading.root}.vip")
+    own_lists = ([vip.own[word] for word in _TRACKED_LISTS if word in vip.own] for vip in group.members)
+    if len({repr(lists) for lists in own_lists if lists}) > 1:
+        message = "these VIPs move together, so only a host that passes the checks of all of them gets any"
+        remedy = "to let each VIP follow its own check, give it a `track`, or `directors`"
+        reading.warn("tracks-differ", f"{reading.root}.vip", message, remedy)
 
 
 def _add_sync_daemon(config: Block, instance: Block) -> None:

@@ -28,11 +28,14 @@ OF_CLUSTER = {
     "vip": Key(("string", "object", "array"), "the VIP, or a list of them; each may be a mapping with `address`"),
     "gateway": Key(("string", "object", "array"), "for NAT: the address that the real servers use as their gateway"),
     "services": Key(("object", "array"), "the services to balance"),
-    "track": Key(("string", "integer", "object"), "the systemd unit or the port that the VIP's host must have"),
+    "track": Key(("string", "integer", "object", "array"), "the systemd units and ports that the VIP's host must have"),
 }
 """The other keys are those of the long form, and with `vip` the keywords of vrrp_instance."""
 
-OF_VIP = {"address": Key(("string",), "the address, with or without a prefix length")}
+OF_VIP = {
+    "address": Key(("string",), "the address, with or without a prefix length"),
+    "track": Key(OF_CLUSTER["track"].types, "what this VIP follows, in place of the cluster's `track`"),
+}
 """The other keys are the keywords of vrrp_instance."""
 
 OF_CHECK = {
@@ -56,7 +59,10 @@ OF_SERVICE = {
 
 OF_TRACK = {
     "type": Key(("string",), "the kind of service on the port (default: http with `path`, otherwise tcp)"),
-    "port": Key(("integer",), "the port on 127.0.0.1"),
+    "port": Key(("integer", "array"), "the port on this host, or a list of them"),
+    "fail_open": Key(
+        ("boolean",), "whether a host keeps the VIP if the check fails on all; false for a check of a role"
+    ),
     "script": Key(("string", "array"), "a command that must exit with 0"),
     **OF_CHECK,
 }

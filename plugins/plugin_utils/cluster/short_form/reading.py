@@ -1,14 +1,14 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Collects the errors of one expansion, and remembers where the user wrote each value."""
+"""Collects the findings of one expansion, and remembers where the user wrote each value."""
 
 from __future__ import annotations
 
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.keys import find_keys
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import mask_key
@@ -26,11 +26,16 @@ class Reading:
         self.root = root
         self.has_keepalived = has_keepalived
         self.findings: list[PathFinding] = []
+        self.warnings: list[PathFinding] = []
         self.places: dict[str, str] = {}
 
     def refuse(self, code: str, path: str, message: str, remedy: str) -> None:
         """Add an error."""
         self.findings.append(PathFinding(ERROR, code, message, remedy, path))
+
+    def warn(self, code: str, path: str, message: str, remedy: str) -> None:
+        """Add a warning."""
+        self.warnings.append(PathFinding(WARNING, code, message, remedy, path))
 
     def check_keys(self, written: Block, path: str, own: Collection[str], others: Collection[str]) -> None:
         """Refuse misspelt keys, and empty ones among `own`. The reader explains a keyword in the wrong block."""

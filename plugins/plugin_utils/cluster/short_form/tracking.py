@@ -5,78 +5,76 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.module_utils.quoting import is_nested, quote_value, shape_of
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, keys
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
-    Reading,
-    is_on,
-    list_keywords,
-)
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, fail_open, keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, is_on
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.tracks import SCRIPT_KEYS, Track
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
 
-_NAME = "service"
-_PORTS = range(1, 65536)
 _TIMERS = {"interval": 0.2, "timeout": 2, "fall": 2, "rise": 5}
 _DATABASE_TIMERS = {"interval": 0.25, "timeout": 3, "fall": 2}
 """A new primary gets the VIP at its first success, because no other host serves meanwhile."""
 _SCRIPT_TIMERS = {"interval": 1, "fall": 3, "rise": 2}
-_SCRIPT_KEYS = frozenset(list_keywords(model.VrrpScript))
+_YIELDING = {"yield_on_failure": True, "yield_after": 3}
+"""keepalived's usual script sits out a failure of 2 to 4 s. An application that hangs needs two timeouts anyway."""
+_KEEPALIVED_WEIGHT = -100
+"""keepalived can keep a VIP on a failing host only by a weight. This one reverses the order of up to ten directors."""
 _CURL = ("/usr/bin/curl", "-fskg", "--noproxy", "127.0.0.1", "-o", "/dev/null")
 
 
-def read_track(reading: Reading, value: object) -> Block:
-    """Return `track` as a mapping, with the type that its keys imply."""
-    path = f"{reading.root}.track"
-    if isinstance(value, dict):
-        written = dict(value)
-    elif str(value).isdecimal():
-        written = {"port": int(str(value))}
-    elif isinstance(value, str):
-        written = {"unit": value}
-    else:
-        remedy = "write a unit, a port, or a mapping such as {unit: haproxy, port: 80, path: /health}"
-        reading.refuse("bad-value", path, f"{shape_of(value)} does not belong here", remedy)
-        return {}
-    reading.check_keys(written, path, keys.OF_TRACK, list_keywords(model.VrrpTrackCheck))
-    port = str(written.get("port", 1))
-    if not (port.isdecimal() and int(port) in _PORTS):  # it may become a part of a shell command
-        message = f"{quote_value(written['port'])} is not a port"
-        reading.refuse("bad-value", f"{path}.port", message, "write a number from 1 to 65535")
-    for key in ("name", "path"):  # so may these
-        if is_nested(written.get(key)):
-            reading.refuse("bad-value", f"{path}.{key}", f"{shape_of(written[key])} does not belong here", "a string")
-    if "path" in written:
-        written.setdefault("type", "https" if str(written.get("port")) == "443" else "http")
-    elif "patroni" in written:
-        written.setdefault("type", "postgresql")
-    elif "port" in written:
-        written.setdefault("type", "tcp")
-    if "script" not in written and _SCRIPT_KEYS.issuperset(written):
-        remedy = "add `unit`, `port`, `path` or `script`"
-        reading.refuse("missing-keyword", path, "it names nothing to track", remedy)
-    return written
+def add_trackers(reading: Reading, config: Block, tracks: Sequence[Track], name: str, *, may_yield: bool) -> Block:
+    """Add the blocks that examine the services. Returns the keywords that the instances get for them.
+
+    name: that of the first block. may_yield: the instances can give up their clients without a FAULT.
+    """
+    keywords: Block = {}
+    for number, track in enumerate(tracks, 1):
+        own_name = name if number == 1 else f"{name}_{number}"
+        on_failure = _choose_on_failure(reading, track, may_yield=may_yield)
+        written = {**track.written, **{key: value for key, value in on_failure.items() if key not in track.written}}
+        for word, value in _add_tracker(reading, config, written, track.path, own_name).items():
+            keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
+    return keywords
 
 
-def add_tracker(reading: Reading, config: Block, written: Block) -> Block:
-    """Add the blocks that examine the service. Returns the keywords that the instances get for it."""
+def has_weight(reading: Reading, track: Track) -> bool:
+    """Return whether a failure of this check moves the VIP by preemption."""
+    return "weight" in track.written or (reading.has_keepalived and bool(track.fails_open))
+
+
+def _choose_on_failure(reading: Reading, track: Track, *, may_yield: bool) -> Block:
+    """Return the keywords that make a check fail open, if it should. Without them, a failure is a FAULT."""
+    if reading.has_keepalived:  # a weight also makes the VIP fail back, which breaks connections, so it is no default
+        return {"weight": _KEEPALIVED_WEIGHT} if track.fails_open else {}
+    if track.fails_open is not None:
+        return _YIELDING if track.fails_open else {}
+    if "yield_on_failure" in track.written:
+        return _YIELDING if is_on(track.written["yield_on_failure"]) else {}
+    if may_yield and (key := fail_open.find_unknown_part(track.written)):
+        message = f"this {key} may ask for a role such as the primary, so no host has the VIP while it fails on all"
+        remedy = "add `fail_open: true` to `track` if any host may serve, or `fail_open: false` if it asks for a role"
+        reading.warn("track-fails-closed", f"{track.path}.{key}", message, remedy)
+    return _YIELDING if may_yield and fail_open.is_health_check(track.written) else {}
+
+
+def _add_tracker(reading: Reading, config: Block, written: Block, path: str, name: str) -> Block:
     conditions = {key: value for key, value in written.items() if key != "script"}
-    keywords = {} if _SCRIPT_KEYS.issuperset(conditions) else _add_conditions(reading, config, conditions)
+    keywords = {} if SCRIPT_KEYS.issuperset(conditions) else _add_conditions(reading, config, conditions, path, name)
     if "script" in written:
-        options = {key: value for key, value in written.items() if key in _SCRIPT_KEYS}
-        script = {"user": "root", **_SCRIPT_TIMERS, **options, "name": f"{written.get('name', _NAME)}_script"}
-        reading.append_block(config, "vrrp_script", script, f"{reading.root}.track")
+        options = {key: value for key, value in written.items() if key in SCRIPT_KEYS}
+        script = {"user": "root", **_SCRIPT_TIMERS, **options, "name": f"{written.get('name', name)}_script"}
+        reading.append_block(config, "vrrp_script", script, path)
         keywords.setdefault("track_script", []).append(script["name"])
     return keywords
 
 
-def _add_conditions(reading: Reading, config: Block, written: Block) -> Block:
-    path = f"{reading.root}.track"
-    defaults: Block = {"name": _NAME, **_TIMERS}
+def _add_conditions(reading: Reading, config: Block, written: Block, path: str, name: str) -> Block:
+    defaults: Block = {"name": name, **_TIMERS}
     of_instance: Block = {}
     kind = None if written.keys().isdisjoint(keys.OF_TRACK) else checks.read_type(reading, written, path)
     if kind is not None:
@@ -88,13 +86,15 @@ def _add_conditions(reading: Reading, config: Block, written: Block) -> Block:
         if not kind.check or is_on(written.get("patroni")):  # Patroni gives 503 also for a database that is down
             conditions["TCP_CHECK"] = {}
         if kind.primary_query:
-            defaults = {"name": _NAME, **_DATABASE_TIMERS}
+            defaults = {"name": name, **_DATABASE_TIMERS}
             of_instance["reset_connections"] = True
         defaults.update(checks.set_port(conditions, port))
     own = {key: value for key, value in written.items() if key not in keys.OF_TRACK}
     block = checks.merge_keywords(defaults, own, model.VrrpTrackCheck)
+    if "port" in written:
+        block = checks.set_port(block, written["port"])
     if reading.has_keepalived and _fits_scripts(written):
-        return {"track_script": _add_scripts(reading, config, block, own)}
+        return {"track_script": _add_scripts(reading, config, block, own, path)}
     long_path = reading.append_block(config, "vrrp_track_check", block, path)
     checks.note_places(reading, written, path, long_path)
     for word in defaults.keys() - own.keys():
@@ -104,11 +104,11 @@ def _add_conditions(reading: Reading, config: Block, written: Block) -> Block:
 
 def _fits_scripts(written: Block) -> bool:
     """Otherwise cluster/track_scripts.py refuses the tracked check, and names the nearest script."""
-    known = {"type", "unit", "port", "path", "patroni", *_SCRIPT_KEYS}
+    known = {"type", "unit", "port", "path", "patroni", *SCRIPT_KEYS}
     return known.issuperset(written) and str(written.get("type")).lower() not in ("udp", "dns")
 
 
-def _add_scripts(reading: Reading, config: Block, block: Block, own: Block) -> list[str]:
+def _add_scripts(reading: Reading, config: Block, block: Block, own: Block, path: str) -> list[str]:
     """Add a vrrp_script for each condition, and return their names."""
     commands = {}
     if "unit" in block:
@@ -124,5 +124,5 @@ def _add_scripts(reading: Reading, config: Block, block: Block, own: Block) -> l
     for condition, command in commands.items():
         names.append(f"{block['name']}_{condition}")
         script = {"name": names[-1], "script": command, "user": "root", **_SCRIPT_TIMERS, **options}
-        reading.append_block(config, "vrrp_script", script, f"{reading.root}.track")
+        reading.append_block(config, "vrrp_script", script, path)
     return names

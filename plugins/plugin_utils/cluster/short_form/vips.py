@@ -33,6 +33,7 @@ INSTANCE_KEYS = ("directors", *list_keywords(model.VrrpInstance))
 _FOR_ALL = ("directors", "state", "priority", "version", "advert_int", "nopreempt", "preempt_delay", "unicast_peer")
 """What a gateway takes from the keywords beside `vip`. The others concern the VIP's network, or must act only once."""
 _HIGHEST_VRID = 255
+_OWNER = "255"
 _LINK_LOCAL = ipaddress.IPv6Address("fe80::5e:0:0")
 
 
@@ -44,6 +45,8 @@ class Vip(NamedTuple):
     own: Block
     inherited: Block
     path: str
+    track: object = None
+    """Its own `track`, as written."""
 
     @property
     def keywords(self) -> Block:
@@ -67,8 +70,9 @@ def read_vips(reading: Reading, description: Block, key: str, common: Block) -> 
             remedy = "write an address such as 192.0.2.80 or 192.0.2.80/24, and several of them as a list"
             reading.refuse("bad-value", path, f"{quote_value(written)} is not a valid IP address", remedy)
             continue
+        track = own.pop("track", None)
         prefix = str(parsed.network.prefixlen) if "/" in text else keys.AUTO
-        vips.append(Vip(parsed.ip, prefix, own, common, path))
+        vips.append(Vip(parsed.ip, prefix, own, common, path, track))
         if "virtual_ipaddress" in vips[-1].keywords:
             remedy = f"list all addresses in {key}"
             reading.refuse("duplicate-keyword", path, f"{key} takes the place of virtual_ipaddress", remedy)
@@ -142,4 +146,7 @@ def _adapt_defaults(defaults: Block, written: Block) -> Block:
         adapted.update(version=2, advert_int=1)
     if "preempt_delay" in written or "state" in written or habits.truth(written.get("preempt")):
         adapted.pop("nopreempt", None)
+    if str(written.get("priority")) == _OWNER:  # the owner of the address always starts as master, and preempts
+        adapted.pop("nopreempt", None)
+        adapted["state"] = "MASTER"
     return adapted

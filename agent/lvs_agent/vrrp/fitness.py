@@ -1,0 +1,82 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Grades a host by a script or check with yield_on_failure, so that the VIP moves only to a better host. Pure.
+
+Up and down are not enough for that. When something fails that all hosts share, their checks go down one after the
+other, and later come up one after the other. In both intervals one host looks better than another, although it is not.
+So a master gives way only after a failure has lasted, and a backup counts as better only after its success has lasted.
+"""
+
+from __future__ import annotations
+
+import enum
+import math
+from typing import NamedTuple
+
+
+class Fitness(enum.IntEnum):
+    """From the best to the worst. reasons.py says which offers a host makes and takes with each."""
+
+    FIT = 0
+    UNSTEADY = 1
+    """The application has recently given a bad response, or none."""
+    RESTARTING = 2
+    """It has refused a connection, but not yet `fall` times; or it runs again, and has not yet passed `rise` times."""
+    FAILING = 3
+    """It has not passed for yield_after. It may still serve clients, for example slowly."""
+    DEAD = 4
+    """It does not run, or refuses connections."""
+
+
+class Attempt(enum.Enum):
+    """The result of one run."""
+
+    PASSED = "passed"
+    FAILED = "a bad response, or none"
+    REFUSED = "nothing listens, or the unit does not run"
+
+
+class Patience(NamedTuple):
+    """In seconds. failure: how long a failure has to last. recovery: how long the success after it has to last."""
+
+    failure: float
+    recovery: float
+
+
+NO_PATIENCE = Patience(0.0, 0.0)
+
+
+def make_patience(yield_after: float | None, timeout: float) -> Patience:
+    """Return the patience of a script or check.
+
+    When a shared fault ends, the master's attempt in progress may still time out, so a backup waits that much longer.
+    """
+    return Patience(yield_after, yield_after + timeout) if yield_after else NO_PATIENCE
+
+
+class Grade(NamedTuple):
+    """passed_at: the last success while it was up. steady_at: when a recovery will have lasted long enough."""
+
+    fitness: Fitness = Fitness.FIT
+    passed_at: float = -math.inf
+    steady_at: float = -math.inf
+
+
+def begin_grade(now: float, *, is_up: bool | None) -> Grade:
+    """Return the grade that follows from a verdict alone. Without an earlier success, the first failure counts."""
+    if is_up is None:
+        return Grade()
+    return Grade(passed_at=now) if is_up else Grade(Fitness.FAILING)
+
+
+def grade_attempt(before: Grade, attempt: Attempt, patience: Patience, now: float, *, is_up: bool) -> Grade:
+    """Return the grade after an attempt. is_up: the verdict by `rise` and `fall`, with this attempt counted."""
+    if attempt is Attempt.REFUSED:
+        return before._replace(fitness=Fitness.RESTARTING if is_up else Fitness.DEAD)
+    if attempt is Attempt.FAILED:
+        has_lasted = not is_up and now - before.passed_at >= patience.failure
+        return Grade(Fitness.FAILING if has_lasted else Fitness.UNSTEADY, before.passed_at, now + patience.recovery)
+    if not is_up:
+        return before._replace(fitness=Fitness.RESTARTING) if before.fitness is Fitness.DEAD else before
+    steady_at = now + patience.recovery if before.fitness is Fitness.FAILING else before.steady_at
+    return Grade(Fitness.UNSTEADY if now < steady_at else Fitness.FIT, now, steady_at)

@@ -1,0 +1,111 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads `track` into one mapping for each check, and refuses what can never pass; pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import is_nested, quote_value, shape_of
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import fail_open, keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
+    Reading,
+    is_on,
+    list_items,
+    list_keywords,
+)
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+
+SCRIPT_KEYS = frozenset(list_keywords(model.VrrpScript))
+"""`script`, and the options that scripts and checks have in common."""
+_PORTS = range(1, 65536)
+_KUBERNETES_PAGES = ("/readyz", "/livez", "/healthz")
+
+
+class Track(NamedTuple):
+    """One check. written: its keys, with the type that they imply, and without `fail_open`."""
+
+    written: Block
+    path: str
+    fails_open: bool | None
+    """None: the user has not said it."""
+
+
+def read_tracks(reading: Reading, value: object, path: str) -> list[Track]:
+    """Return the checks of a `track`, which is a unit, a port, a mapping, or a list of these."""
+    tracks = []
+    for item, place in list_items(value if is_on(value) else None, path):
+        written = _read_item(reading, item, place)
+        choice = habits.truth(written.pop("fail_open", None))
+        tracks += [Track(_add_type(reading, part, place), place, choice) for part in _split_lists(written) if part]
+    return tracks
+
+
+def _read_item(reading: Reading, item: object, path: str) -> Block:
+    if isinstance(item, dict):
+        written = dict(item)
+    elif str(item).isdecimal():
+        written = {"port": int(str(item))}
+    elif isinstance(item, str):
+        written = {"unit": item}
+    else:
+        remedy = "write a unit, a port, or a mapping such as {unit: haproxy, port: 80, path: /health}"
+        reading.refuse("bad-value", path, f"{shape_of(item)} does not belong here", remedy)
+        return {}
+    reading.check_keys(written, path, keys.OF_TRACK, list_keywords(model.VrrpTrackCheck))
+    if written.get("fail_open") is not None and habits.truth(written["fail_open"]) is None:
+        message = f"{quote_value(written['fail_open'])} does not belong here"
+        reading.refuse("bad-value", f"{path}.fail_open", message, "write true or false")
+    if "script" not in written and SCRIPT_KEYS.issuperset(written.keys() - {"fail_open"}):
+        reading.refuse("missing-keyword", path, "it names nothing to track", "add `unit`, `port`, `path` or `script`")
+    return written
+
+
+def _split_lists(written: Block) -> list[Block]:
+    """Return a mapping for each further unit and port, after one with the first of them and all other keys."""
+    first, further = dict(written), []
+    for_ports = {key: value for key, value in written.items() if key not in ("name", "script", "user", "unit")}
+    for_units = {key: value for key, value in for_ports.items() if key in SCRIPT_KEYS}
+    for key, shared in (("unit", for_units), ("port", for_ports)):
+        if isinstance(written.get(key), list) and written[key]:
+            first[key], *rest = written[key]
+            further += [{**shared, key: value} for value in rest]
+    return [first, *further]
+
+
+def _add_type(reading: Reading, written: Block, path: str) -> Block:
+    _check_values(reading, written, path)
+    port = str(written.get("port"))
+    if "path" in written:
+        is_kubernetes = port in fail_open.KUBERNETES_PORTS and written["path"] in _KUBERNETES_PAGES
+        return {"type": "https" if port == "443" or is_kubernetes else "http", **written}
+    if "patroni" in written:
+        return {"type": "postgresql", **written}
+    return {"type": "tcp", **written} if "port" in written else written
+
+
+def _check_values(reading: Reading, written: Block, path: str) -> None:
+    """For keepalived these values become parts of a command, which no reader examines."""
+    for key in ("port", "patroni"):
+        value = written.get(key, 1)
+        is_switch = key == "patroni" and (habits.truth(value) is not None or not is_on(value))
+        if not is_switch and not (str(value).isdecimal() and int(str(value)) in _PORTS):
+            message = f"{quote_value(value)} is not a port"
+            reading.refuse("bad-value", f"{path}.{key}", message, "write a number from 1 to 65535")
+    for key in ("name", "path"):
+        if is_nested(written.get(key)):
+            reading.refuse("bad-value", f"{path}.{key}", f"{shape_of(written[key])} does not belong here", "a string")
+    unit = written.get("unit")
+    if unit and not track_check.UNIT_NAME.match(str(unit)):
+        message = f"{quote_value(unit)} is not the name of a unit"
+        remedy = "write a unit as `systemctl list-units` shows it, or a program as `track: {script: PATH}`"
+        if reading.has_keepalived and not is_nested(unit):  # systemctl also takes a pattern, or the path of a mount
+            reading.warn("bad-track-check", f"{path}.unit", message, remedy)
+        else:
+            reading.refuse("bad-track-check", f"{path}.unit", message, remedy)

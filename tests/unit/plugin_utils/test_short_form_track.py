@@ -1,0 +1,174 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `track` stands for: which checks fail open, lists, and VIPs with their own checks."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
+
+from .inventories import with_networks
+
+
+def check_cluster(text, engine="agent"):
+    description = {"vip": "192.0.2.80", **yaml.safe_load(f"{{{text}}}")}
+    return check.check_cluster(["d1", "d2"], with_networks(description, director_engine=engine))
+
+
+def read_document(text, engine="agent"):
+    checked = check_cluster(text, engine)
+    assert checked.errors == []
+    return checked.documents["d1"]
+
+
+def list_codes(text, engine="agent"):
+    checked = check_cluster(text, engine)
+    return sorted(
+        set(re.findall(r"(?:error|warning)\[(.+?)\]", "".join([*checked.errors, *check.fold_warnings(checked)])))
+    )
+
+
+def fails_open(track):
+    document = read_document(f"track: {track}")
+    (choice,) = {bool(block.yield_on_failure) for block in (*document.vrrp_track_checks, *document.vrrp_scripts)}
+    return choice
+
+
+@pytest.mark.parametrize(
+    "track",
+    [
+        "haproxy",
+        "80",
+        "6443",
+        "{unit: haproxy, port: 80, path: /health}",
+        "{unit: nginx, path: /api/v1/health, fall: 3}",
+        "{port: 8404, path: /healthz}",
+        "{port: 6443, path: /readyz}",
+        "{type: https}",
+        "{type: dns, port: 5353, query: example.com}",
+        "{port: 9000, path: /check, fail_open: true}",
+        "{script: /bin/true, port: 80, fail_open: yes}",
+        "{script: /bin/true, yield_on_failure: true}",
+    ],
+)
+def test_a_check_of_health_fails_open(track):
+    assert fails_open(track)
+    assert list_codes(f"track: {track}") == []
+
+
+@pytest.mark.parametrize(
+    "track",
+    [
+        "{type: postgresql, login: lvs}",
+        "{type: mysql, login: lvs, port: 80}",
+        "{patroni: true}",
+        "{script: /usr/local/bin/check}",
+        "{unit: haproxy, script: /usr/local/bin/check}",
+        "{port: 8008, path: /primary}",
+        "{port: 8008, path: /read-write}",
+        "{port: 80, path: /is-master}",
+        "{port: 80, path: '/health?role=leader'}",
+        "{port: 80, path: /health, standby_status: 503}",
+        "{port: 80, HTTP_GET: {url: [{path: /x}]}}",
+        "{port: 6379, SIMPLETCP_CHECK: {request: INFO, receive: 'role:master'}}",
+        "postgresql-primary",
+        "srv-data.mount",
+        "{path: /health, fail_open: false}",
+        "{path: /health, yield_on_failure: false}",
+        "{port: 9000, fail_open: false}",
+    ],
+)
+def test_a_check_that_may_ask_for_a_role_fails_closed(track):
+    assert not fails_open(track)
+    assert list_codes(f"track: {track}") == []
+
+
+@pytest.mark.parametrize(
+    "track",
+    ["5432", "9200", "{port: 8008, path: /}", "{port: 8008, path: /health}", "{port: 443, path: /v1/sys/health}"],
+)
+def test_a_port_or_page_that_could_be_either_fails_closed_with_a_warning(track):
+    assert not fails_open(track)
+    assert list_codes(f"track: {track}") == ["track-fails-closed"]
+
+
+def test_keepalived_fails_open_only_on_request_and_then_preempts():
+    closed, opened = (read_document(f"track: {{port: 80{more}}}", "keepalived") for more in ("", ", fail_open: true"))
+    assert closed.vrrp_scripts[0].weight is None
+    assert closed.vrrp_instances[0].nopreempt
+    assert opened.vrrp_scripts[0].weight.weight < 0
+    assert not opened.vrrp_instances[0].nopreempt
+
+
+@pytest.mark.parametrize(
+    "track",
+    [
+        "[mariadb, apache2, 80, 443]",
+        "{unit: [mariadb, apache2], port: [80, 443]}",
+        "[{unit: mariadb, port: [80, 443]}, apache2]",
+    ],
+)
+def test_several_units_and_ports_are_all_tracked(track):
+    document = read_document(f"track: {track}")
+    blocks = document.vrrp_track_checks
+    assert sorted(block.unit for block in blocks if block.unit) == ["apache2", "mariadb"]
+    assert sorted(own.connect_port for block in blocks for own in block.checks) == [80, 443]
+    assert [line.name for line in document.vrrp_instances[0].track_check] == [block.name for block in blocks]
+
+
+def test_a_role_check_fails_closed_beside_others():
+    document = read_document("track: [{patroni: true}, pgbouncer]")
+    assert [bool(block.yield_on_failure) for block in document.vrrp_track_checks] == [False, True]
+
+
+def test_vips_move_together_only_if_they_have_the_same_track():
+    own = "track: {port: 8008, path: /primary}"
+    document = read_document(
+        f"track: 80, vip: [192.0.2.80, {{address: 192.0.2.81, {own}}}, {{address: 192.0.2.82, {own}}}]"
+    )
+    tracked = [[line.name for line in instance.track_check] for instance in document.vrrp_instances]
+    assert tracked == [["service"], ["service_192.0.2.81"], ["service_192.0.2.81"]]
+    assert [group.group for group in document.vrrp_sync_groups] == [("VIP_192.0.2.81", "VIP_192.0.2.82")]
+
+
+def test_a_kubernetes_api_is_asked_over_tls():
+    (block,) = read_document("track: {port: 6443, path: /readyz}").vrrp_track_checks
+    assert [own.keyword for own in block.checks] == ["SSL_GET"]
+
+
+@pytest.mark.parametrize(
+    ("text", "interfaces"),
+    [
+        ("", ["eth0"]),
+        ("vip: [192.0.2.80, {address: 192.0.2.81, interface: eth0}, 10.0.0.80]", ["eth1", "eth0"]),
+        ("advert_int: 0.2", []),
+        ("services: [{type: http, real_servers: real_servers}]", []),
+        ("interface_up_down_delays: [{interface: eth1, down: 1}]", ["eth1"]),
+    ],
+)
+def test_a_floating_ip_sits_out_a_link_flap(text, interfaces):
+    assert [line.interface for line in read_document(text).interface_up_down_delays] == interfaces
+
+
+@pytest.mark.parametrize(
+    ("text", "engine", "codes"),
+    [
+        ("track: {port: 6443, weight: -5}", "agent", ["track-too-weak"]),
+        ("track: {port: 6443, weight: -5, fail_open: true}", "agent", []),
+        ("track: {port: 80, fail_open: perhaps}", "agent", ["bad-value"]),
+        ("track: {script: /bin/true, yield_after: 3}", "agent", ["useless-option"]),
+        ("track: [[80]]", "agent", ["bad-value"]),
+        ("track: /usr/local/bin/check.sh", "agent", ["bad-track-check"]),
+        ("track: /usr/local/bin/check.sh", "keepalived", ["bad-track-check"]),
+        ("track: {path: [/health, /ready]}", "keepalived", ["bad-value"]),
+        ("track: {patroni: 80008}", "keepalived", ["bad-value"]),
+        ("vip: {address: 192.0.2.80, track: 80}, gateway: 10.0.0.1", "agent", ["bad-value"]),
+        ("vip: 192.0.2.1, interface: eth0, priority: {by_director: {d1: 255, d2: 200}}", "agent", []),
+        ("vip: 192.0.2.2, interface: eth0, priority: {by_director: {d1: 200, d2: 255}}", "agent", []),
+    ],
+)
+def test_findings(text, engine, codes):
+    assert list_codes(text, engine) == codes
