@@ -28,7 +28,10 @@ WHOLE_OFFER = 16
 
 
 class Host(Director):
-    application = PASSES
+    application, is_bound_to_localhost = PASSES, False
+
+    def listens(self):
+        return self.application != DEAD and not self.is_bound_to_localhost
 
     def run_check(self, check):
         if self.application == HANGS:
@@ -106,6 +109,12 @@ def test_a_fault_of_all_hosts_is_critical():
         assert ("last-resort", "critical") in [
             (row["code"], row["severity"]) for row in master.read_status()["problems"]
         ]
+
+
+def test_an_application_that_passes_its_check_but_refuses_clients_is_reported():
+    with start() as (site, master, backup):
+        master.is_bound_to_localhost = True
+        site.run_until(lambda: master.list_problems() == backup.list_problems() == ["not-served"], step=1)
 
 
 @pytest.mark.parametrize(("fault", "seconds"), [(ERRORS, 0.7), (ERRORS, 2.5), (HANGS, 1.9), (DEAD, 0.15)])

@@ -317,6 +317,7 @@
         unit: haproxy
         yield_on_failure: true
         yield_after: 3
+        client_port: 80
     interface_up_down_delays: [{interface: auto, down: 1.8, up: 0}]
     vrrp_instances:
       - name: VIP_192.0.2.80

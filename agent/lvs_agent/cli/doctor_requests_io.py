@@ -51,16 +51,19 @@ def add_measurements(
     document: model.Document, status: Status | None, known: list[Finding]
 ) -> tuple[list[Finding], list[str]]:
     """Return all findings, errors first, and lines on what was measured. Raises host_io.ProbeError."""
-    if not document.virtual_servers:
+    if not document.virtual_servers and not any(block.client_port for block in document.vrrp_track_checks):
         return known, [f"{_INFERRED}: there is no virtual service"]
-    if not os.path.exists("/proc/thread-self/net/ip_vs"):  # a request to IPVS would load its module
+    if document.virtual_servers and not os.path.exists(
+        "/proc/thread-self/net/ip_vs"
+    ):  # a request to IPVS would load its module
         return known, [f"{_INFERRED}: the kernel has no IPVS table"]
     survey = _Survey(document, status)
     try:
         survey.probe_master()
         survey.probe_servers()
-        survey.compare_counters()
-        survey.find_one_way_udp()
+        if document.virtual_servers:
+            survey.compare_counters()
+            survey.find_one_way_udp()
     except OSError as error:
         survey.note(_INFERRED, "the remaining services", str(error))
     listed = {(finding.code, finding.subject) for finding in known}
@@ -77,7 +80,7 @@ class _Survey:
         self._own = list_addresses(self._links)
         prober = Prober(document)
         self._plan = prober.plan
-        self._pools = prober.read_pools(name for name, probe in self._plan.probes.items() if probe.key)
+        self._pools = prober.read_pools(name for name, probe in self._plan.probes.items() if probe.target["port"])
         self._sample = sample_connections(self._plan.keys)
         for name, reason in self._plan.omitted.items():
             self.note(_INFERRED, name, reason)
@@ -124,7 +127,7 @@ class _Survey:
             if not self._is_held(probe.target["address"]):
                 continue
             if not pool.servers:
-                self.note(_INFERRED, name, pool.obstacle)
+                self.note(_INFERRED, name, pool.obstacle or "only a host without the VIP can test it")
             for server in pool.servers:
                 path = f"{name} -> {format_endpoint(*server.key)}"
                 if obstacle := servers_io.find_obstacle(make_path(probe, server), self._links):

@@ -19,6 +19,8 @@ from ..network import checksum
 SOCK_DIAG_BY_FAMILY, SOCK_DESTROY = 20, 21
 _STATES = sum(1 << state for state in (1, 2, 3, 4, 5, 8, 9, 11))
 """All of tcp_states.h but TIME_WAIT, CLOSE and LISTEN."""
+_CLOSE, _LISTEN = 7, 10
+"""An unconnected UDP socket has the state CLOSE."""
 _REQUEST = struct.Struct("=BBxxI48s")  # inet_diag_req_v2: family, protocol, states, inet_diag_sockid
 _IDENTITY = struct.Struct("!HH16s16s4s8x")  # inet_diag_sockid: ports, addresses, interface, cookie
 _MAPPED = bytes(10) + b"\xff\xff"
@@ -52,6 +54,11 @@ class Segment(NamedTuple):
 def encode_dump(family: int) -> bytes:
     """Return the body of the request that lists the TCP connections of an address family."""
     return _REQUEST.pack(family, IPPROTO_TCP, _STATES, b"")
+
+
+def encode_listener_dump(family: int, protocol: int) -> bytes:
+    """Return the body of the request that lists the TCP or UDP sockets that wait for clients."""
+    return _REQUEST.pack(family, protocol, 1 << (_LISTEN if protocol == IPPROTO_TCP else _CLOSE), b"")
 
 
 def parse_connection(body: memoryview) -> Connection:

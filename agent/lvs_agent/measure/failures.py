@@ -115,7 +115,8 @@ def _format_failure(sent: int, served: int, source: str, detail: str) -> str:
 
 def _make_facts(probe: Probe, result: str, detail: str, *, is_partial: bool) -> Facts:
     unseen_filter = "the cloud's filters" if probe.is_in_cloud else ""
-    return Facts(result, detail, is_partial, request=probe.request, unseen_filter=unseen_filter)
+    facts = Facts(result, detail, is_partial, request=probe.request, unseen_filter=unseen_filter)
+    return facts._replace(has_read_all_firewalls=probe.key is None)  # behind a floating IP, there is no other host
 
 
 def _describe_server(probe: Probe, server: Destination, links: Mapping[str, Link]) -> ServerFacts:

@@ -77,6 +77,11 @@ def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
     pool_names = _name_pools(document)
     probes = {}
     for target in probe_targets.plan_targets("", description, (), ()):
+        if target["service"] not in services:  # the client_port of a floating IP
+            if target["protocol"] == "TCP":  # the application would log each empty connection
+                target["request"] = make_request(HALF_OPEN)
+            probes[target["service"]] = Probe(target, routers[target["address"]], is_in_cloud=is_in_cloud)
+            continue
         service = services[target["service"]]
         omitted.pop(service["name"], None)
         target["service"] = str(ServiceKey.for_endpoint(target["protocol"], target["address"], target["port"]))
@@ -95,7 +100,7 @@ def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
             request=describe_request(service, target["port"]),
             pool_name=pool_names.get(key, ""),
         )
-    probed = {probe.target["address"] for probe in probes.values()}
+    probed = {probe.target["address"] for probe in probes.values() if probe.key}
     probes.update(_plan_bare_vips(expected["routers"], probed))
     return Plan(probes, frozenset(routers), frozenset(map(identify_service, services.values())), omitted)
 

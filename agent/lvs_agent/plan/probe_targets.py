@@ -16,6 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
     PAGE,
     make_request,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import list_floating_ports
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
@@ -72,11 +73,15 @@ def plan_targets(cluster: str, description: Description, ports: Sequence[int], m
                 targets.append(
                     _make_target(cluster, ServiceKey.for_endpoint(protocol, address, port), request, service)
                 )
-    for address in interfaces:
-        if address not in balanced:
-            for port in ports:
-                key = ServiceKey.for_endpoint("TCP", address, port)
-                targets.append(_make_target(cluster, key, _plan_tcp_request(address, port, {}), None))
+    floating = {
+        ServiceKey.for_endpoint(own["protocol"], vip, own["port"]): own["check"]
+        for expected in description["directors"].values()
+        for vip, own in list_floating_ports(expected, ports)
+        if vip not in balanced
+    }
+    for key, check in floating.items():
+        if request := _plan_request(key.kind, key.address, key.port, check):
+            targets.append(_make_target(cluster, key, request, None))
     for target in targets:
         target["interface"] = interfaces.get(target["address"], "")
     return [target for target in targets if is_reachable(target["address"])]

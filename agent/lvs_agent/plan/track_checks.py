@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Union
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Any, NamedTuple, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
 
@@ -20,6 +21,7 @@ from .checks import service_name, service_numbers
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from ..checks.endpoint import Endpoint
     from ..checks.runner_io import Check
     from ..checks.scheduler import Schedule
 
@@ -36,6 +38,18 @@ class NetworkCondition:
     def has_query(self) -> bool:
         """Whether it asks a database a question, to which "no" is a regular answer."""
         return isinstance(self.check, (MysqlCheck, PgsqlCheck)) and self.check.query is not None
+
+    @property
+    def port(self) -> int:
+        """The port to which it connects, or 0."""
+        endpoint: Endpoint | None = getattr(self.check, "endpoint", None)
+        return 0 if endpoint is None else endpoint.port
+
+    def redirect(self, address: str) -> Check:
+        """Return its check with another address."""
+        check: Any = self.check
+        redirected: Check = replace(check, endpoint=replace(check.endpoint, address=address))
+        return redirected
 
 
 @dataclass(frozen=True)
@@ -56,6 +70,20 @@ class QuorumCondition:
 Condition = Union[NetworkCondition, UnitCondition, QuorumCondition]
 
 
+class Places(NamedTuple):
+    """Where else a check of 127.0.0.1 may find its application: the VIPs and interfaces of the instances that track it.
+
+    may_trust_socket: a socket on the VIP is enough for a backup. It says nothing about a role, such as the primary.
+    """
+
+    vips: tuple[str, ...] = ()
+    interfaces: frozenset[str] = frozenset()
+    may_trust_socket: bool = False
+
+
+NO_PLACES = Places()
+
+
 @dataclass(frozen=True)
 class TrackCheck:
     """One vrrp_track_check; `interval` in seconds."""
@@ -68,6 +96,7 @@ class TrackCheck:
     standby_signs: StandbySigns
     """The failures by which a condition says that this host is a working standby."""
     patience: Patience = NO_PATIENCE
+    places: Places = NO_PLACES
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
@@ -81,6 +110,7 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             bool(block.init_fail),
             read_standby_signs(block),
             make_patience(block.yield_after, track_check.timeout(block)),
+            _list_places(document, block),
         )
         for block in track_check.list_tracked_checks(document)
     }
@@ -106,6 +136,18 @@ def unsupported(document: model.Document) -> Iterator[str]:
         real = Real(document, *track_check.as_servers(block), None)
         for check in block.checks:
             yield from (f"vrrp_track_check {block.name}: {text}" for text in unsupported_settings(real, check))
+
+
+def _list_places(document: model.Document, block: model.VrrpTrackCheck) -> Places:
+    if any(getattr(check, "connect_ip", None) for check in block.checks):
+        return NO_PLACES
+    instances = [one for one in document.vrrp_instances if block in track_check.list_checks_of(document, one)]
+    lines = [line for one in instances for line in (*one.virtual_ipaddress, *one.virtual_ipaddress_excluded)]
+    return Places(
+        tuple(str(ip_address(line.address.partition("%")[0])) for line in lines),
+        frozenset(one.interface for one in instances if one.interface),
+        may_trust_socket=bool(block.yield_on_failure),
+    )
 
 
 def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterator[Condition]:

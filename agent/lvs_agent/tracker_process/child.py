@@ -7,16 +7,22 @@ from __future__ import annotations
 import functools
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, get_args
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
 
 from ..checks.runner_io import Runner
+from ..checks.transports import DatagramCheck
 from ..failure_kind import FailureKind
 from ..ipc import handover_file, memory_io, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
+from ..link.listeners_io import list_bound_addresses
 from ..loop import Loop
 from ..memory import Memory
 from ..plan import track_checks
 from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
+from ..system.addresses_io import list_addresses
+from . import binding
 from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
 from .verdicts import Verdicts
 
@@ -24,6 +30,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..checks.outcome import Outcome
+    from ..checks.runner_io import Check
     from ..checks.scheduler import State
     from ..ipc.channel import Channel
 
@@ -36,6 +43,18 @@ class CheckKey(NamedTuple):
 
     service: str
     condition: NetworkCondition
+    address: str = LOCAL_ADDRESS
+    """Where the application has been found, if not where the file says."""
+
+    @property
+    def subject(self) -> CheckKey:
+        """The key without that address."""
+        return CheckKey(self.service, self.condition)
+
+    @property
+    def check(self) -> Check:
+        """What the runner runs."""
+        return self.condition.check if self.address == LOCAL_ADDRESS else self.condition.redirect(self.address)
 
     @property
     def server(self) -> str:
@@ -84,6 +103,7 @@ class Tracker:
         self._units = Units(loop)
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
+        self._bindings: dict[CheckKey, binding.Binding] = {}
         self._reported: messages.TrackedChecks | None = None
 
     def configure(self, document: model.Document) -> None:
@@ -95,17 +115,22 @@ class Tracker:
             self._memory.forget(name)
             self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
-        wanted = {
-            CheckKey(name, each): (each.schedule, each.check)
-            for name, plan in self._plans.items()
-            for each in plan.conditions
-            if isinstance(each, NetworkCondition)
-        }
-        self._runner.load(wanted, lambda _key: None)
+        self._load_checks()
         for name, plan in self._plans.items():
             if plan != before.get(name):
                 self._poll(name, self._loop.now())
         self._report()
+
+    def _load_checks(self) -> None:
+        """Run each network check at the address on which its application listens."""
+        keys = [
+            CheckKey(name, condition, self._bindings.get(CheckKey(name, condition), binding.Binding()).address)
+            for name, plan in self._plans.items()
+            for condition in plan.conditions
+            if isinstance(condition, NetworkCondition)
+        ]
+        self._bindings = {key.subject: self._bindings[key.subject] for key in keys if key.subject in self._bindings}
+        self._runner.load({key: (key.condition.schedule, key.check) for key in keys}, lambda _key: None)
 
     def status(self) -> dict[str, object]:
         """The tracker's part of the status. The verdicts are in the part of the VRRP process, which uses them."""
@@ -148,19 +173,36 @@ class Tracker:
             runs, unchecked = state in RUNNING_STATES, state in UNUSABLE_STATES
             self._record(name, condition, state, success=runs, unchecked=unchecked, is_refusal=not runs)
 
-    def _on_attempt(self, key: CheckKey, state: State, outcome: Outcome) -> None:
-        if not outcome.ok or (state.up and state.has_run):  # with several urls, a success needs all of them
-            unchecked = key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.STANDBY
-            is_standby = self._plans[key.service].standby_signs.match(outcome)
+    def _on_attempt(self, key: CheckKey, state: State, attempted: Outcome) -> None:
+        if attempted.ok and not (state.up and state.has_run):  # with several urls, a success needs all of them
+            return
+        outcome = self._follow_binding(key, attempted)
+        if outcome is not None:
             self._record(
                 key.service,
                 key.condition,
                 outcome.text,
                 success=outcome.ok,
-                unchecked=unchecked,
-                is_standby=is_standby,
+                unchecked=key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.STANDBY,
+                is_standby=self._plans[key.service].standby_signs.match(outcome),
                 is_refusal=outcome.kind is FailureKind.REFUSED,
             )
+
+    def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
+        """Return the outcome that counts. If the kernel does not list its sockets, that is the attempt's own."""
+        before, places = self._bindings.get(key.subject, binding.Binding()), self._plans[key.service].places
+        if places is track_checks.NO_PLACES or not binding.needs_host(before, outcome, places):
+            return outcome
+        try:
+            is_udp = isinstance(key.condition.check, get_args(DatagramCheck))
+            bound = list_bound_addresses(key.condition.port, is_udp=is_udp)
+            host = binding.Host(bound, list_addresses() if bound else {})
+        except OSError:
+            return outcome
+        self._bindings[key.subject], counted = binding.follow(before, outcome, places, host, self._loop.now())
+        if self._bindings[key.subject].address != key.address:
+            self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
+        return counted
 
     def _on_postponed(self, key: CheckKey, error: OSError) -> None:
         self._verdicts.record_not_made(key.service, key.condition, f"cannot be made: {error.strerror or error}")

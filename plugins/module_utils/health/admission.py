@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from ..service_key import ServiceKey
 from . import ruleset
-from .records import list_ports
+from .records import list_floating_ports, list_ports
 
 if TYPE_CHECKING:
     from .records import Requirements, Server, Service
@@ -36,9 +36,9 @@ def describe_director(
     for router in expected["routers"]:
         for item in router["addresses"]:
             interfaces[item["address"]] = "" if router["own_device"] or router["shared"] else item["interface"]
-            for port in ports:
-                key = ServiceKey.for_endpoint("TCP", item["address"], port)
-                packets[str(key)] = ruleset.Packet(key.ip_version, "tcp", key.address, port)
+    for vip, own in list_floating_ports(expected, ports):
+        key = ServiceKey.for_endpoint(own["protocol"], vip, own["port"])
+        packets[str(key)] = ruleset.Packet(key.ip_version, key.kind.lower(), key.address, key.port)
     for service in expected["services"]:
         packets[service["name"]] = _make_packet(service)
     for name, key in probed.items():

@@ -11,10 +11,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ..conf import model
-from ..conf.model import effective
+from ..conf.model import effective, track_check
 
 if TYPE_CHECKING:
-    from .records import ClientCheck, Page
+    from .records import ClientCheck, ClientPort, Page
 
 _GREETING_CHECKS = (model.FtpCheck, model.ImapCheck, model.PopCheck, model.NntpCheck)
 
@@ -33,6 +33,22 @@ def choose_check(document: model.Document, server: model.VirtualServer, port: in
         if not common:
             return None
     return common[0] if common else None
+
+
+def describe_client_port(block: model.VrrpTrackCheck) -> ClientPort | None:
+    """Return how to test the client_port of a tracked check; None for a UDP port that need not reply.
+
+    For TCP a handshake is enough, because the master's own check asks the application.
+    """
+    port = block.client_port or 0
+    checks = [check for check in block.checks if getattr(check, "connect_port", None) == port]
+    for check in checks:
+        if isinstance(check, model.Check) and (described := _describe_datagram(check)):
+            return {"protocol": "UDP", "port": port, "check": {**described, "timeout": track_check.timeout(block)}}
+    if not port or any(isinstance(check, (model.UdpCheck, model.RadiusCheck)) for check in checks):
+        return None
+    is_mysql = any(isinstance(check, model.MysqlCheck) for check in checks)
+    return {"protocol": "TCP", "port": port, "check": {"protocol": "mysql"} if is_mysql else {}}
 
 
 def describe_page(server: model.VirtualServer, probe: model.Probe) -> Page:

@@ -36,7 +36,7 @@ from . import (
     ruleset,
     server_checks,
 )
-from .records import WARNING, Finding, Member, format_endpoint, identify_service, list_addresses
+from .records import WARNING, Finding, Member, format_endpoint, identify_service, list_addresses, list_floating_ports
 
 if TYPE_CHECKING:
     from ..service_key import ServiceKey
@@ -331,17 +331,13 @@ def _read_engine(
 
 def _check_ports(expected: Requirements, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
     """Findings about the ports of the addresses on which this host serves by itself."""
-    if not ports:
-        return []
-    balanced = {service["address"] for service in expected["services"]}
-    host = server_checks.Host(facts.links, [], {"tcp": host_io.read_listeners("tcp")}, facts.firewall, {})
+    floating = [(vip, own["protocol"].lower(), own["port"]) for vip, own in list_floating_ports(expected, ports)]
+    listeners = {protocol: host_io.read_listeners(protocol) for protocol in {row[1] for row in floating}}
+    host = server_checks.Host(facts.links, [], listeners, facts.firewall, {})
     return [
-        finding._replace(subject=item["address"])
-        for router in expected["routers"]
-        for item in router["addresses"]
-        if item["address"] not in balanced
-        for port in ports
-        for finding in server_checks.check_port(host, item["address"], "tcp", port, "")
+        finding._replace(subject=vip)
+        for vip, protocol, port in floating
+        for finding in server_checks.check_port(host, vip, protocol, port, "")
     ]
 
 

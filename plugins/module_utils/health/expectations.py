@@ -52,7 +52,7 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
         {"address": _normalise(item.address), "prefixlen": item.prefixlen, "interface": item.dev or interface}
         for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
     ]
-    return {
+    router: Router = {
         "name": instance.name,
         "interface": interface,
         "vrid": instance.virtual_router_id or 0,
@@ -64,6 +64,10 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
         "own_device": bool(instance.use_vmac or instance.use_ipvlan),
         "trackers": list(dict.fromkeys(_list_trackers(document, instance))),
     }
+    client_ports = map(client_checks.describe_client_port, track_check.list_checks_of(document, instance))
+    if ports := [port for port in client_ports if port is not None]:
+        router["client_ports"] = ports
+    return router
 
 
 def _list_trackers(document: model.Document, instance: model.VrrpInstance) -> Iterator[str]:

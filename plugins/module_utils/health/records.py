@@ -8,6 +8,7 @@ Expectations and reports travel as JSON between the controller and the hosts, so
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple, TypedDict
 
 from .. import network
@@ -28,7 +29,19 @@ class Address(TypedDict):
     interface: str
 
 
-class Router(TypedDict):
+class ClientPort(TypedDict):
+    """The client_port of a vrrp_track_check. check: for UDP, the one whose datagram is sent."""
+
+    protocol: str
+    port: int
+    check: ClientCheck
+
+
+class _RouterOptions(TypedDict, total=False):
+    client_ports: list[ClientPort]
+
+
+class Router(_RouterOptions):
     """A virtual router. shared: active_active. own_device: it has a macvlan or ipvlan. trackers: those that are
     expected to be up, as `script NAME`."""
 
@@ -306,6 +319,22 @@ class Report(TypedDict):
     links: dict[str, Link]
     director: DirectorReport | None
     paths: dict[str, list[Path]]
+
+
+def list_floating_ports(expected: Requirements, named: Sequence[int]) -> Iterator[tuple[str, ClientPort]]:
+    """Yield each VIP without a virtual service with each port that the director itself must serve there.
+
+    named: the TCP ports of lvs_verify_ports.
+    """
+    balanced = {service["address"] for service in expected["services"]}
+    for router in expected["routers"]:
+        ports: dict[tuple[str, int], ClientPort] = {
+            ("TCP", port): {"protocol": "TCP", "port": port, "check": {}} for port in named
+        }
+        ports.update({(own["protocol"], own["port"]): own for own in router.get("client_ports", ())})
+        for item in router["addresses"]:
+            if item["address"] not in balanced and not item["address"].startswith("fe80:"):
+                yield from ((item["address"], port) for port in ports.values())
 
 
 def list_addresses(links: dict[str, Link]) -> dict[str, str]:

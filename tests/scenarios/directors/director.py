@@ -236,6 +236,10 @@ class Director:
     def holds(self, address):
         return address in self.kernel.addresses
 
+    def listens(self):
+        """Whether an application of its own accepts the connections to a floating IP."""
+        return False
+
     def find_service(self, service):
         return next((key for key in self.kernel.services if f"{key.address}:{key.port}" == service), None)
 

@@ -31,7 +31,7 @@ def _send(sender, target):
     master = cluster.find_receiver(address)
     if master is None or not cluster.can_send(sender, master, find_interface(address)):
         return Outcome(records.NO_MASTER, "no host has the VIP")
-    if not target["port"]:
+    if not target["port"] or master.listens():
         return _SERVED
     key = master.find_service(f"{address}:{target['port']}")
     servers = [server for server in master.kernel.destinations.get(key, {}).values() if server.weight]

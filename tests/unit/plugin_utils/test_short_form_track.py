@@ -10,6 +10,8 @@ import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
 
+from lvs_agent.measure.plan import plan_probes
+
 from .inventories import with_networks
 
 
@@ -132,6 +134,30 @@ def test_vips_move_together_only_if_they_have_the_same_track():
     tracked = [[line.name for line in instance.track_check] for instance in document.vrrp_instances]
     assert tracked == [["service"], ["service_192.0.2.81"], ["service_192.0.2.81"]]
     assert [group.group for group in document.vrrp_sync_groups] == [("VIP_192.0.2.81", "VIP_192.0.2.82")]
+
+
+@pytest.mark.parametrize(
+    ("text", "targets"),
+    [
+        ("track: {unit: haproxy, path: /health}", ["TCP 192.0.2.80:80"]),
+        ("track: {type: dns}", ["UDP 192.0.2.80:53"]),
+        ("track: {type: dns, query: example.com}", ["UDP 192.0.2.80:53"]),
+        ("track: {patroni: true}", ["TCP 192.0.2.80:5432"]),
+        (
+            "track: [80, 443], vip: [192.0.2.80, '2001:db8::80']",
+            ["TCP 192.0.2.80:80", "TCP 192.0.2.80:443", "TCP [2001:db8::80]:80", "TCP [2001:db8::80]:443"],
+        ),
+        ("track: {port: 8404, path: /health, client_port: 443}", ["TCP 192.0.2.80:443"]),
+        ("track: {port: 8404, path: /health}", []),
+        ("track: {port: 80, client_port: 0}", []),
+        ("track: {type: udp, port: 53}", []),
+        ("track: 80, vip: [192.0.2.80, 192.0.2.81]", []),
+        ("track: haproxy", []),
+    ],
+)
+def test_the_port_that_clients_use_is_tested_on_the_vip(text, targets):
+    probes = plan_probes(read_document(text)).probes
+    assert sorted(name for name, probe in probes.items() if probe.target["port"]) == sorted(targets)
 
 
 def test_a_kubernetes_api_is_asked_over_tls():

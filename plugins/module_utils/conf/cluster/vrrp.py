@@ -11,7 +11,7 @@ from ipaddress import IPv4Address, IPv6Address, ip_address, ip_interface
 from typing import TYPE_CHECKING, Any
 
 from ..model import effective
-from ..rules.weights import tracked_weights
+from ..rules.weights import OWNER, tracked_weights
 from .context import Member, routers, segment
 
 if TYPE_CHECKING:
@@ -23,7 +23,6 @@ _MIN_SKEW_DIFFERENCE = 0.01
 # The step of derived priorities. It suffices at any interval: a network that carries a short one delivers adverts fast.
 _ENOUGH_PRIORITY = 10
 _PASSWORD_LENGTH = 8
-_OWNER = 255
 
 
 def _pairs(cluster: Cluster) -> Iterator[tuple[Member, Member]]:
@@ -236,7 +235,7 @@ def one_master_is_configured(cluster: Cluster) -> None:
 def preemption_agrees(cluster: Cluster) -> None:
     """Either all directors of a router must have nopreempt, or none of them. The address owner always preempts."""
     for all_members in routers(cluster):
-        members = [member for member in all_members if effective.priority(member.instance) != _OWNER]
+        members = [member for member in all_members if effective.priority(member.instance) != OWNER]
         with_it = [member for member in members if effective.nopreempt(member.instance)]
         if not with_it or len(with_it) == len(members):
             continue

@@ -65,6 +65,9 @@ class VrrpTrackCheck(Declared):
         Seconds(0, 4294),
         "with yield_on_failure: seconds without a success before the master yields, unless the application is dead",
     )
+    client_port: int | None = key(
+        Int(0, 65535), "port that the application serves on the VIPs; plays and linked directors test it (0: none)"
+    )
     no_row_is_standby: bool | None = key(
         Flag(), "a database whose query gives no row is a standby: its FAULT is no problem while there is a master"
     )

@@ -15,6 +15,7 @@ from .lvs import RealServer, VirtualServer
 if TYPE_CHECKING:
     from .document import Document
     from .track import VrrpTrackCheck
+    from .vrrp import VrrpInstance
 
 LOCAL_ADDRESS = "127.0.0.1"
 MIN_DEFAULT_TIMEOUT = 1.0
@@ -28,6 +29,13 @@ def list_tracked_checks(document: Document) -> list[VrrpTrackCheck]:
     used = {line.name for block in document.vrrp_instances for line in block.track_check}
     used |= {line.name for group in document.vrrp_sync_groups for line in group.track_check}
     return list({block.name: block for block in reversed(document.vrrp_track_checks) if block.name in used}.values())
+
+
+def list_checks_of(document: Document, instance: VrrpInstance) -> list[VrrpTrackCheck]:
+    """The blocks that an instance or its sync group tracks."""
+    groups = [group for group in document.vrrp_sync_groups if instance.name in (group.group or ())]
+    names = {line.name for line in (*instance.track_check, *(line for group in groups for line in group.track_check))}
+    return [block for block in list_tracked_checks(document) if block.name in names] if names else []
 
 
 def interval(block: VrrpTrackCheck) -> float:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from .context import RuleContext
 
 _DEFAULT_PRIORITY = 100
-_OWNER = 255
+OWNER = 255
 _TRACKED = (
     ("track_interface", "", 0),
     ("track_script", "vrrp_scripts", 0),
@@ -42,7 +42,7 @@ def weights_count(context: RuleContext) -> None:
                 message = f"the weight is ignored: {instance.name} is in sync group {grouped[instance.name].name}"
                 help_text = "sync_group_tracking_weight in the group makes the weight apply"
                 context.warning("weight-in-group", message, instance, attribute, help_text=help_text, **at)
-            elif priority == _OWNER:
+            elif priority == OWNER:
                 message = "the weight is ignored: with priority 255 the instance owns the addresses"
                 context.warning("weight-of-owner", message, instance, attribute, help_text="write a priority", **at)
             elif (

@@ -127,8 +127,11 @@ def _add_routers(reading: Reading, config: Block, description: Block, addresses:
         # Each move breaks the connections of a floating IP. But weights and preferences work only by preemption.
         if not balances and not has_preferences and not has_weights:
             defaults["nopreempt"] = True
+        # Of several VIPs in one family, some may be meant for other applications.
+        is_one_service = not balances and len({vip.address.version for vip in members}) == len(members)
+        name = f"service{group.suffix}"
         tracked = tracking.add_trackers(
-            reading, config, group.tracks, f"service{group.suffix}", may_yield=not is_shared
+            reading, config, group.tracks, name, may_yield=not is_shared, is_service_address=is_one_service
         )
         instances = vips.add_instances(reading, config, members, {**defaults, **tracked})
         for word in tracked.keys() & _TRACKED_LISTS:  # a list of the user's has replaced it

@@ -28,7 +28,7 @@ _PLAIN_PAGE = re.compile(
 )
 _ROLE_WORD = re.compile(r"primary|master|leader|active|replica|standby|slave|writ|role", re.IGNORECASE)
 _TIMING_KEYS = ("interval", "timeout", "rise", "fall", "init_fail", "yield_after")
-_PLAIN_KEYS = frozenset(("type", "unit", "port", "path", "status_code", "query", "name", *_TIMING_KEYS))
+_PLAIN_KEYS = frozenset(("type", "unit", "port", "path", "status_code", "query", "name", "client_port", *_TIMING_KEYS))
 
 
 def is_health_check(track: Block) -> bool:

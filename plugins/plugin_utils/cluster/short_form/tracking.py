@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, fail_open, keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, is_on
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.tracks import SCRIPT_KEYS, Track
 
 if TYPE_CHECKING:
@@ -24,19 +25,25 @@ _YIELDING = {"yield_on_failure": True, "yield_after": 3}
 """keepalived's usual script sits out a failure of 2 to 4 s. An application that hangs needs two timeouts anyway."""
 _KEEPALIVED_WEIGHT = -100
 """keepalived can keep a VIP on a failing host only by a weight. This one reverses the order of up to ten directors."""
+_CLIENT_PORTS = ("25", "53", "80", "389", "443", "465", "587", "636", "853", "3306", "5432", "6379", "6443", "16443")
 _CURL = ("/usr/bin/curl", "-fskg", "--noproxy", "127.0.0.1", "-o", "/dev/null")
 
 
-def add_trackers(reading: Reading, config: Block, tracks: Sequence[Track], name: str, *, may_yield: bool) -> Block:
+def add_trackers(
+    reading: Reading, config: Block, tracks: Sequence[Track], name: str, *, may_yield: bool, is_service_address: bool
+) -> Block:
     """Add the blocks that examine the services. Returns the keywords that the instances get for them.
 
     name: that of the first block. may_yield: the instances can give up their clients without a FAULT.
+    is_service_address: clients reach the tracked application on each of the VIPs.
     """
     keywords: Block = {}
     for number, track in enumerate(tracks, 1):
         own_name = name if number == 1 else f"{name}_{number}"
-        on_failure = _choose_on_failure(reading, track, may_yield=may_yield)
-        written = {**track.written, **{key: value for key, value in on_failure.items() if key not in track.written}}
+        defaults = dict(_choose_on_failure(reading, track, may_yield=may_yield))
+        if is_service_address and not reading.has_keepalived and (port := _find_client_port(track.written)):
+            defaults["client_port"] = port
+        written = {**track.written, **{key: value for key, value in defaults.items() if key not in track.written}}
         for word, value in _add_tracker(reading, config, written, track.path, own_name).items():
             keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
     return keywords
@@ -60,6 +67,15 @@ def _choose_on_failure(reading: Reading, track: Track, *, may_yield: bool) -> Bl
         remedy = "add `fail_open: true` to `track` if any host may serve, or `fail_open: false` if it asks for a role"
         reading.warn("track-fails-closed", f"{track.path}.{key}", message, remedy)
     return _YIELDING if may_yield and fail_open.is_health_check(track.written) else {}
+
+
+def _find_client_port(written: Block) -> object:
+    """Return the tracked port if clients use it too, or None. Any other port may serve only the check."""
+    kind = TYPES.get(str(written.get("type")).lower())
+    if kind is None or "connect_ip" in str(written):
+        return None
+    port = written.get("port", kind.port)
+    return port if str(port) in _CLIENT_PORTS else None
 
 
 def _add_tracker(reading: Reading, config: Block, written: Block, path: str, name: str) -> Block:
