@@ -15,7 +15,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_v
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     is_on,
-    list_keywords,
     override,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES, ServiceType
@@ -182,13 +181,9 @@ def merge_keywords(defaults: Block, written: Block, block: type) -> Block:
 def set_port(keywords: Block, port: object) -> Block:
     """Return the keywords with this port in each check that needs one."""
     completed = dict(keywords)
-    for word in CHECKS:
-        if (
-            isinstance(keywords.get(word), dict)
-            and "connect_port" in list_keywords(_BLOCKS[word])
-            and word != "PING_CHECK"
-        ):
-            completed[word] = override({"connect_port": port}, keywords[word], _BLOCKS[word])
+    for word, block in _BLOCKS.items():
+        if isinstance(keywords.get(word), dict) and issubclass(block, model.NetworkCheck) and word != "PING_CHECK":
+            completed[word] = override({"connect_port": port}, keywords[word], block)
     return completed
 
 
