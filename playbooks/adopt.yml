@@ -20,25 +20,25 @@
 
     - name: Read the settings of each host
       lvs.cluster.cluster_host_info:
-      register: adopt_found
+      register: lvs_adopt_found
       no_log: true # the configuration of health checks may contain passwords
 
     - name: Describe the cluster
       lvs.cluster.cluster_adopt:
         views: >-
-          {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['adopt_found', 'host']))) }}
+          {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['lvs_adopt_found', 'host']))) }}
         dest: "{{ adopt_dest | default('adopted') }}"
         force: "{{ adopt_force | default(false) }}"
-      register: adopt_made
+      register: lvs_adopt_made
       run_once: true
 
     - name: Show what was found
       ansible.builtin.debug:
         msg:
-          directors: "{{ adopt_made.directors }}"
-          real servers: "{{ adopt_made.real_servers }}"
-          what the kernel's table would change by: "{{ adopt_made.tables }}"
-          to know and to do: "{{ adopt_made.findings }}"
+          directors: "{{ lvs_adopt_made.directors }}"
+          real servers: "{{ lvs_adopt_made.real_servers }}"
+          what the kernel's table would change by: "{{ lvs_adopt_made.tables }}"
+          to know and to do: "{{ lvs_adopt_made.findings }}"
       run_once: true
 
     # This runs on the controller, in check mode, and changes nothing there or on any host.
@@ -49,7 +49,7 @@
           - -c # -m would import a user's random.py from the working directory
           - import sys; sys.path[:] = filter(None, sys.path); from ansible.__main__ import main; main()
           - playbook
-          - --inventory={{ adopt_made.dest }}/inventory.yml
+          - --inventory={{ lvs_adopt_made.dest }}/inventory.yml
           - --check
           - --diff
           - "{{ playbook_dir }}/site.yml"
@@ -64,7 +64,7 @@
         ansible_connection: local
         ansible_become: false
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
-      register: adopt_site
+      register: lvs_adopt_site
       changed_when: false
       failed_when: false
       run_once: true
@@ -72,30 +72,30 @@
 
     - name: Show what the site playbook would change
       ansible.builtin.debug:
-        msg: "{{ adopt_site.stdout_lines + adopt_site.stderr_lines }}"
+        msg: "{{ lvs_adopt_site.stdout_lines + lvs_adopt_site.stderr_lines }}"
       run_once: true
-      when: adopt_site is not skipped
+      when: lvs_adopt_site is not skipped
 
     - name: Check that the preview ran on every host
       ansible.builtin.assert:
-        that: adopt_site.rc == 0 and adopt_missed | length == 0
+        that: lvs_adopt_site.rc == 0 and lvs_adopt_missed | length == 0
         fail_msg: >-
-          the site play refuses the configuration, or did not reach every host{{ ' (' ~ adopt_missed | join(', ') ~ ')' if
-          adopt_missed else '' }}; see above. It gets only the new inventory, not this command's options such as -u or -K
+          the site play refuses the configuration, or did not reach every host{{ ' (' ~ lvs_adopt_missed | join(', ') ~ ')' if
+          lvs_adopt_missed else '' }}; see above. It gets only the new inventory, not this command's options such as -u or -K
         quiet: true
       vars:
-        adopt_missed: >-
-          {{ (adopt_made.directors + adopt_made.real_servers)
-          | difference(adopt_site.stdout | regex_findall('(?m)^([!-~]+) +: ok=[0-9]+ +changed=[0-9]+ +unreachable=0 +failed=0')) }}
+        lvs_adopt_missed: >-
+          {{ (lvs_adopt_made.directors + lvs_adopt_made.real_servers)
+          | difference(lvs_adopt_site.stdout | regex_findall('(?m)^([!-~]+) +: ok=[0-9]+ +changed=[0-9]+ +unreachable=0 +failed=0')) }}
       run_once: true
-      when: adopt_site is not skipped
+      when: lvs_adopt_site is not skipped
 
     - name: Check that no service would change
       ansible.builtin.assert:
-        that: adopt_made.tables.values() | flatten | length == 0
+        that: lvs_adopt_made.tables.values() | flatten | length == 0
         success_msg: >-
-          {{ 'the site play was not previewed; the configuration' if adopt_site is skipped else 'the site play' }} would change no
-          service and no server in any table: ansible-playbook -i {{ adopt_made.dest | quote }}/inventory.yml lvs.cluster.site
+          {{ 'the site play was not previewed; the configuration' if lvs_adopt_site is skipped else 'the site play' }} would change no
+          service and no server in any table: ansible-playbook -i {{ lvs_adopt_made.dest | quote }}/inventory.yml lvs.cluster.site
         fail_msg: the configuration differs from what serves now; see above
         quiet: false
       run_once: true

@@ -25,10 +25,10 @@
       lvs.cluster.cluster_check:
         offline: true
         dest: "{{ check_dest | default(omit) }}"
-      register: check_result
+      register: lvs_check_result
       run_once: true
 
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ check_result.lines }}"
+        msg: "{{ lvs_check_result.lines }}"
       run_once: true

@@ -16,40 +16,40 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   vars:
-    drain_known: "{{ hostvars[drain_server] | default({}) }}"
-    drain_addresses: >-
-      {{ lvs_variables.imported[drain_server].lvs_address | default(drain_known.lvs_address)
-      | default(drain_known.ansible_host) | default(drain_server) }}
-    drain_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'drain_seen') | list }}"
+    lvs_drain_known: "{{ hostvars[drain_server] | default({}) }}"
+    lvs_drain_addresses: >-
+      {{ lvs_variables.imported[drain_server].lvs_address | default(lvs_drain_known.lvs_address)
+      | default(lvs_drain_known.ansible_host) | default(drain_server) }}
+    lvs_drain_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'lvs_drain_seen') | list }}"
   tasks:
     - name: Find the directors that use the server, and check that it may be drained
       lvs.cluster.real_server_state: &drain_asked
-        server: "{{ [drain_addresses] | flatten }}"
+        server: "{{ [lvs_drain_addresses] | flatten }}"
         state: "{{ drain_state | default('drained') }}"
         deadline: "{{ drain_wait | default(drain_deadline | default(60)) }}"
         floor: "{{ drain_floor | default(1) }}"
       check_mode: true
-      register: drain_seen
+      register: lvs_drain_seen
       changed_when: false
-      failed_when: drain_seen is failed and drain_seen.real_servers is not defined and drain_seen.refused is not defined
+      failed_when: lvs_drain_seen is failed and lvs_drain_seen.real_servers is not defined and lvs_drain_seen.refused is not defined
 
     - name: Refuse a server that no director has
       ansible.builtin.fail:
-        msg: "{{ drain_seen.msg }}"
-      when: drain_answers | rejectattr('real_servers', 'defined') | list == []
+        msg: "{{ lvs_drain_seen.msg }}"
+      when: lvs_drain_answers | rejectattr('real_servers', 'defined') | list == []
 
     - name: Stop if a director refuses
       ansible.builtin.fail:
         msg: >-
-          {% for host in ansible_play_hosts if hostvars[host].drain_seen.refused is defined
-          %}{{ host }}: {{ hostvars[host].drain_seen.msg }}; {% endfor %}nothing was changed
-      when: drain_answers | selectattr('refused', 'defined') | list != []
+          {% for host in ansible_play_hosts if hostvars[host].lvs_drain_seen.refused is defined
+          %}{{ host }}: {{ hostvars[host].lvs_drain_seen.msg }}; {% endfor %}nothing was changed
+      when: lvs_drain_answers | selectattr('refused', 'defined') | list != []
       run_once: true
 
     - name: Change the state of the real server
       lvs.cluster.real_server_state: *drain_asked
-      when: drain_seen.real_servers is not defined
+      when: lvs_drain_seen.real_servers is not defined
 
     - name: Bring directors up to date that have missed a drain or a weight
       ansible.builtin.import_tasks: tasks/ledgers.yml
-      when: drain_seen.real_servers is not defined
+      when: lvs_drain_seen.real_servers is not defined

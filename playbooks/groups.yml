@@ -13,15 +13,15 @@
     - name: Read the variables
       ansible.builtin.import_tasks: tasks/variables.yml
       vars:
-        variables_ignored: [lvs_cluster, director_config, director_scripts, lvs_real_server]
+        lvs_variables_ignored: [lvs_cluster, director_config, director_scripts, lvs_real_server]
 
     - name: Check that there are directors
       ansible.builtin.assert:
-        that: groups[groups_directors] | default([]) | length > 0
+        that: groups[lvs_groups_directors] | default([]) | length > 0
         fail_msg: >-
-          the inventory has no host in the group {{ groups_directors }}: put the directors into it, or name their group in
+          the inventory has no host in the group {{ lvs_groups_directors }}: put the directors into it, or name their group in
           lvs_directors_group
         quiet: true
       vars:
-        groups_directors: "{{ lvs_directors_group | default('directors') }}"
+        lvs_groups_directors: "{{ lvs_directors_group | default('directors') }}"
       run_once: true

@@ -18,23 +18,23 @@
         since: "{{ since | default('-1h') }}"
         until: "{{ until | default('now') }}" # noqa: jinja[spacing]
         captures: "{{ [incident_captures | default([])] | flatten }}"
-      register: incident_seen
+      register: lvs_incident_seen
       ignore_errors: true
       ignore_unreachable: true
 
     - name: Write the report
       lvs.cluster.incident_report:
-        logs: "{{ dict(ansible_play_hosts_all | zip(incident_answers)) }}"
+        logs: "{{ dict(ansible_play_hosts_all | zip(lvs_incident_answers)) }}"
         dest: "{{ incident_dest | default('reports/incident' | realpath) }}"
         captures: "{{ segment_dest | default('reports/captures' | realpath) }}"
       vars:
-        incident_answers: >-
-          {{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='incident_seen', default={}) | list }}
-      register: incident_told
+        lvs_incident_answers: >-
+          {{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='lvs_incident_seen', default={}) | list }}
+      register: lvs_incident_told
       changed_when: false # it writes on the controller, and changes no host
       run_once: true
 
     - name: Show the summary
       ansible.builtin.debug:
-        msg: "{{ incident_told.summary + ['full report: ' ~ incident_told.files[0]] }}"
+        msg: "{{ lvs_incident_told.summary + ['full report: ' ~ lvs_incident_told.files[0]] }}"
       run_once: true

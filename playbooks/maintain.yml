@@ -14,7 +14,7 @@
     - name: Begin
       ansible.builtin.import_tasks: tasks/begin.yml
       vars:
-        change_kind: site
+        lvs_change_kind: site
 
     - name: Check the cluster configurations
       ansible.builtin.import_tasks: tasks/check.yml
@@ -33,36 +33,36 @@
 
     - name: Check that the cluster configuration is valid
       ansible.builtin.assert:
-        that: inventory_hostname in site_check.directors
+        that: inventory_hostname in lvs_checked.directors
         fail_msg: >-
-          {{ site_check.refused[lvs_cluster_name | default('default', true) | string]
-          | default(site_check.left_out[inventory_hostname] | default('')) }}
+          {{ lvs_checked.refused[lvs_cluster_name | default('default', true) | string]
+          | default(lvs_checked.left_out[inventory_hostname] | default('')) }}
         quiet: true
 
     - name: Check that the file of tasks exists
       ansible.builtin.assert:
-        that: not maintain_tasks | default('') or maintain_file is file
-        fail_msg: "maintain_tasks: there is no file {{ maintain_file }}. Nothing was changed"
+        that: not maintain_tasks | default('') or lvs_maintain_file is file
+        fail_msg: "maintain_tasks: there is no file {{ lvs_maintain_file }}. Nothing was changed"
         quiet: true
 
     - name: Examine the director
       lvs.cluster.cluster_health_info:
-        expected: "{{ health_expected }}"
-        version: "{{ site_check.directors[inventory_hostname].version }}"
-      register: health_first
+        expected: "{{ lvs_health_expected }}"
+        version: "{{ lvs_checked.directors[inventory_hostname].version }}"
+      register: lvs_health_first
 
     - name: Choose the order
       lvs.cluster.cluster_verdict:
         step: maintenance
-        expected: "{{ health_expected }}"
-        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'health_first'))) }}"
+        expected: "{{ lvs_health_expected }}"
+        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'lvs_health_first'))) }}"
         required: true
-      register: maintain_planned
+      register: lvs_maintain_planned
       run_once: true
 
     # All hosts pass through every round together. In each, one director of each cluster has its turn.
     - name: Run the rounds
       ansible.builtin.include_tasks: tasks/maintain/round.yml
-      loop: "{{ range(maintain_planned.maintenance.values() | map(attribute='order') | map('length') | max) | list }}"
+      loop: "{{ range(lvs_maintain_planned.maintenance.values() | map(attribute='order') | map('length') | max) | list }}"
       loop_control:
-        loop_var: maintain_round
+        loop_var: lvs_maintain_round

@@ -10,7 +10,7 @@
   gather_facts: false
   strategy: ansible.builtin.linear
   vars:
-    change_kind: rollback
+    lvs_change_kind: rollback
   tasks:
     - name: Begin
       ansible.builtin.import_tasks: tasks/begin.yml
@@ -31,20 +31,20 @@
 
     - name: Examine the host
       lvs.cluster.cluster_health_info:
-        expected: "{{ health_expected }}"
-        ports: "{{ health_ports }}"
+        expected: "{{ lvs_health_expected }}"
+        ports: "{{ lvs_health_ports }}"
         modules: "{{ director_kernel_modules | default(omit) }}"
         requests: expected
-      register: health_first
+      register: lvs_health_first
 
     - name: Record which services work
       lvs.cluster.cluster_verdict:
         step: baseline
-        expected: "{{ health_expected }}"
-        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'health_first'))) }}"
-        ignore: "{{ health_ignored }}"
+        expected: "{{ lvs_health_expected }}"
+        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'lvs_health_first'))) }}"
+        ignore: "{{ lvs_health_ignored }}"
         partial: true
-      register: health_preflight
+      register: lvs_health_preflight
       run_once: true
 
 - name: Inspect the directors

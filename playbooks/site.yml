@@ -7,7 +7,7 @@
 - name: Check the clusters and their hosts
   ansible.builtin.import_playbook: plays/preflight.yml
   vars:
-    change_kind: site
+    lvs_change_kind: site
 
 - name: Inspect the directors
   ansible.builtin.import_playbook: plays/inspect.yml

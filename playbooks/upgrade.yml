@@ -6,7 +6,7 @@
 - name: Check the clusters and their hosts
   ansible.builtin.import_playbook: plays/preflight.yml
   vars:
-    change_kind: upgrade
+    lvs_change_kind: upgrade
 
 - name: Inspect the directors
   ansible.builtin.import_playbook: plays/inspect.yml

@@ -14,15 +14,15 @@
     - name: Begin
       ansible.builtin.import_tasks: tasks/begin.yml
       vars:
-        change_kind: site
+        lvs_change_kind: site
 
     - name: Check the cluster configurations
       ansible.builtin.import_tasks: tasks/check.yml
 
     - name: Check that a cluster is selected
       ansible.builtin.assert:
-        that: hostvars | lvs.cluster.change_hosts(groups, 'examine') | select('in', site_check.clusters.values() | flatten) | list | length > 0
-          or site_check.clusters | length == 0
+        that: hostvars | lvs.cluster.change_hosts(groups, 'examine') | select('in', lvs_checked.clusters.values() | flatten) | list | length > 0
+          or lvs_checked.clusters | length == 0
         fail_msg: "no director was examined: --limit or lvs_clusters leaves out all of them"
         quiet: true
       run_once: true
@@ -34,25 +34,25 @@
   ignore_unreachable: true
   vars_files: [vars/health.yml]
   vars:
-    health_strict: true
-    health_failure: >-
-      {{ site_check.refused | dict2items | selectattr('key', 'in', verify_clusters) | map(attribute='value') | unique
-      | join(health_newline) }}
-    verify_clusters: >-
-      {{ site_check.clusters.values() | flatten | select('in', ansible_play_hosts_all) | map('extract', hostvars)
+    lvs_health_strict: true
+    lvs_health_failure: >-
+      {{ lvs_checked.refused | dict2items | selectattr('key', 'in', lvs_verify_clusters) | map(attribute='value') | unique
+      | join(lvs_newline) }}
+    lvs_verify_clusters: >-
+      {{ lvs_checked.clusters.values() | flatten | select('in', ansible_play_hosts_all) | map('extract', hostvars)
       | map(attribute='lvs_cluster_name', default='default') | map('string') | list }}
-    verify_other_revisions: >-
-      {{ site_check.directors | map('extract', hostvars) | selectattr('health_probed.report.director.revision', 'defined')
-      | map(attribute='health_probed.report.director') | selectattr('revision')
-      | rejectattr('digest', 'in', site_check.directors.values() | map(attribute='digest') | list) | list }}
+    lvs_verify_other_revisions: >-
+      {{ lvs_checked.directors | map('extract', hostvars) | selectattr('lvs_health_probed.report.director.revision', 'defined')
+      | map(attribute='lvs_health_probed.report.director') | selectattr('revision')
+      | rejectattr('digest', 'in', lvs_checked.directors.values() | map(attribute='digest') | list) | list }}
   tasks:
     - name: Examine the hosts
       ansible.builtin.import_tasks: tasks/probe.yml
 
     - name: Judge the cluster configuration
       ansible.builtin.import_tasks: tasks/verdict.yml
-      when: verify_other_revisions | length == 0
+      when: lvs_verify_other_revisions | length == 0
 
     - name: Judge the revision that runs instead
       ansible.builtin.include_tasks: tasks/running.yml
-      when: verify_other_revisions | length > 0
+      when: lvs_verify_other_revisions | length > 0

@@ -14,11 +14,11 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   vars:
-    weight_known: "{{ hostvars[weight_server] | default({}) }}"
-    weight_addresses: >-
-      {{ lvs_variables.imported[weight_server].lvs_address | default(weight_known.lvs_address)
-      | default(weight_known.ansible_host) | default(weight_server) }}
-    weight_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'weight_seen') | list }}"
+    lvs_weight_known: "{{ hostvars[weight_server] | default({}) }}"
+    lvs_weight_addresses: >-
+      {{ lvs_variables.imported[weight_server].lvs_address | default(lvs_weight_known.lvs_address)
+      | default(lvs_weight_known.ansible_host) | default(weight_server) }}
+    lvs_weight_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'lvs_weight_seen') | list }}"
   tasks:
     - name: Check the variables
       ansible.builtin.assert:
@@ -30,38 +30,38 @@
 
     - name: Find the directors that use the server, and check that its weight can be set
       lvs.cluster.real_server_weight: &weight_asked
-        server: "{{ [weight_addresses] | flatten }}"
+        server: "{{ [lvs_weight_addresses] | flatten }}"
         port: "{{ weight_port | default(omit) }}"
         weight: "{{ weight_value | default(omit) }}"
         state: "{{ 'present' if weight_value is defined else 'absent' }}"
       check_mode: true
-      register: weight_seen
+      register: lvs_weight_seen
       changed_when: false
-      failed_when: weight_seen is failed and weight_seen.real_servers is not defined and weight_seen.refused is not defined
+      failed_when: lvs_weight_seen is failed and lvs_weight_seen.real_servers is not defined and lvs_weight_seen.refused is not defined
 
     - name: Refuse a server that no director has
       ansible.builtin.fail:
-        msg: "{{ weight_seen.msg }}"
-      when: weight_answers | rejectattr('real_servers', 'defined') | list == []
+        msg: "{{ lvs_weight_seen.msg }}"
+      when: lvs_weight_answers | rejectattr('real_servers', 'defined') | list == []
 
     - name: Stop if a director refuses
       ansible.builtin.fail:
         msg: >-
-          {% for host in ansible_play_hosts if hostvars[host].weight_seen.refused is defined
-          %}{{ host }}: {{ hostvars[host].weight_seen.msg }}; {% endfor %}nothing was changed
-      when: weight_answers | selectattr('refused', 'defined') | list != []
+          {% for host in ansible_play_hosts if hostvars[host].lvs_weight_seen.refused is defined
+          %}{{ host }}: {{ hostvars[host].lvs_weight_seen.msg }}; {% endfor %}nothing was changed
+      when: lvs_weight_answers | selectattr('refused', 'defined') | list != []
       run_once: true
 
     - name: Change the weight of the real server
       lvs.cluster.real_server_weight: *weight_asked
-      when: weight_seen.real_servers is not defined
-      register: weight_set
+      when: lvs_weight_seen.real_servers is not defined
+      register: lvs_weight_set
 
     - name: Show the weights that are set at run time
       ansible.builtin.debug:
-        msg: "{{ weight_set.weights or 'none: all servers have the weights of the cluster configuration' }}"
-      when: weight_set is not skipped
+        msg: "{{ lvs_weight_set.weights or 'none: all servers have the weights of the cluster configuration' }}"
+      when: lvs_weight_set is not skipped
 
     - name: Bring directors up to date that have missed a drain or a weight
       ansible.builtin.import_tasks: tasks/ledgers.yml
-      when: weight_seen.real_servers is not defined
+      when: lvs_weight_seen.real_servers is not defined

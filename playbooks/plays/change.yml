@@ -20,35 +20,35 @@
 
     - name: End the change of an interrupted play
       ansible.builtin.include_tasks: ../tasks/stages/end_pending.yml
-      when: change_stage == 'end_pending'
+      when: lvs_change_stage == 'end_pending'
 
     - name: End the change on the held directors, which follow their master
       ansible.builtin.include_tasks: ../tasks/stages/end_pending.yml
-      when: change_stage == 'end_pending'
+      when: lvs_change_stage == 'end_pending'
 
     - name: Find out again which services work
       ansible.builtin.include_tasks: ../tasks/stages/renew.yml
-      when: change_stage == 'renew'
+      when: lvs_change_stage == 'renew'
 
     - name: Ask the directors that the play leaves out what they run
       ansible.builtin.include_tasks: ../tasks/stages/ask_directors.yml
-      when: change_stage == 'ask_directors'
+      when: lvs_change_stage == 'ask_directors'
 
     - name: Ask the real servers that the play leaves out whether they are prepared
       ansible.builtin.include_tasks: ../tasks/stages/ask_servers.yml
-      when: change_stage == 'ask_servers'
+      when: lvs_change_stage == 'ask_servers'
 
     - name: Add the new settings of the real servers
       ansible.builtin.include_tasks: ../tasks/stages/prepare.yml
-      when: change_stage == 'prepare'
+      when: lvs_change_stage == 'prepare'
 
     - name: Send the new agent to the directors
       ansible.builtin.include_tasks: ../tasks/stages/unpack.yml
-      when: change_stage == 'unpack'
+      when: lvs_change_stage == 'unpack'
 
     - name: Share the drains and weights among the directors
       ansible.builtin.include_tasks: ../tasks/stages/share.yml
-      when: change_stage == 'share'
+      when: lvs_change_stage == 'share'
 
 - name: Show what comes next
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'order') }}"
@@ -85,36 +85,36 @@
       run_once: true
 
     - name: Change the director, unless another one of its cluster has rejected the change
-      when: change_stage == 'turn'
+      when: lvs_change_stage == 'turn'
       vars:
-        director_change: "{{ change_commit | combine({'preview': director_inspection.preview | default(none)}) }}"
+        lvs_director_change: "{{ lvs_change_commit | combine({'preview': lvs_inspection.preview | default(none)}) }}"
       block:
         # It comes first because a skipped task registers too, and would replace the result of one of the others.
         - name: Load the new file, if nothing else changes
           ansible.builtin.import_role:
             name: lvs.cluster.director
             tasks_from: commit
-          when: change_request.method == 'reload'
+          when: lvs_change_request.method == 'reload'
 
         - name: Confirm the new file of a master if clients are served
           ansible.builtin.include_role:
             name: lvs.cluster.director
             tasks_from: witness
           when:
-            - change_request.method == 'reload'
-            - change_request.change.witnesses | length > 0
+            - lvs_change_request.method == 'reload'
+            - lvs_change_request.change.witnesses | length > 0
 
         - name: Set up the director, or remove it
           ansible.builtin.include_tasks: ../tasks/stages/set_up.yml
-          when: change_request.method == 'set_up'
+          when: lvs_change_request.method == 'set_up'
 
         - name: Roll the director back
           ansible.builtin.include_tasks: ../tasks/stages/restore.yml
-          when: change_request.method == 'restore'
+          when: lvs_change_request.method == 'restore'
       rescue:
         - name: Stop the change of this cluster
           ansible.builtin.set_fact:
-            lvs_outcomes: "{{ lvs_outcomes + change_failure | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
+            lvs_outcomes: "{{ lvs_outcomes + lvs_change_failure | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
 
 - name: Settle the directors after a joint or a rejected change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'settle') }}"
@@ -131,11 +131,11 @@
 
     - name: Finish or revert what is pending on the first directors
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
-      when: change_stage == 'settle'
+      when: lvs_change_stage == 'settle'
 
     - name: Finish or revert what is pending on the others
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
-      when: change_stage == 'settle'
+      when: lvs_change_stage == 'settle'
 
 - name: Check that clients are still served
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'judge') }}"
@@ -152,7 +152,7 @@
 
     - name: Find what the directors run after the rollback
       ansible.builtin.include_tasks: ../tasks/stages/describe.yml
-      when: change_stage == 'describe'
+      when: lvs_change_stage == 'describe'
 
     - name: Examine the hosts
       ansible.builtin.import_tasks: ../tasks/examine.yml
@@ -160,20 +160,20 @@
     - name: Compare the services before and after the change
       lvs.cluster.cluster_verdict:
         step: change
-        expected: "{{ health_expected }}"
-        results: "{{ health_results }}"
-        baseline: "{{ health_baseline }}"
+        expected: "{{ lvs_health_expected }}"
+        results: "{{ lvs_health_results }}"
+        baseline: "{{ lvs_health_baseline }}"
         directors: "{{ lvs_plan.changed }}"
         untouched: "{{ lvs_plan.untouched }}"
-        ignore: "{{ health_ignored }}"
-        warned: "{{ health_warnings }}"
+        ignore: "{{ lvs_health_ignored }}"
+        warned: "{{ lvs_health_warnings }}"
         partial: true
-      register: health_compared
+      register: lvs_health_compared
       run_once: true
 
     - name: Prepare the revert if clients fail
       ansible.builtin.include_tasks: ../tasks/stages/reread.yml
-      when: health_compared.rejections | length > 0
+      when: lvs_health_compared.rejections | length > 0
 
 - name: Revert the directors of a cluster that has rejected the change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'reverts') }}"
@@ -191,7 +191,7 @@
 
     - name: Revert the director, unless the revert of another one has failed
       ansible.builtin.include_tasks: ../tasks/stages/revert.yml
-      when: change_stage == 'revert'
+      when: lvs_change_stage == 'revert'
 
 - name: Finish the change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'finish') }}"
@@ -209,27 +209,27 @@
 
     - name: Finish the revert
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
-      when: change_stage == 'settle_reverts'
+      when: lvs_change_stage == 'settle_reverts'
 
     - name: Finish the change on the held directors
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
-      when: change_stage == 'settle_reverts'
+      when: lvs_change_stage == 'settle_reverts'
 
     - name: Ask the directors that the play leaves out which real servers they use
       ansible.builtin.include_tasks: ../tasks/stages/ask_directors.yml
-      when: change_stage == 'ask_users'
+      when: lvs_change_stage == 'ask_users'
 
     - name: Remove the old settings of the real servers
       ansible.builtin.include_tasks: ../tasks/stages/remove.yml
-      when: change_stage == 'remove'
+      when: lvs_change_stage == 'remove'
 
     - name: Find what the directors run in the end
       ansible.builtin.include_tasks: ../tasks/stages/describe.yml
-      when: change_stage == 'describe'
+      when: lvs_change_stage == 'describe'
 
     - name: Refresh the reports of the hosts after the change
       ansible.builtin.include_tasks: ../tasks/examine.yml
-      when: change_stage == 'examine'
+      when: lvs_change_stage == 'examine'
 
 - name: Report the result
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'report') }}"

@@ -9,4 +9,4 @@
     - name: Inspect the director
       ansible.builtin.import_tasks: ../tasks/look.yml
       vars:
-        director_earlier: "{{ health_first.inspection | default({}) }}"
+        lvs_director_earlier: "{{ lvs_health_first.inspection | default({}) }}"

@@ -24,39 +24,39 @@
   vars_files: [../vars/health.yml]
   vars:
     # The options with which the role real_server prepares this host. If they change nothing, the role need not run.
-    health_real_server:
+    lvs_health_real_server:
       name: "{{ real_server_name | default('default') }}"
       virtual_ipaddress: "{{ real_server_virtual_ipaddress | default([]) }}"
       lvs_method: "{{ real_server_lvs_method | default('DR') }}"
       clusters: >-
-        {{ none if real_server_virtual_ipaddress | default([]) else site_check.real_servers[inventory_hostname] | default([]) }}
+        {{ none if real_server_virtual_ipaddress | default([]) else lvs_checked.real_servers[inventory_hostname] | default([]) }}
       route: "{{ real_server_route | default('policy') }}"
       firewall: "{{ real_server_firewall | default('auto') }}"
       tunnel_mtu: "{{ real_server_tunnel_mtu | default(none) }}"
       load_agent: "{{ {} if real_server_load_agent | default(false) | bool else none }}"
-      service_manager: "{{ real_server_service_manager | default('container' if health_in_container | bool else 'systemd') }}"
+      service_manager: "{{ real_server_service_manager | default('container' if lvs_health_in_container | bool else 'systemd') }}"
       state: "{{ real_server_state | default('present') }}"
       phase: add
   tasks:
     - name: Examine the host
       lvs.cluster.cluster_health_info:
-        expected: "{{ health_expected }}"
+        expected: "{{ lvs_health_expected }}"
         engine: "{{ director_engine | default('agent') }}"
-        version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
-        ports: "{{ health_ports }}"
-        modules: "{{ [] if health_in_container | bool else director_kernel_modules | default(omit) }}"
+        version: "{{ lvs_checked.directors[inventory_hostname].version | default(omit) }}"
+        ports: "{{ lvs_health_ports }}"
+        modules: "{{ [] if lvs_health_in_container | bool else director_kernel_modules | default(omit) }}"
         requests: running
-        director: "{{ site_check.directors[inventory_hostname] | default(omit) }}"
-        real_server: "{{ health_real_server }}"
-      register: health_first
+        director: "{{ lvs_checked.directors[inventory_hostname] | default(omit) }}"
+        real_server: "{{ lvs_health_real_server }}"
+      register: lvs_health_first
 
     - name: Check that the play can succeed
       lvs.cluster.cluster_verdict:
         step: preflight
-        expected: "{{ health_expected }}"
-        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'health_first'))) }}"
-        ignore: "{{ health_ignored }}"
-        warned: "{{ health_warnings }}"
+        expected: "{{ lvs_health_expected }}"
+        results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'lvs_health_first'))) }}"
+        ignore: "{{ lvs_health_ignored }}"
+        warned: "{{ lvs_health_warnings }}"
         partial: true
-      register: health_preflight
+      register: lvs_health_preflight
       run_once: true

@@ -4,7 +4,7 @@
 - name: Begin the records
   ansible.builtin.set_fact:
     lvs_change:
-      kind: "{{ change_kind }}"
+      kind: "{{ lvs_change_kind }}"
       time: "{{ now().timestamp() }}"
       clusters: "{{ lvs_clusters | default([]) }}"
       is_check_mode: "{{ ansible_check_mode }}"
@@ -15,13 +15,13 @@
     lvs_outcomes: []
     lvs_plan: {}
     lvs_left: {}
-    health_first: {}
-    health_probed: {}
-    health_preflight: {}
-    health_again: {}
-    health_renewed: {}
-    health_compared: {}
-    director_inspection: {}
-    director_committed: {}
-    director_written: {}
+    lvs_health_first: {}
+    lvs_health_probed: {}
+    lvs_health_preflight: {}
+    lvs_health_again: {}
+    lvs_health_renewed: {}
+    lvs_health_compared: {}
+    lvs_inspection: {}
+    lvs_committed: {}
+    lvs_director_written: {}
   run_once: true

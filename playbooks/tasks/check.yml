@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Registers site_check.
+# Registers lvs_checked.
 - name: Read the variables
   ansible.builtin.import_tasks: variables.yml
 
@@ -8,5 +8,5 @@
   lvs.cluster.cluster_check:
     partial: true
     without_facts: "{{ lvs_variables.lacking }}"
-  register: site_check
+  register: lvs_checked
   run_once: true

@@ -13,5 +13,5 @@
 
 - name: Describe what they run
   ansible.builtin.set_fact:
-    lvs_running_clusters: "{{ hostvars | lvs.cluster.running_clusters(groups, lvs_running.results | default([]), site_check.expected | default({})) }}"
+    lvs_running_clusters: "{{ hostvars | lvs.cluster.running_clusters(groups, lvs_running.results | default([]), lvs_checked.expected | default({})) }}"
   run_once: true

@@ -21,15 +21,15 @@
     builtin: setup
     options:
       gather_subset: "{{ lvs_variables.subsets }}"
-  loop: "{{ facts_responding if facts_responding != lvs_variables.facts_of else [] }}"
+  loop: "{{ lvs_facts_responding if lvs_facts_responding != lvs_variables.facts_of else [] }}"
   vars:
-    facts_responding: "{{ lvs_gathered.results | rejectattr('msg', 'defined') | map(attribute='item') | list }}"
+    lvs_facts_responding: "{{ lvs_gathered.results | rejectattr('msg', 'defined') | map(attribute='item') | list }}"
   delegate_to: "{{ item }}"
   delegate_facts: true
   run_once: true
 
 - name: Read the variables with the facts
   lvs.cluster.cluster_variables_info:
-    ignore: "{{ variables_ignored | default([]) }}"
+    ignore: "{{ lvs_variables_ignored | default([]) }}"
   register: lvs_variables
   run_once: true

@@ -5,4 +5,4 @@
     name: lvs.cluster.director
     tasks_from: look
   vars:
-    director_known: "{{ site_check.directors[inventory_hostname] | default({}) }}"
+    lvs_director_known: "{{ lvs_checked.directors[inventory_hostname] | default({}) }}"

@@ -3,4 +3,4 @@
 - name: Read the revisions of the director
   lvs.cluster.director_info:
     revisions: true
-  register: director_inspection
+  register: lvs_inspection

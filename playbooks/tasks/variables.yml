@@ -3,7 +3,7 @@
 # Registers lvs_variables. Facts are gathered only of the hosts whose facts a setting uses.
 - name: Find the facts that the variables use
   lvs.cluster.cluster_variables_info:
-    ignore: "{{ variables_ignored | default([]) }}"
+    ignore: "{{ lvs_variables_ignored | default([]) }}"
   register: lvs_variables
   run_once: true
 

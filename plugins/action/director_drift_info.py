@@ -81,7 +81,7 @@ class ActionModule(ScopedAction):
 def _find_wanted_pools(variables: dict[str, Any]) -> set[tuple[object, ...]]:
     """Return the DNS pools that the playbook's check has found for this director."""
     host = variables["inventory_hostname"]
-    for cluster in variables.get("site_check", {}).get("expected", {}).values():
+    for cluster in variables.get("lvs_checked", {}).get("expected", {}).values():
         if host in cluster["directors"]:
             return summarize_pools(cluster["directors"][host])
     return set()

@@ -121,10 +121,10 @@ def _tasks(plan: drill_plan.Plan) -> str:
     """
     tasks = []
     for number, drill in enumerate(plan.drills):
-        row = f"drill_planned.drills[{number}]"
+        row = f"lvs_drill_planned.drills[{number}]"
         variables = {name: f"{{{{ {row}.options.{name} }}}}" for name in drill.options}
         variables.update(
-            drill_number=str(number), drill_row=f"{{{{ {row} }}}}", drill_confirm=variables["drill_scenario"]
+            lvs_drill_number=str(number), lvs_drill_row=f"{{{{ {row} }}}}", drill_confirm=variables["drill_scenario"]
         )
         name = f"Drill {number + 1} of {len(plan.drills)}: {drill.options['drill_scenario']}"
         include = {"file": str(ROLE / "tasks" / "planned.yml")}  # a bare path would be split into arguments

@@ -73,7 +73,7 @@ class ActionModule(DelegatedAction):
                         f"{name} is set for {host} in the inventory, where it has no effect: move it to the vars of"
                         " the import of lvs.cluster.sandbox, or pass it with -e"
                     )
-        sources, warnings = variables["ansible_inventory_sources"], variables["check_result"]["warned"]
+        sources, warnings = variables["ansible_inventory_sources"], variables["lvs_check_result"]["warned"]
         described = blueprint.describe_inventory(known, sources, warnings, assumed, network_hosts)
         Path(path).write_text(json.dumps(inventory.plain(described)), encoding="utf-8")
 

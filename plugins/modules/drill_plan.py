@@ -46,7 +46,7 @@ EXAMPLES = r"""
   lvs.cluster.drill_plan:
     path: game-day.yml
     scenarios: "{{ drill_scenarios }}"
-  register: drill_planned
+  register: lvs_drill_planned
   run_once: true
 """
 

@@ -56,7 +56,7 @@ options:
 EXAMPLES = r"""
 - name: Add the drill to the report of the game day
   lvs.cluster.drill_plan_report:
-    plan: "{{ drill_planned }}"
+    plan: "{{ lvs_drill_planned }}"
     dest: drill-reports
     number: 0
     report: "{{ drill_report.report }}"

@@ -161,7 +161,7 @@ class ActionModule(ActionBase):
         elif self.fault == "rejects":
             return ending.defer_rejection("a script fails {{ 1 + 1 }}")
         else:
-            routers = json.loads(json.dumps(self.variables["site_check"]["directors"][self.host]["routers"]))
+            routers = json.loads(json.dumps(self.variables["lvs_checked"]["directors"][self.host]["routers"]))
             entry = {"id": change["revision"], "created": 0, "runs": True, "routers": routers}
             entry["real_servers"] = change["real_servers"]
         kept = history[1:] if change["discard"] else history

@@ -52,7 +52,7 @@ def reuse(earlier, *, reads_table=False, **options):
 def test_the_prediction_covers_the_options_of_the_role():
     options = yaml.safe_load((ROLE / "tasks/look.yml").read_text())[0]["lvs.cluster.director_drift_info"]
     del options["description"], options["earlier"]
-    predicted = {**inspection.VARIABLES, **{name: f"director_known.{name}" for name in inspection.CHECKED}}
+    predicted = {**inspection.VARIABLES, **{name: f"lvs_director_known.{name}" for name in inspection.CHECKED}}
     assert {name: template.split()[1] for name, template in options.items()} == predicted
 
 

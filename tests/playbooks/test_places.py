@@ -40,7 +40,7 @@ def test_a_description_with_facts_that_nobody_gathered(tmp_path):
         "all": {"vars": {"lvs_cluster": {"vrrp_instances": [router]}}, "children": {"directors": {"hosts": hosts}}}
     }
     checked = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/check.yml")}
-    say = {"ansible.builtin.debug": {"msg": "{{ site_check.directors.d2.needs.firewall.routers[0].interface }}"}}
+    say = {"ansible.builtin.debug": {"msg": "{{ lvs_checked.directors.d2.needs.firewall.routers[0].interface }}"}}
     assert '"msg": "eth7"' in play(tmp_path, groups, {"hosts": "all", "tasks": [checked, {**say, "run_once": True}]})
 
 
@@ -77,8 +77,8 @@ def test_the_preview_of_adopt_has_the_settings_of_the_project_but_not_its_python
     (tmp_path / "site.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [say]}]))
     tasks = yaml.safe_load((ROOT / "playbooks/adopt.yml").read_text())[0]["tasks"]
     preview = [task for task in tasks if "the site playbook" in task["name"]]
-    variables = {"adopt_made": {"dest": str(tmp_path)}}
-    summary = {"ansible.builtin.assert": {"that": "adopt_site.stdout is search('(?m)^d1 +: ok=1')"}}
+    variables = {"lvs_adopt_made": {"dest": str(tmp_path)}}
+    summary = {"ansible.builtin.assert": {"that": "lvs_adopt_site.stdout is search('(?m)^d1 +: ok=1')"}}
     assert "logs in as ops" in play(
         tmp_path, inventory, {"hosts": "all", "vars": variables, "tasks": [*preview, summary]}
     )

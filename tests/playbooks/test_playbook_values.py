@@ -14,8 +14,8 @@ def test_a_director_without_the_drains_asks_the_other_one():
         return {
             "lvs_change": {"kind": "site", "time": 1},
             "lvs_changes_directors": True,
-            "health_first": {"report": {"director": report}},
-            "director_inspection": {
+            "lvs_health_first": {"report": {"director": report}},
+            "lvs_inspection": {
                 "standing": DirectorStanding("none").dump(),
                 "version": "ab",
                 "settled": bool(engine),

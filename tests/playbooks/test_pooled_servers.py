@@ -32,10 +32,10 @@ def test_only_a_confirmed_and_unchanged_pool_counts(monkeypatch, running, revisi
     variables = {
         "inventory_hostname": "d1",
         "lvs_change": {"kind": "site"},
-        "site_check": {"expected": {"default": {"directors": {"d1": expect(POOL)}}}},
-        "health_first": {"report": {"director": None}},
+        "lvs_checked": {"expected": {"default": {"directors": {"d1": expect(POOL)}}}},
+        "lvs_health_first": {"report": {"director": None}},
     }
-    variables["director_inspection"] = action.run(None, variables)
+    variables["lvs_inspection"] = action.run(None, variables)
     groups = {**GROUPS, "real_servers": ["r1", "r2", "r3"]}
     hosts = inventory(None, groups, d1=variables, r3={"lvs_address": "192.0.2.13"})
     assert Run(hosts).read_change().clusters["default"].pooled == pooled

@@ -39,7 +39,7 @@ FIRST_STEPS = {
     "gather_facts": False,
     "tasks": [
         {"import_tasks": str(ROOT / "playbooks/tasks/check.yml")},
-        {"copy": {"content": "{{ site_check | to_json }}", "dest": "{{ playbook_dir }}/checked"}, "run_once": True},
+        {"copy": {"content": "{{ lvs_checked | to_json }}", "dest": "{{ playbook_dir }}/checked"}, "run_once": True},
     ],
 }
 """The tasks with which `site` begins."""

@@ -14,7 +14,13 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stages import P
 
 ROOT = Path(__file__).parents[2]
 NESTED_FILES = sorted([*ROOT.glob("playbooks/tasks/**/*.yml"), *ROOT.glob("roles/drill/tasks/*.yml")])
-ABSOLUTE = ("ansible_search_path[0]", "role_path", "maintain_steps_dir", "maintain_file", "drill_planned.tasks")
+ABSOLUTE = (
+    "ansible_search_path[0]",
+    "role_path",
+    "lvs_maintain_steps_dir",
+    "lvs_maintain_file",
+    "lvs_drill_planned.tasks",
+)
 
 
 def read_task(path):
@@ -40,7 +46,7 @@ def test_the_plays_stand_in_the_order_of_the_planner():
 @pytest.mark.parametrize("play", [Play.PREPARE, Play.TURNS, Play.SETTLE, Play.REVERTS, Play.FINISH])
 def test_the_stages_stand_in_the_order_of_the_planner(play):
     conditions = [task["when"] for task in read_plays()[play]["tasks"][1:]]
-    assert conditions == [f"change_stage == '{row.stage.value}'" for row in PLAYS[play]]
+    assert conditions == [f"lvs_change_stage == '{row.stage.value}'" for row in PLAYS[play]]
 
 
 @pytest.mark.parametrize("play", [Play.PREPARE, Play.SETTLE, Play.JUDGE, Play.FINISH])

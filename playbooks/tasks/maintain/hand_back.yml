@@ -3,9 +3,9 @@
 - name: End the standby at once
   lvs.cluster.director_standby:
     state: serving
-    reclaim: "{{ maintain_standby.mastered }}"
+    reclaim: "{{ lvs_maintain_standby.mastered }}"
     timeout: "{{ maintain_timeout | default(omit) }}"
-  register: maintain_reclaimed
+  register: lvs_maintain_reclaimed
   failed_when: false
 
 - name: Stop the maintenance of this cluster
@@ -16,6 +16,6 @@
     show:
       failure: >-
         {{ inventory_hostname }} was not maintained, because clients failed while it stood by.
-        {{ 'It has taken them back' if maintain_reclaimed.linked is defined else 'Now ' ~ maintain_reclaimed.msg | default('it is lost') }}.
+        {{ 'It has taken them back' if lvs_maintain_reclaimed.linked is defined else 'Now ' ~ lvs_maintain_reclaimed.msg | default('it is lost') }}.
         Repair the director that took over, and run the playbook again. During the standby:
-      notes: "{{ maintain_judged.lines }}"
+      notes: "{{ lvs_maintain_judged.lines }}"

@@ -1,17 +1,17 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Registers maintain_judged: the verdict on this director's cluster as it is now. It includes directors that --limit leaves out.
+# Registers lvs_maintain_judged: the verdict on this director's cluster as it is now. It includes directors that --limit leaves out.
 - name: Examine the directors of the cluster
   lvs.cluster.cluster_health_info:
-    expected: "{{ health_expected }}"
+    expected: "{{ lvs_health_expected }}"
     host: "{{ item }}"
-    version: "{{ site_check.directors[item].version | default(omit) }}"
-    ports: "{{ health_ports }}"
+    version: "{{ lvs_checked.directors[item].version | default(omit) }}"
+    ports: "{{ lvs_health_ports }}"
     requests: expected
-    wait: "{{ maintain_waits | default(true) }}"
-  loop: "{{ maintain_examined }}"
+    wait: "{{ lvs_maintain_waits | default(true) }}"
+  loop: "{{ lvs_maintain_examined }}"
   delegate_to: "{{ item }}"
-  register: maintain_probed
+  register: lvs_maintain_probed
   no_log: true # one unreachable host would make Ansible print the results of all
   ignore_errors: true # a dead or broken director is no successor
   ignore_unreachable: true
@@ -19,9 +19,9 @@
 - name: Judge the cluster
   lvs.cluster.cluster_verdict:
     step: maintenance
-    expected: "{{ health_expected }}"
-    results: "{{ dict(maintain_examined | zip(maintain_probed.results)) }}"
+    expected: "{{ lvs_health_expected }}"
+    results: "{{ dict(lvs_maintain_examined | zip(lvs_maintain_probed.results)) }}"
     after_change: true
-    ignore: "{{ health_ignored }}"
+    ignore: "{{ lvs_health_ignored }}"
     required: true
-  register: maintain_judged
+  register: lvs_maintain_judged

@@ -3,8 +3,8 @@
 # The maintenance of one director. A host that fails or is lost leaves the play, which stops the rest of its cluster.
 - name: Check that the directors before this one are done
   ansible.builtin.assert:
-    that: maintain_unfinished | length == 0
-    fail_msg: "{{ inventory_hostname }} was left alone, because the maintenance of {{ maintain_unfinished | first | default('') }} has failed"
+    that: lvs_maintain_unfinished | length == 0
+    fail_msg: "{{ inventory_hostname }} was left alone, because the maintenance of {{ lvs_maintain_unfinished | first | default('') }} has failed"
     quiet: true
 
 - name: Judge the cluster before the standby
@@ -12,38 +12,38 @@
 
 - name: Check that the cluster can do without this director
   ansible.builtin.assert:
-    that: maintain_turn.refusal | length == 0
-    fail_msg: "{{ inventory_hostname }} was left alone: {{ maintain_turn.refusal }}"
+    that: lvs_maintain_turn.refusal | length == 0
+    fail_msg: "{{ inventory_hostname }} was left alone: {{ lvs_maintain_turn.refusal }}"
     quiet: true
 
 - name: Record the faults that exist before the maintenance
   ansible.builtin.set_fact:
-    maintain_known: "{{ maintain_turn.handicaps }}"
-    maintain_known_faults: "{{ maintain_turn.faults }}"
+    lvs_maintain_known: "{{ lvs_maintain_turn.handicaps }}"
+    lvs_maintain_known_faults: "{{ lvs_maintain_turn.faults }}"
 
 - name: Put the director into standby
   lvs.cluster.director_standby:
     state: standby
     timeout: "{{ maintain_timeout | default(omit) }}"
-  register: maintain_standby
+  register: lvs_maintain_standby
 
 # A backup has never had a client, so only requests show now whether it serves.
 - name: Check that the others serve in its place
-  when: maintain_standby.had_clients
+  when: lvs_maintain_standby.had_clients
   block:
     - name: Judge the cluster after the handover
       ansible.builtin.import_tasks: judge.yml
       vars:
-        maintain_waits: false
+        lvs_maintain_waits: false
 
     - name: Return the clients to this director if their requests fail
-      ansible.builtin.include_tasks: "{{ maintain_steps_dir }}/hand_back.yml"
-      when: maintain_new_faults | length > 0
+      ansible.builtin.include_tasks: "{{ lvs_maintain_steps_dir }}/hand_back.yml"
+      when: lvs_maintain_new_faults | length > 0
 
 - name: Maintain the director, and return it to service
   block:
     - name: Run your tasks
-      ansible.builtin.include_tasks: "{{ maintain_file }}"
+      ansible.builtin.include_tasks: "{{ lvs_maintain_file }}"
       when: maintain_tasks | default('') | length > 0
 
     - name: Run their handlers
@@ -59,21 +59,21 @@
     - name: Read the id of this boot
       ansible.builtin.slurp:
         src: /proc/sys/kernel/random/boot_id
-      register: maintain_boot
+      register: lvs_maintain_boot
       when: maintain_reboot | default(false) | bool
 
     # The module takes any change in a login's output for a new boot, such as the time in a banner or the notice of the shutdown.
     - name: Reboot the director
       ansible.builtin.reboot:
         reboot_command: systemctl --no-block reboot # it needs no logind
-        test_command: grep -qvxF {{ maintain_boot.content | b64decode | trim | quote }} /proc/sys/kernel/random/boot_id
+        test_command: grep -qvxF {{ lvs_maintain_boot.content | b64decode | trim | quote }} /proc/sys/kernel/random/boot_id
         reboot_timeout: "{{ maintain_timeout | default(300) }}"
       when: maintain_reboot | default(false) | bool
 
     - name: Wait until the director has run its checks and received the connections
       lvs.cluster.director_standby:
         state: ready
-        linked: "{{ maintain_standby.linked }}"
+        linked: "{{ lvs_maintain_standby.linked }}"
         timeout: "{{ maintain_timeout | default(omit) }}"
 
     - name: Judge the cluster before the return
@@ -81,13 +81,13 @@
 
     - name: Check that the director can serve as well as before
       ansible.builtin.assert:
-        that: maintain_turn.handicaps | difference(maintain_known) | length == 0
-        fail_msg: "it {{ maintain_turn.handicaps | difference(maintain_known) | join('; it ') }}"
+        that: lvs_maintain_turn.handicaps | difference(lvs_maintain_known) | length == 0
+        fail_msg: "it {{ lvs_maintain_turn.handicaps | difference(lvs_maintain_known) | join('; it ') }}"
         quiet: true
 
     - name: Note the services that have failed while it had no clients
       ansible.builtin.set_fact:
-        maintain_known_faults: "{{ maintain_known_faults + maintain_turn.outages }}"
+        lvs_maintain_known_faults: "{{ lvs_maintain_known_faults + lvs_maintain_turn.outages }}"
 
     - name: End the standby
       lvs.cluster.director_standby:
@@ -99,19 +99,19 @@
 
     - name: Show the verdict
       ansible.builtin.assert:
-        that: maintain_new_faults | length == 0
-        success_msg: "{{ maintain_judged.lines }}"
-        fail_msg: "{{ maintain_judged.lines | join(health_newline) }}"
+        that: lvs_maintain_new_faults | length == 0
+        success_msg: "{{ lvs_maintain_judged.lines }}"
+        fail_msg: "{{ lvs_maintain_judged.lines | join(lvs_newline) }}"
 
     - name: Record that the director is done
       ansible.builtin.set_fact:
-        maintain_finished: true
+        lvs_maintain_finished: true
   rescue:
     - name: Keep the director in standby
       lvs.cluster.director_standby:
         state: standby
         timeout: "{{ maintain_timeout | default(omit) }}"
-      register: maintain_kept
+      register: lvs_maintain_kept
       failed_when: false
 
     - name: Stop the maintenance of this cluster
@@ -120,5 +120,5 @@
           The maintenance of {{ inventory_hostname }} has failed at "{{ ansible_failed_task.name | default('a task without a name', true) }}":
           {{ 'no_log hides the reason' if ansible_failed_task.no_log | default(false)
           else ansible_failed_result.msg | default('see above') }}.
-          {{ 'It stays in standby' if maintain_kept.linked is defined else 'Now ' ~ maintain_kept.msg | default('it is lost') }}.
+          {{ 'It stays in standby' if lvs_maintain_kept.linked is defined else 'Now ' ~ lvs_maintain_kept.msg | default('it is lost') }}.
           Repair it and run the playbook again, or end the standby there with `lvs-agent standby --end`

@@ -3,9 +3,9 @@
 - name: Read the settings of those real servers
   lvs.cluster.real_server_health_info:
     expected: {}
-    clusters: "{{ change_request.hosts[item] }}"
+    clusters: "{{ lvs_change_request.hosts[item] }}"
     route: "{{ hostvars[item].real_server_route | default('policy') }}"
-  loop: "{{ change_request.hosts | list }}"
+  loop: "{{ lvs_change_request.hosts | list }}"
   delegate_to: "{{ item }}"
   register: lvs_result
   ignore_errors: true # the planner decides what follows

@@ -3,7 +3,7 @@
 - name: Finish or revert what is pending
   lvs.cluster.director_commit:
     state: settled
-    change: "{{ change_settle }}"
+    change: "{{ lvs_change_settle }}"
   register: lvs_result
   ignore_errors: true # the planner decides what follows
 

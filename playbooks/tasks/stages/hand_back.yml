@@ -5,8 +5,8 @@
   lvs.cluster.delegated:
     builtin: command
     options:
-      argv: "{{ [upgrade_agent, 'takeover', '--end', '--'] + item.instances }}"
-  loop: "{{ upgrade_takeovers }}"
+      argv: "{{ [lvs_upgrade_agent, 'takeover', '--end', '--'] + item.instances }}"
+  loop: "{{ lvs_upgrade_takeovers }}"
   loop_control:
     label: "{{ item.host }}"
   delegate_to: "{{ item.host }}"
@@ -15,4 +15,4 @@
 
 - name: Check that the director serves with its new engine
   ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/handed_back.yml"
-  when: upgrade_takeovers | length > 0 and upgrade_witnesses | length > 0 and director_committed.standing is defined
+  when: lvs_upgrade_takeovers | length > 0 and lvs_upgrade_witnesses | length > 0 and lvs_committed.standing is defined

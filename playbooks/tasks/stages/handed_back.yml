@@ -3,31 +3,31 @@
 # The director has confirmed its new engine as a backup. If it fails the clients as master, the successor gets them again.
 - name: Send requests while the VIPs return
   lvs.cluster.cluster_health_info:
-    expected: "{{ health_expected }}"
+    expected: "{{ lvs_health_expected }}"
     host: "{{ item }}"
-    version: "{{ site_check.directors[item].version | default(omit) }}"
-    ports: "{{ health_ports }}"
+    version: "{{ lvs_checked.directors[item].version | default(omit) }}"
+    ports: "{{ lvs_health_ports }}"
     requests: expected
     watch:
-      witnesses: "{{ upgrade_witnesses }}"
+      witnesses: "{{ lvs_upgrade_witnesses }}"
       settled: 0
-      until: "{{ now().timestamp() + upgrade_handover.election_time }}"
-  loop: "{{ upgrade_witnesses | list }}"
+      until: "{{ now().timestamp() + lvs_upgrade_handover.election_time }}"
+  loop: "{{ lvs_upgrade_witnesses | list }}"
   delegate_to: "{{ item }}"
-  register: upgrade_witnessed
+  register: lvs_upgrade_witnessed
   ignore_errors: true # the services are compared after the change
 
 - name: Hand over again and stop
-  when: upgrade_failures | length > 0
+  when: lvs_upgrade_failures | length > 0
   vars:
-    upgrade_failures: "{{ upgrade_witnessed.results | map(attribute='failures', default={}) | combine }}"
+    lvs_upgrade_failures: "{{ lvs_upgrade_witnessed.results | map(attribute='failures', default={}) | combine }}"
   block:
     - name: Move the VIPs to the successor again
       lvs.cluster.delegated:
         builtin: command
         options:
-          argv: "{{ [upgrade_agent, 'takeover', '--for', '300', '--'] + item.instances }}"
-      loop: "{{ upgrade_takeovers }}"
+          argv: "{{ [lvs_upgrade_agent, 'takeover', '--for', '300', '--'] + item.instances }}"
+      loop: "{{ lvs_upgrade_takeovers }}"
       loop_control:
         label: "{{ item.host }}"
       delegate_to: "{{ item.host }}"
@@ -36,6 +36,6 @@
 
     - name: Reject the change
       ansible.builtin.set_fact:
-        lvs_outcomes: "{{ lvs_outcomes + change_result | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
+        lvs_outcomes: "{{ lvs_outcomes + lvs_change_result | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
       vars:
-        change_result: "{{ director_committed | combine({'rejection': upgrade_failures.values() | join(health_newline)}) }}"
+        lvs_change_result: "{{ lvs_committed | combine({'rejection': lvs_upgrade_failures.values() | join(lvs_newline)}) }}"

@@ -7,13 +7,13 @@
     tasks_from: settle
   vars:
     real_server_phase: add
-    real_server_clusters: "{{ change_request.clusters }}"
-    real_server_only: "{{ change_request.only or [] }}"
+    real_server_clusters: "{{ lvs_change_request.clusters }}"
+    real_server_only: "{{ lvs_change_request.only or [] }}"
   ignore_errors: true # noqa: ignore-errors
 
 - name: Record the outcome
   ansible.builtin.set_fact:
-    lvs_outcomes: "{{ lvs_outcomes + real_server_settled | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
+    lvs_outcomes: "{{ lvs_outcomes + lvs_real_server_settled | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
 
 - name: Plan the next stage
   ansible.builtin.import_tasks: plan.yml

@@ -5,13 +5,13 @@
   lvs.cluster.cluster_health_info:
     expected: "{{ lvs_plan.wanted }}"
     host: "{{ item }}"
-    version: "{{ site_check.directors[item].version | default(omit) }}"
-    ports: "{{ health_ports }}"
+    version: "{{ lvs_checked.directors[item].version | default(omit) }}"
+    ports: "{{ lvs_health_ports }}"
     modules: "{{ hostvars[item].director_kernel_modules | default(omit) }}"
     requests: running
-  loop: "{{ change_request.hosts | list }}"
+  loop: "{{ lvs_change_request.hosts | list }}"
   delegate_to: "{{ item }}"
-  register: health_again
+  register: lvs_health_again
   no_log: true # one unreachable host would make Ansible print the results of all
   ignore_errors: true # a dead host is no witness
 
@@ -20,14 +20,14 @@
     step: baseline
     expected: "{{ lvs_plan.wanted }}"
     results: >-
-      {{ dict(lvs_plan.examined | zip(lvs_plan.examined | map('extract', hostvars, 'health_first')))
-      | combine(dict(change_sent | map(attribute='item') | zip(change_sent))) }}
-    ignore: "{{ health_ignored }}"
-    warned: "{{ health_warnings }}"
+      {{ dict(lvs_plan.examined | zip(lvs_plan.examined | map('extract', hostvars, 'lvs_health_first')))
+      | combine(dict(lvs_change_sent | map(attribute='item') | zip(lvs_change_sent))) }}
+    ignore: "{{ lvs_health_ignored }}"
+    warned: "{{ lvs_health_warnings }}"
     partial: true
   vars:
-    change_sent: "{{ health_again.results | selectattr('measurements', 'defined') | list }}"
-  register: health_renewed
+    lvs_change_sent: "{{ lvs_health_again.results | selectattr('measurements', 'defined') | list }}"
+  register: lvs_health_renewed
   run_once: true
 
 - name: Plan the next stage

@@ -6,12 +6,12 @@
 - name: Read the state of the directors before the revert
   lvs.cluster.director_commit:
     state: settled
-    change: "{{ change_settle }}"
+    change: "{{ lvs_change_settle }}"
   register: lvs_result
   ignore_errors: true # the planner decides what follows
-  when: change_stage == 'reread'
+  when: lvs_change_stage == 'reread'
 
 - name: Record the outcome
   ansible.builtin.set_fact:
     lvs_outcomes: "{{ lvs_outcomes + lvs_result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
-  when: change_stage == 'reread'
+  when: lvs_change_stage == 'reread'

@@ -4,13 +4,13 @@
 - name: Restore the previous revision
   lvs.cluster.director_commit:
     state: previous
-    change: "{{ change_commit }}"
+    change: "{{ lvs_change_commit }}"
     watch: "{{ director_watch | default(omit) }}"
     confirm_within: "{{ director_confirm_within | default(omit) }}"
-  register: director_committed
+  register: lvs_committed
 
 - name: Confirm the rollback of a master if clients are served
   ansible.builtin.include_role:
     name: lvs.cluster.director
     tasks_from: witness
-  when: change_request.change.witnesses | length > 0
+  when: lvs_change_request.change.witnesses | length > 0

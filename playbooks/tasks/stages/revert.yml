@@ -3,7 +3,7 @@
 - name: Restore the previous revision
   lvs.cluster.director_commit:
     state: previous
-    change: "{{ change_commit }}"
+    change: "{{ lvs_change_commit }}"
     watch: "{{ director_watch | default(omit) }}"
     confirm_within: "{{ director_confirm_within | default(omit) }}"
   register: lvs_result

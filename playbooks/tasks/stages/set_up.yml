@@ -3,19 +3,19 @@
 # The turn of a director that needs more than a new file.
 - name: Move the VIPs of a master away before its engine changes
   ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/hand_over.yml"
-  when: change_request.hands_over
+  when: lvs_change_request.hands_over
 
 - name: Run the role, unless clients have failed at the successor
   ansible.builtin.include_role:
     name: lvs.cluster.director
-  when: director_committed.rejection is undefined
+  when: lvs_committed.rejection is undefined
 
 - name: Let the VIPs return
   ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/hand_back.yml"
-  when: change_request.hands_over
+  when: lvs_change_request.hands_over
 
 # The play ignores a lost connection, so the result is read back.
 - name: Check that a removed director is gone
   lvs.cluster.director_info:
   register: lvs_left
-  when: change_request.leaves
+  when: lvs_change_request.leaves

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Read the drains and weights of the other directors
   lvs.cluster.director_ledger:
-  loop: "{{ change_request.hosts | list }}"
+  loop: "{{ lvs_change_request.hosts | list }}"
   delegate_to: "{{ item }}"
   register: lvs_ledgers
   no_log: true # one unreachable host would make Ansible print the results of all

@@ -77,7 +77,7 @@ def dump_plan(
 
 
 def _dump_request(change: Change, request: Request) -> dict[str, object]:
-    """Return a request as the variable change_request. Its key `change` is that option of director_commit."""
+    """Return a request as the variable lvs_change_request. Its key `change` is that option of director_commit."""
     if request is None:
         return {}
     options = asdict(request)
@@ -120,7 +120,7 @@ def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
             "advice": report.list_advice(change),
             "hosts": list(dict.fromkeys([*examination.list_judged_directors(change), *others])),
             "has_changed": examination.has_changed(change),
-            "reports": "health_probed" if examination.has_changed(change) else "health_first",
+            "reports": "lvs_health_probed" if examination.has_changed(change) else "lvs_health_first",
             "kept": examination.list_kept_reports(change),
         }
     return {}

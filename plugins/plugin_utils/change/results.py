@@ -5,15 +5,15 @@
 | variable | set by | has |
 |---|---|---|
 | lvs_change | the first play | the kind of change, the named clusters, and the time that tells it from an earlier one |
-| lvs_changes_directors, lvs_changes_servers | `rollback` | whether the tags allow that; otherwise site_check says so |
-| site_check | the check | the cluster configurations |
-| health_first, health_preflight | the preflight | the host's report, and the decision on all reports |
-| health_again, health_renewed | the stage `renew` | the same, for some clusters |
-| health_probed | the stages `judge` and `examine` | a later report |
-| director_inspection | the inspection | where a director stands |
+| lvs_changes_directors, lvs_changes_servers | `rollback` | whether the tags allow that; otherwise lvs_checked says so |
+| lvs_checked | the check | the cluster configurations |
+| lvs_health_first, lvs_health_preflight | the preflight | the host's report, and the decision on all reports |
+| lvs_health_again, lvs_health_renewed | the stage `renew` | the same, for some clusters |
+| lvs_health_probed | the stages `judge` and `examine` | a later report |
+| lvs_inspection | the inspection | where a director stands |
 | those in TURN_RESULTS | a turn | its outcome, unless lvs_outcomes has one |
 | lvs_outcomes | the other stages, and a turn that has failed | their outcomes |
-| health_compared | the stage `judge` | the regressions |
+| lvs_health_compared | the stage `judge` | the regressions |
 """
 
 from __future__ import annotations
@@ -47,18 +47,18 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.real_server_pl
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
-TURN_RESULTS = ("director_committed", "director_written", "lvs_left")
+TURN_RESULTS = ("lvs_committed", "lvs_director_written", "lvs_left")
 """What a turn registers: with systemd, without it, and after the removal of the director."""
 REMOVAL_RESULTS = {
-    "engine": "director_absent_engine",
-    "announce": "director_absent_announce",
-    "history": "director_absent_history",
-    "agent": "director_absent_agent",
-    "file": "director_absent_file",
-    "scripts": "director_absent_scripts",
-    "firewall": "director_absent_firewall",
-    "kernel": "director_absent_kernel",
-    "keepalived": "director_absent_keepalived",
+    "engine": "lvs_director_absent_engine",
+    "announce": "lvs_director_absent_announce",
+    "history": "lvs_director_absent_history",
+    "agent": "lvs_director_absent_agent",
+    "file": "lvs_director_absent_file",
+    "scripts": "lvs_director_absent_scripts",
+    "firewall": "lvs_director_absent_firewall",
+    "kernel": "lvs_director_absent_kernel",
+    "keepalived": "lvs_director_absent_keepalived",
 }
 """What the tasks that remove a director register, by the part that each changes."""
 
@@ -85,11 +85,11 @@ class Run:
         }
         self.kind = Kind(self._begun.get("kind", Kind.SITE.value))
         self._named = parse_names(self._begun.get("clusters"))
-        self._check = {} if self.kind is Kind.ROLLBACK else self._read_shared("site_check")
+        self._check = {} if self.kind is Kind.ROLLBACK else self._read_shared("lvs_checked")
         if self._is_left_out_by_tags():
             self._selected = {}
-        self._preflight = self._read_shared("health_preflight")
-        self._renewed = self._read_shared("health_renewed")
+        self._preflight = self._read_shared("lvs_health_preflight")
+        self._renewed = self._read_shared("lvs_health_renewed")
         self._broken = {**self._check.get("left_out", {}), **self._preflight.get("broken", {})}
 
     def _is_left_out_by_tags(self) -> bool:
@@ -121,10 +121,10 @@ class Run:
     def _read_before(self, cluster: str, host: str) -> Any:
         """A host's last report and measurements before the turns."""
         if cluster in self._renewed.get("baseline", ()):
-            for result in self._read_shared("health_again")["results"]:
+            for result in self._read_shared("lvs_health_again")["results"]:
                 if result["item"] == host and "measurements" in result:
                     return result
-        return self._read(host, "health_first")
+        return self._read(host, "lvs_health_first")
 
     def describe_wanted(self, clusters: Mapping[str, Cluster]) -> dict[str, Any]:
         """Return the descriptions of these clusters after their turns."""
@@ -135,7 +135,7 @@ class Run:
         for name, description in wanted.items():
             stored = {}
             for host, entry in progress.find_rollback_entries(clusters[name]).items():
-                if expected := self._read(host, "director_inspection")["stored"].get(entry.id):
+                if expected := self._read(host, "lvs_inspection")["stored"].get(entry.id):
                     stored[host] = expected
             if stored:  # a director that the play leaves out is described like another one
                 sample = next(iter(stored.values()))
@@ -149,7 +149,7 @@ class Run:
         return str(self._check.get("refused", {}).get(cluster) or self._preflight.get("refused", {}).get(cluster, ""))
 
     def _is_examined(self, host: str) -> bool:
-        return "report" in self._read(host, "health_first") and host not in self._broken
+        return "report" in self._read(host, "lvs_health_first") and host not in self._broken
 
     def list_examined_hosts(self) -> list[str]:
         """Return the hosts of the preflight, or of verify."""
@@ -190,7 +190,7 @@ class Run:
             host: self._read_server(host, outcomes.get(host, {}), is_allowed=changes_servers)
             for host in self._list_servers(clusters, settings)
         }
-        first_reports = {host: self._read(host, "health_first") for host in self._selected}
+        first_reports = {host: self._read(host, "lvs_health_first") for host in self._selected}
         return Change(
             self.kind,
             clusters,
@@ -210,9 +210,11 @@ class Run:
 
     def _list_errors(self, clusters: Sequence[str]) -> tuple[str, ...]:
         """Return the faults that belong to no cluster: hosts that cannot be examined, and mistyped names."""
-        errors = [str(text) for host, text in self._broken.items() if self._read(host, "health_first").get("report")]
+        errors = [
+            str(text) for host, text in self._broken.items() if self._read(host, "lvs_health_first").get("report")
+        ]
         for host in self._selected:
-            probed = self._read(host, "health_probed")
+            probed = self._read(host, "lvs_health_probed")
             if _has_failed(probed):
                 errors.append(f"{host} could not be examined after the change: {probed.get('msg', '')}")
         for name in self._named:
@@ -225,9 +227,9 @@ class Run:
     def _read_cluster(
         self, name: str, hosts: Sequence[str], settings: Variables, outcomes: Mapping[str, Mapping[Stage, Outcome]]
     ) -> Cluster:
-        regressions = self._read_shared("health_compared").get("rejections", {})
+        regressions = self._read_shared("lvs_health_compared").get("rejections", {})
         forces = (self._inventory.variables(host).get(FORCE, False) for host in hosts)
-        key = choose_fingerprint(self._read(host, "director_inspection").get("key_fingerprint") for host in hosts)
+        key = choose_fingerprint(self._read(host, "lvs_inspection").get("key_fingerprint") for host in hosts)
         directors = {
             host: self._read_director(host, outcomes.get(host, {}), str(regressions.get(host, "")), key)
             for host in hosts
@@ -247,14 +249,14 @@ class Run:
 
     def _list_senders(self, directors: Sequence[str]) -> tuple[str, ...]:
         """Return the hosts that can send requests: none without the probe, or with a configuration in play `vars`."""
-        if not any("measurements" in self._read(host, "health_first") for host in directors):
+        if not any("measurements" in self._read(host, "lvs_health_first") for host in directors):
             return ()
         hosts = (*directors, *self._inventory.list_probe_hosts(directors[0]))
-        return tuple(host for host in hosts if not _has_failed(self._read(host, "health_first")))
+        return tuple(host for host in hosts if not _has_failed(self._read(host, "lvs_health_first")))
 
     def _list_pooled(self, name: str, directors: Sequence[str]) -> tuple[str, ...]:
         """Return the managed servers that no service names, and so only a DNS pool can, if the pools do not change."""
-        if not any(self._read(host, "director_inspection").get("keeps_pools") for host in directors):
+        if not any(self._read(host, "lvs_inspection").get("keeps_pools") for host in directors):
             return ()
         named: set[str] = set()
         for expected in self._check["expected"][name]["directors"].values():
@@ -272,11 +274,11 @@ class Run:
         probed = {measurement["service"] for measurement in measurements if measurement["served"]}
         examined: set[tuple[str, str]] = set()
         for host in self._selected:
-            paths = self._read(host, "health_first").get("report", {}).get("paths", {}).get(cluster, ())
+            paths = self._read(host, "lvs_health_first").get("report", {}).get("paths", {}).get(cluster, ())
             examined.update((path["service"], path["address"]) for path in paths)
         completed = {}
         for host, director in directors.items():
-            inspection = self._read(host, "director_inspection")
+            inspection = self._read(host, "lvs_inspection")
             running, stored = plain(inspection.get("expected")), inspection.get("stored", {})
             wanted = plain(configured.get(host))
             if self.kind is not Kind.ROLLBACK and not director.revision:
@@ -315,13 +317,13 @@ class Run:
 
     def _read_director(self, host: str, outcomes: Mapping[Stage, Outcome], regression: str, key: str) -> Director:
         """Return a director's record. key: the fingerprint of the cluster's key of the peer link."""
-        inspection = self._read(host, "director_inspection")
+        inspection = self._read(host, "lvs_inspection")
         if not inspection.get("standing"):
             leaves = self._inventory.variables(host).get("director_state") == "absent"
             return Director(is_selected=host in self._selected, leaves=leaves, outcomes=outcomes)
         standing = DirectorStanding.load(plain(inspection["standing"]))
         checked = self._check.get("directors", {}).get(host, {})
-        report = self._read(host, "health_first")["report"].get("director")
+        report = self._read(host, "lvs_health_first")["report"].get("director")
         own_key = inspection.get("key_fingerprint")
         lacks_key = own_key is not None and (not own_key or own_key != key)
         is_renewed = self._inventory.cluster_name(host) in self._renewed.get("baseline", ())
@@ -343,7 +345,7 @@ class Run:
             is_idle=bool(report) and not (report["engine"] or report["holds"] or report["table"] or standing.engine),
             lacks_version=bool(inspection.get("lacks_version")),
             changes_engine=self.kind is not Kind.ROLLBACK
-            and standing.engine not in ("", self._read(host, "health_first").get("engine")),
+            and standing.engine not in ("", self._read(host, "lvs_health_first").get("engine")),
             wants_agent=bool(inspection.get("version")),
             overrides=frozenset(report["overrides"] or ()) if report and report["engine"] == "agent" else None,
             was_failing=host in self._preflight.get("failing", ()),
@@ -364,7 +366,7 @@ class Run:
         """The group of the real servers, and the other hosts that are, were or may become one."""
         hosts = list(self._servers)
         for host in self._directors:
-            if settings.get(host) or self._read(host, "director_inspection").get("director", {}).get("real_server_of"):
+            if settings.get(host) or self._read(host, "lvs_inspection").get("director", {}).get("real_server_of"):
                 hosts.append(host)
         if self.kind is Kind.ROLLBACK:
             standings = [one.inspected for cluster in clusters.values() for one in cluster.directors.values()]
@@ -375,7 +377,7 @@ class Run:
 
     def _read_server(self, host: str, outcomes: Mapping[Stage, Outcome], *, is_allowed: bool) -> Server:
         """Return a real server's record. is_allowed: the tags allow to change real servers."""
-        variables, first = self._inventory.variables(host), self._read(host, "health_first")
+        variables, first = self._inventory.variables(host), self._read(host, "lvs_health_first")
         if "unchanged" in first:  # the preflight has found that this stage would change nothing
             leaves = first["unchanged"]["options"]["state"] == "absent"
             outcomes = {Stage.PREPARE: load_outcome({**first["unchanged"]["result"], "leaves": leaves}), **outcomes}

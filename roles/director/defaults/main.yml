@@ -6,7 +6,7 @@ director_sysctls: {}
 director_service_manager: "{{ 'container' if lvs_container | default(false) | bool else 'systemd' }}"
 director_state: present
 director_watch: 20
-lvs_accept_regressions: []  # noqa: var-naming[no-role-prefix]
+lvs_accept_regressions: []
 director_confirm_within: 28
 director_force: false
 director_scripts: []

@@ -4,7 +4,7 @@
 - name: Stop the engines
   lvs.cluster.director_engine:
     state: absent
-  register: director_absent_engine
+  register: lvs_director_absent_engine
   when: director_service_manager == 'systemd'
 
 # The agent has withdrawn the addresses before it stopped.
@@ -12,41 +12,41 @@
   lvs.cluster.director_announce:
     state: absent
     service_manager: "{{ director_service_manager }}"
-  register: director_absent_announce
+  register: lvs_director_absent_announce
 
 - name: Remove the record of confirmed configurations
   lvs.cluster.director_commit:
     state: absent
-  register: director_absent_history
+  register: lvs_director_absent_history
 
 - name: Remove the agent
   lvs.cluster.agent_package:
     state: absent
-  register: director_absent_agent
+  register: lvs_director_absent_agent
 
 - name: Restore the configuration
   lvs.cluster.keepalived_config:
     state: absent
-  register: director_absent_file
+  register: lvs_director_absent_file
 
 - name: Restore the files that the scripts replaced
   lvs.cluster.director_scripts:
     state: absent
-  register: director_absent_scripts
+  register: lvs_director_absent_scripts
 
 - name: Restore the firewall
   lvs.cluster.director_firewall:
     state: absent
-  register: director_absent_firewall
+  register: lvs_director_absent_firewall
 
 - name: Restore the kernel settings
   lvs.cluster.director_kernel:
     state: absent
-  register: director_absent_kernel
+  register: lvs_director_absent_kernel
 
 # This is the last task, because keepalived may take over addresses and then needs the host's earlier settings.
 - name: Restore the keepalived service that ran before
   lvs.cluster.director_engine:
     state: restored
-  register: director_absent_keepalived
+  register: lvs_director_absent_keepalived
   when: director_service_manager == 'systemd'

@@ -8,14 +8,14 @@
     get_mime: false
     get_attributes: false
   loop: [/usr/sbin/bird, /etc/debian_version]
-  register: director_bird
+  register: lvs_director_bird
 
 - name: Provide BIRD
-  when: not director_bird.results[0].stat.exists
+  when: not lvs_director_bird.results[0].stat.exists
   block:
     - name: Install BIRD
       ansible.builtin.package:
-        name: "{{ 'bird2' if director_bird.results[1].stat.exists else 'bird' }}"
+        name: "{{ 'bird2' if lvs_director_bird.results[1].stat.exists else 'bird' }}"
         state: present
         update_cache: true
   rescue:
@@ -23,4 +23,4 @@
       ansible.builtin.fail:
         msg: >-
           announce needs BIRD, which was not installed: {{ ansible_failed_result.msg | default('see above') }}
-          {{ '' if director_bird.results[1].stat.exists else '(On Enterprise Linux it comes from EPEL: enable that repository.)' }}
+          {{ '' if lvs_director_bird.results[1].stat.exists else '(On Enterprise Linux it comes from EPEL: enable that repository.)' }}

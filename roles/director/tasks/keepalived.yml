@@ -6,18 +6,18 @@
     get_checksum: false
     get_mime: false
     get_attributes: false
-  register: director_keepalived
+  register: lvs_director_keepalived
 
 # Debian's package starts keepalived when it is installed, and systemd would then stop the agent. Nothing watches the
 # director at that point, so the start is prevented. While keepalived.service is the agent, that is done already, and a
 # mask would make systemd lose track of the agent.
 - name: Install keepalived without starting it
-  when: not director_keepalived.stat.exists
+  when: not lvs_director_keepalived.stat.exists
   block:
     - name: Check whether keepalived.service is the agent
       ansible.builtin.stat:
         path: /usr/local/lib/systemd/system/keepalived.service
-      register: director_alias
+      register: lvs_director_alias
 
     - name: Prevent the start of keepalived
       ansible.builtin.file:
@@ -26,7 +26,7 @@
         state: link
         force: true
       changed_when: false
-      when: director_service_manager == 'systemd' and not director_alias.stat.exists
+      when: director_service_manager == 'systemd' and not lvs_director_alias.stat.exists
 
     - name: Install keepalived
       ansible.builtin.package:
@@ -52,7 +52,7 @@
     get_checksum: false
     get_mime: false
     get_attributes: false
-  register: director_ipvsadm
+  register: lvs_director_ipvsadm
 
 # With keepalived, the module real_server_state and the kernel's part of --check --diff need ipvsadm. The agent does not.
 - name: Install ipvsadm
@@ -60,4 +60,4 @@
     name: ipvsadm
     state: present
     update_cache: true
-  when: not director_ipvsadm.stat.exists
+  when: not lvs_director_ipvsadm.stat.exists

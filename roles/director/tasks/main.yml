@@ -4,34 +4,34 @@
   ansible.builtin.include_tasks: absent.yml
   when: director_state == 'absent'
 
-# The playbooks of the collection set director_change, and have inspected the director. In another play, anything may differ.
+# The playbooks of the collection set lvs_director_change, and have inspected the director. In another play, anything may differ.
 - name: Set up the director
   when: director_state != 'absent'
   vars:
-    director_differs: "{{ director_inspection.differs if director_change is defined else ['agent', 'announce'] }}"
-    director_manages_key: >-
-      {{ (director_description.peer_link | default(director_description.vip is defined or director_description.services is defined) | bool
-      and director_description.global_defs.peer_key is not defined)
-      or 'file:/var/lib/lvs-cluster/peer.key' in director_description | string }}
-    director_needs_key: "{{ director_change.lacks_key | default(false) if director_change is defined else director_manages_key }}"
+    lvs_director_differs: "{{ lvs_inspection.differs if lvs_director_change is defined else ['agent', 'announce'] }}"
+    lvs_director_manages_key: >-
+      {{ (lvs_director_description.peer_link | default(lvs_director_description.vip is defined or lvs_director_description.services is defined) | bool
+      and lvs_director_description.global_defs.peer_key is not defined)
+      or 'file:/var/lib/lvs-cluster/peer.key' in lvs_director_description | string }}
+    lvs_director_needs_key: "{{ lvs_director_change.lacks_key | default(false) if lvs_director_change is defined else lvs_director_manages_key }}"
   block:
     - name: Gather the facts that tell the network of the VIP
       ansible.builtin.setup:
         gather_subset: [min, network]
       when:
         - ansible_facts.interfaces is not defined
-        - director_description is mapping
-        - director_description.vip is defined or director_description | string is search("['/]auto[' ]")
+        - lvs_director_description is mapping
+        - lvs_director_description.vip is defined or lvs_director_description | string is search("['/]auto[' ]")
 
     - name: Provide the key of the peer link
       ansible.builtin.include_tasks: peer_key.yml
-      when: director_needs_key | bool
+      when: lvs_director_needs_key | bool
 
     - name: Provide keepalived
       ansible.builtin.include_tasks: keepalived.yml
       when:
         - director_engine == 'keepalived'
-        - "'agent' in director_differs"
+        - "'agent' in lvs_director_differs"
 
     - name: Install the files on a host without systemd
       ansible.builtin.include_tasks: install.yml
@@ -45,14 +45,14 @@
       ansible.builtin.include_tasks: witness.yml
       when:
         - director_service_manager == 'systemd'
-        - director_change.witnesses | default({}) | length > 0
+        - lvs_director_change.witnesses | default({}) | length > 0
 
     - name: Provide BIRD
       ansible.builtin.include_tasks: bird.yml
-      when: director_description.announce is defined
+      when: lvs_director_description.announce is defined
 
     - name: Announce the VIPs to the routers
       lvs.cluster.director_announce:
-        description: "{{ director_description }}"
+        description: "{{ lvs_director_description }}"
         service_manager: "{{ director_service_manager }}"
-      when: director_description.announce is defined or 'announce' in director_differs
+      when: lvs_director_description.announce is defined or 'announce' in lvs_director_differs

@@ -4,27 +4,27 @@
 - name: Find the directors that share the key
   lvs.cluster.cluster_check:
     peers: true
-  register: director_cluster
+  register: lvs_director_cluster
 
 - name: Ask the directors which key of the peer link they have
   lvs.cluster.director_peer_key:
-  loop: "{{ director_cluster.peers }}"
+  loop: "{{ lvs_director_cluster.peers }}"
   delegate_to: "{{ item }}"
-  register: director_keys
+  register: lvs_director_keys
   no_log: true # one unreachable host would make Ansible print the results of all
   ignore_errors: true # a dead director must not keep the others from serving
   ignore_unreachable: true
 
 - name: Copy the key
   vars:
-    director_key_plan: >-
-      {{ hostvars | lvs.cluster.peer_key_plan(groups, inventory_hostname, ansible_play_batch, director_keys.results) }}
+    lvs_director_key_plan: >-
+      {{ hostvars | lvs.cluster.peer_key_plan(groups, inventory_hostname, ansible_play_batch, lvs_director_keys.results) }}
   block:
     - name: Read the key, or create it
       lvs.cluster.director_peer_key:
         state: fetched
-      delegate_to: "{{ director_key_plan.source }}"
-      register: director_key
+      delegate_to: "{{ lvs_director_key_plan.source }}"
+      register: lvs_director_key
       no_log: true
       ignore_errors: true # the last task gives the reason, which no_log hides
       ignore_unreachable: true
@@ -33,16 +33,16 @@
     - name: Store the key
       lvs.cluster.director_peer_key:
         state: stored
-        key: "{{ director_key.key | default('') }}"
-      register: director_key
+        key: "{{ lvs_director_key.key | default('') }}"
+      register: lvs_director_key
       no_log: true
       ignore_errors: true
       ignore_unreachable: true
 
     - name: Check that the director has the key
       ansible.builtin.assert:
-        that: director_key.fingerprint is defined
-        success_msg: "{{ director_key_plan.note }}"
+        that: lvs_director_key.fingerprint is defined
+        success_msg: "{{ lvs_director_key_plan.note }}"
         fail_msg: >-
-          the key of the peer link could not be copied from {{ director_key_plan.source }}:
-          {{ director_key.msg | default('') }}. Check that host and this one, and run the play again
+          the key of the peer link could not be copied from {{ lvs_director_key_plan.source }}:
+          {{ lvs_director_key.msg | default('') }}. Check that host and this one, and run the play again

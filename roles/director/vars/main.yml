@@ -1,3 +1,3 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-director_description: "{{ director_config | default(lvs_cluster) }}"
+lvs_director_description: "{{ director_config | default(lvs_cluster) }}"

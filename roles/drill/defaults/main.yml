@@ -8,7 +8,7 @@ drill_real_servers: "{{ groups[lvs_real_servers_group | default('real_servers')]
 drill_probe_host: "{{ (groups['drill_probes'] | default([]))[0] | default('') }}"
 drill_probe_interface: "{{ (hostvars[drill_probe_host] if drill_probe_host in hostvars else {}).drill_probe_interface | default('') }}"
 drill_probe_address: "{{ (hostvars[drill_probe_host] if drill_probe_host in hostvars else {}).drill_probe_address | default('') }}"
-drill_interface: "{{ (drill_seen | default({})).view.interface | default('') }}"
+drill_interface: "{{ (lvs_drill_seen | default({})).view.interface | default('') }}"
 drill_port: 80
 drill_protocol: http
 drill_path: /

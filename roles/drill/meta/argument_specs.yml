@@ -168,6 +168,9 @@ argument_specs:
           - Additional scenarios by name. Each has C(title), C(kind), C(where) (V(master), V(backup), V(real_server)
             or V(real_servers)), and C(do) and C(undo), which are lists of shell commands. C(engines) limits it to
             these programs, and C(leaves) says that the host cannot be reached meanwhile.
+          - The commands can use C(drill_id), C(drill_master), C(drill_targets), the engine's unit C(drill_unit) (from
+            C(drill_units)), the other directors' addresses C(drill_peers), the commands C(drill_block_vrrp), C(drill_unblock_vrrp),
+            C(drill_block_peers) and C(drill_unblock_peers), and the built-in scenarios in C(drill_scenarios).
         type: dict
         default: {}
   plan:

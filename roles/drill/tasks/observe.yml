@@ -5,7 +5,7 @@
     interface: "{{ drill_interface or omit }}"
     address: ["{{ drill_address }}"]
     route_to: "{{ drill_route_to if inventory_hostname in drill_gateways else '' }}"
-  register: drill_seen
+  register: lvs_drill_seen
 
 - name: Check the results for faults
   lvs.cluster.cluster_findings:
@@ -15,6 +15,6 @@
     gateways: "{{ drill_gateways }}"
     allowed: "{{ drill_allowed_macs }}"
     views: >-
-      {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['drill_seen', 'view']))) }}
-  register: drill_judged
+      {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['lvs_drill_seen', 'view']))) }}
+  register: lvs_drill_judged
   run_once: true

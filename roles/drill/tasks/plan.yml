@@ -16,13 +16,13 @@
     path: "{{ drill_plan }}"
     scenarios: "{{ drill_scenarios | combine(drill_extra_scenarios) }}"
     confirmed_by: "{{ drill_confirmed_by }}"
-  register: drill_planned
+  register: lvs_drill_planned
   run_once: true
 
 - name: Play the drills one after the other
-  ansible.builtin.include_tasks: "{{ drill_planned.tasks }}"
+  ansible.builtin.include_tasks: "{{ lvs_drill_planned.tasks }}"
 
 - name: Report the game day
   ansible.builtin.debug:
-    msg: "{{ drill_day.summary + [drill_day.verdict ~ '; see ' ~ drill_day.files[0]] }}"
+    msg: "{{ lvs_drill_day.summary + [lvs_drill_day.verdict ~ '; see ' ~ lvs_drill_day.files[0]] }}"
   run_once: true

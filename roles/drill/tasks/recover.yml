@@ -6,10 +6,10 @@
 
 - name: Count the observations
   ansible.builtin.set_fact:
-    drill_observations: "{{ drill_observations | int + 1 }}"
+    lvs_drill_observations: "{{ lvs_drill_observations | int + 1 }}"
 
 - name: Observe the segment again
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/recover.yml"
   when:
-    - drill_wrong | length > 0 or not drill_held_well | bool
-    - drill_observations | int < 20
+    - lvs_drill_wrong | length > 0 or not lvs_drill_held_well | bool
+    - lvs_drill_observations | int < 20

@@ -24,14 +24,14 @@
     log: "{{ drill_dest }}/{{ drill_id }}/probe.jsonl"
     dest: "{{ drill_dest }}/{{ drill_id }}"
     scenario: "{{ drill_scenario }}"
-    title: "{{ drill_what.title }}"
-    kind: "{{ drill_what.kind }}"
+    title: "{{ lvs_drill_what.title }}"
+    kind: "{{ lvs_drill_what.kind }}"
     target: "{{ drill_targets | join(' ') }}"
     engine: "{{ drill_engine }}"
     directors: "{{ drill_directors }}"
     max_blackout: "{{ drill_max_blackout | default(omit) }}"
     max_lost: "{{ drill_max_lost | default(omit) }}"
-    names: "{{ drill_judged.names }}"
+    names: "{{ lvs_drill_judged.names }}"
     previous: "{{ drill_previous | default(omit) }}"
   register: drill_report
   run_once: true
@@ -40,7 +40,7 @@
   ansible.builtin.assert:
     that:
       - drill_report.verdict != 'failed'
-      - drill_watched.dark | float == 0
+      - lvs_drill_watched.dark | float == 0
     fail_msg: "{{ drill_report.reasons | join('; ') or 'aborted: the service did not respond for too long' }}; see {{ drill_report.files[2] }}"
     success_msg: >-
       {{ [drill_report.verdict, drill_report.reasons | join('; ')] | select | join(' (') }}{{ ')' if drill_report.reasons }}:

@@ -4,7 +4,7 @@
 - name: Wait until the hosts can be reached again
   ansible.builtin.wait_for_connection:
     timeout: "{{ (drill_hold | float + 120) | int }}"
-  when: inventory_hostname in drill_targets and drill_what.leaves | default(false)
+  when: inventory_hostname in drill_targets and lvs_drill_what.leaves | default(false)
 
 - name: Repair the fault
   lvs.cluster.drill_fault:

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Select the hosts on which to cause the fault
   ansible.builtin.set_fact:
-    drill_targets: "{{ [drill_target] if drill_target else drill_choice[drill_what.where] }}"
+    drill_targets: "{{ [drill_target] if drill_target else lvs_drill_choice[lvs_drill_what.where] }}"
   vars:
-    drill_choice:
+    lvs_drill_choice:
       master: ["{{ drill_master }}"]
       backup: ["{{ (drill_directors | difference([drill_master]))[0] }}"]
       real_server: "{{ drill_real_servers[:1] }}"

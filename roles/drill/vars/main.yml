@@ -7,14 +7,14 @@
 # where the address is served so (see lvs.cluster.cluster_findings).
 drill_units: {agent: lvs-agent, keepalived: keepalived}
 drill_unit: "{{ drill_units[drill_engine] }}"
-drill_what: "{{ (drill_scenarios | combine(drill_extra_scenarios))[drill_scenario] }}"
-drill_probe_place: "{{ '[' ~ drill_probe_address ~ ']' if ':' in drill_probe_address else drill_probe_address }}:{{ drill_mark_port }}"
-drill_wrong: "{{ drill_judged.findings | rejectattr('code', 'in', drill_allowed_findings) | list }}"
-drill_mode: "{{ drill_judged.modes[drill_address] }}"
-drill_holders: "{{ drill_judged.holders[drill_address] }}"
-drill_held_well: "{{ drill_holders | length == 1 if drill_mode == 'vrrp' else drill_holders | length > 1 }}"
+lvs_drill_what: "{{ (drill_scenarios | combine(drill_extra_scenarios))[drill_scenario] }}"
+lvs_drill_probe_place: "{{ '[' ~ drill_probe_address ~ ']' if ':' in drill_probe_address else drill_probe_address }}:{{ drill_mark_port }}"
+lvs_drill_wrong: "{{ lvs_drill_judged.findings | rejectattr('code', 'in', drill_allowed_findings) | list }}"
+lvs_drill_mode: "{{ lvs_drill_judged.modes[drill_address] }}"
+lvs_drill_holders: "{{ lvs_drill_judged.holders[drill_address] }}"
+lvs_drill_held_well: "{{ lvs_drill_holders | length == 1 if lvs_drill_mode == 'vrrp' else lvs_drill_holders | length > 1 }}"
 drill_peers: >-
-  {{ drill_judged.names | default({}) | dict2items
+  {{ lvs_drill_judged.names | default({}) | dict2items
      | selectattr('value', 'in', drill_directors | difference([inventory_hostname]))
      | map(attribute='key') | reject('match', '^(..:){5}..$') | list }}
 

@@ -16,4 +16,4 @@
     service_manager: "{{ real_server_service_manager }}"
     state: "{{ real_server_state }}"
     unchanged: "{{ real_server_unchanged | default(omit, true) }}"
-  register: real_server_settled
+  register: lvs_real_server_settled

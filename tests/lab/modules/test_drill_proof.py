@@ -132,18 +132,30 @@ def test_behind_a_router_without_a_place_for_the_proof(net):
             {"drill_scenario": "standby", "drill_confirm": "standby", "drill_engine": "keepalived"},
             "needs the engine agent",
         ),
-        ({"drill_window": "02:00-04:00", "drill_now": "04:00"}, "outside drill_window"),
-        ({"drill_window": "22:00-04:00", "drill_now": "12:00"}, "outside drill_window"),
-        ({"drill_window": "9am-5pm", "drill_now": "03:00"}, "outside drill_window"),
-        ({"drill_window": "02:00", "drill_now": "03:00"}, "outside drill_window"),
-        ({"drill_window": "02:00-4:00", "drill_now": "12:00"}, "outside drill_window"),
-        ({"drill_window": "29:00-04:00", "drill_now": "03:00"}, "outside drill_window"),
+        ({"drill_window": "02:00-04:00", "lvs_drill_now": "04:00"}, "outside drill_window"),
+        ({"drill_window": "22:00-04:00", "lvs_drill_now": "12:00"}, "outside drill_window"),
+        ({"drill_window": "9am-5pm", "lvs_drill_now": "03:00"}, "outside drill_window"),
+        ({"drill_window": "02:00", "lvs_drill_now": "03:00"}, "outside drill_window"),
+        ({"drill_window": "02:00-4:00", "lvs_drill_now": "12:00"}, "outside drill_window"),
+        ({"drill_window": "29:00-04:00", "lvs_drill_now": "03:00"}, "outside drill_window"),
         # The number of directors is checked last, so these times are inside their windows.
-        ({"drill_window": "02:00-04:00", "drill_now": "02:00", "drill_directors": ["d1"]}, "at least two directors"),
-        ({"drill_window": "22:00-04:00", "drill_now": "23:00", "drill_directors": ["d1"]}, "at least two directors"),
-        ({"drill_window": "22:00-04:00", "drill_now": "03:00", "drill_directors": ["d1"]}, "at least two directors"),
-        ({"drill_window": "22:00 - 4:00", "drill_now": "03:00", "drill_directors": ["d1"]}, "at least two directors"),
-        ({"drill_window": "9:00-17:00", "drill_now": "12:00", "drill_directors": ["d1"]}, "at least two directors"),
+        (
+            {"drill_window": "02:00-04:00", "lvs_drill_now": "02:00", "drill_directors": ["d1"]},
+            "at least two directors",
+        ),
+        (
+            {"drill_window": "22:00-04:00", "lvs_drill_now": "23:00", "drill_directors": ["d1"]},
+            "at least two directors",
+        ),
+        (
+            {"drill_window": "22:00-04:00", "lvs_drill_now": "03:00", "drill_directors": ["d1"]},
+            "at least two directors",
+        ),
+        (
+            {"drill_window": "22:00 - 4:00", "lvs_drill_now": "03:00", "drill_directors": ["d1"]},
+            "at least two directors",
+        ),
+        ({"drill_window": "9:00-17:00", "lvs_drill_now": "12:00", "drill_directors": ["d1"]}, "at least two directors"),
     ],
 )
 def test_a_refusal_gives_its_reason_before_any_host_is_asked(tmp_path, variables, words):

@@ -21,7 +21,7 @@ VIP = "10.8.0.80"
 UNREACHABLE = {"ansible_ssh_common_args": "-F none -o ProxyCommand=false", "lvs_address": "10.8.0.3"}
 
 VARS_FILES = [str(PLAYBOOKS / "vars/health.yml"), str(PLAYBOOKS / "vars/change.yml")]
-PREFLIGHT = {"import_playbook": str(PLAYBOOKS / "plays/preflight.yml"), "vars": {"change_kind": "site"}}
+PREFLIGHT = {"import_playbook": str(PLAYBOOKS / "plays/preflight.yml"), "vars": {"lvs_change_kind": "site"}}
 
 
 def read_plays(name):

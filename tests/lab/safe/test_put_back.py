@@ -138,6 +138,6 @@ def test_a_server_of_one_cluster_is_drained_and_a_stranger_refused(cluster, play
         table = cluster.ssh(name, "ipvsadm -Sn").stdout
         assert table.count("-w 0") == 1, table
         # of a host with both families one address is enough
-        run = play("drain", drain_server=server, drain_state="serving", drain_addresses=["2001:db8::1", server])
+        run = play("drain", drain_server=server, drain_state="serving", lvs_drain_addresses=["2001:db8::1", server])
         assert (run.good, run.changes) == (True, {name: 1, other: 0}), run.output
     assert {name: cluster.ssh(name, "ipvsadm -Sn").stdout for name in OURS} == present
