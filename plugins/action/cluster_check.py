@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import (
     facts,
     offline,
     project,
+    project_findings,
     variable_values,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
@@ -123,11 +124,11 @@ class ActionModule(ScopedAction):
     def _check_offline(
         self, known: inventory.Inventory, variables: dict[str, Any], dest: str | None
     ) -> dict[str, object]:
-        unread = project.check_layout(variables)
+        use = facts.find_use(self.scope, known)
+        unread = project_findings.list_warnings(self.scope, known, use, variables)
         stated = inventory.plain(variables.get(facts.STATED, {}))
-        network_hosts = facts.find_use(self.scope, known).network_hosts
         assumed = facts.assume_facts(self.scope, known, stated)
-        assumptions = facts.warn_of_assumed_facts([host for host in assumed if host not in network_hosts])
+        assumptions = facts.warn_of_assumed_facts([host for host in assumed if host not in use.network_hosts])
         checked: dict[str, Any] = self._check_inventory(known, variables, [], is_partial=False)
         if checked.get("failed") or checked["left_out"]:
             errors = [checked["msg"]] if checked.get("failed") else checked["left_out"].values()

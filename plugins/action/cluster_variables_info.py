@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, facts, project
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, facts, project_findings
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import tags
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import members
@@ -34,7 +34,7 @@ class ActionModule(ScopedAction):
         if tags.select_tags(ansible_private.list_play_tags(self), variables["ansible_run_tags"], ()):
             use = facts.find_use(self.scope, known, args["ignore"])
             result.update(
-                warnings=project.check_layout(variables),
+                warnings=project_findings.list_warnings(self.scope, known, use, variables),
                 facts_of=facts.list_hosts_to_ask(use, variables["ansible_play_hosts_all"]),
                 lacking=facts.list_lacking_hosts(use),
                 subsets=use.list_subsets(),

@@ -9,22 +9,27 @@ playbooks/vars_plugins/lvs_project_vars.py adds those of the importing playbook.
 
 from __future__ import annotations
 
+import contextlib
+import contextvars
 import functools
 import os
 import re
+import zlib
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
 import yaml
 from ansible import context
-from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import settings
 
 DIRECTORY = "lvs_playbook_dir"
 """The variable in which the vars plugin names the directory that it has read."""
 OF_THE_SANDBOX = "LVS_SANDBOX_PLAYBOOK_DIR"
 """The environment variable by which the sandbox names that directory to its own plays."""
+_UNREAD = "lvs_unread_"
+"""The beginning of the variables in which the vars plugin names a file that it could not read."""
+_IS_IGNORED = contextvars.ContextVar("is_ignored", default=False)
 _PLAYBOOKS = (Path(__file__).parents[2] / "playbooks").resolve()
 _VARIABLE_DIRECTORIES = ("group_vars", "host_vars")
 
@@ -44,24 +49,67 @@ def find_directory() -> Path | None:
     return next(iter(with_variables or importers), None)
 
 
-def check_layout(variables: Mapping[str, Any]) -> list[str]:
-    """Return warnings about settings that no play reads. Raises AnsibleError if a play of the user would read them."""
+@contextlib.contextmanager
+def ignore_variables() -> Iterator[None]:
+    """Let Ansible collect a host's variables without those beside the importing playbook."""
+    token = _IS_IGNORED.set(True)
+    try:
+        yield
+    finally:
+        _IS_IGNORED.reset(token)
+
+
+def are_variables_ignored() -> bool:
+    """Return whether the caller is inside `ignore_variables`."""
+    return _IS_IGNORED.get()
+
+
+def mark_unread(path: str) -> dict[str, str]:
+    """Return a variable that names a file. Each file has its own, because those of one name replace each other."""
+    return {f"{_UNREAD}{zlib.crc32(os.fsencode(path)):08x}": path}
+
+
+def is_own_variable(name: str) -> bool:
+    """Return whether a variable comes from the vars plugin itself, and not from a file."""
+    return name == DIRECTORY or name.startswith(_UNREAD)
+
+
+def list_unread(variables: Mapping[str, Any]) -> list[Path]:
+    """Return the files of a host that could not be read."""
+    return [Path(str(variables[name])) for name in variables if name.startswith(_UNREAD)]
+
+
+def list_defined_names(path: Path) -> set[str]:
+    """Return the variables that a file seems to define. It need not be valid YAML."""
+    return set(re.findall(r'^[ {"]*(\w+)"?:', _read_file(path), re.MULTILINE))
+
+
+def is_encrypted(path: Path) -> bool:
+    """Return whether a file is a vault."""
+    return _read_file(path).startswith("$ANSIBLE_VAULT")
+
+
+def warn_of_unread_settings(variables: Mapping[str, Any]) -> list[str]:
+    """Return a warning for each directory with settings that no play of the collection reads."""
     read = {Path(variables[DIRECTORY])} if DIRECTORY in variables else set()
     for source in map(Path, variables["ansible_inventory_sources"]):
         read.add(source if source.is_dir() else source.parent)
-    for path in _find_unread_settings(_list_importing_directories(), read):
-        raise AnsibleError(
-            f"{path} cannot be read by the collection's playbooks: nothing was changed\n"
-            "  help: move group_vars and host_vars beside the inventory, or import all of these playbooks from one"
-            " directory"
-        )
+    importers = _list_importing_directories()
     usual = [Path.cwd(), Path("playbooks"), *(path.parent for path in _list_started_playbooks())]
-    return [
-        f"{path}: warning[unread-variables]: it has settings of the cluster, and Ansible does not read it\n"
-        "  help: keep group_vars and host_vars beside the inventory, or beside a playbook of your own that imports the"
-        " collection's"
-        for path in _find_unread_settings(usual, read)
-    ]
+    warnings = []
+    for path, names in _find_unread_settings([*importers, *usual], read):
+        if any(path.is_relative_to(directory) for directory in _list_variable_directories(importers)):
+            remedy = "move group_vars and host_vars beside the inventory, or keep all imports in one directory"
+        else:
+            remedy = (
+                "keep group_vars and host_vars beside the inventory, or beside a playbook of your own that imports the"
+                " collection's"
+            )
+        warnings.append(
+            f"{path}: warning[unread-variables]: the collection's playbooks do not read this file, which sets"
+            f" {', '.join(names)}\n  help: {remedy}"
+        )
+    return warnings
 
 
 def read_template(name: str, variables: Mapping[str, Any]) -> str:
@@ -87,7 +135,7 @@ def _list_variable_directories(directories: Iterable[Path]) -> list[Path]:
     return list(dict.fromkeys(path.resolve() for path in paths if os.path.isdir(path)))
 
 
-def _find_unread_settings(directories: Iterable[Path], read: Iterable[Path]) -> Iterator[Path]:
+def _find_unread_settings(directories: Iterable[Path], read: Iterable[Path]) -> Iterator[tuple[Path, list[str]]]:
     known = _list_variable_directories(read)
     for directory in _list_variable_directories(directories):
         if directory in known:
@@ -96,8 +144,8 @@ def _find_unread_settings(directories: Iterable[Path], read: Iterable[Path]) -> 
         for path in sorted(directory.rglob("*")):
             if linked.intersection([path, *path.parents]):
                 continue
-            if settings.list_names().intersection(re.findall(r'^[ {"]*(\w+)"?:', _read_file(path), re.MULTILINE)):
-                yield path
+            if names := settings.list_names() & list_defined_names(path):
+                yield path, sorted(names)
                 break
 
 

@@ -101,7 +101,7 @@ def test_a_layout_gives_the_same_files(tmp_path, expected, inventory, variables,
     write(folder, {inventory: INVENTORY, started: [{"import_playbook": importer}], importer: CHECK})
     if inventory.startswith(".."):  # ansible-runner always has a fact cache
         write(folder, {"ansible.cfg": CACHE})
-    assert "unread-variables" not in run(folder, "-i", inventory, started, oldest=oldest)
+    assert "-variable" not in run(folder, "-i", inventory, started, oldest=oldest)
     assert read_review(folder) == expected
 
 
@@ -117,11 +117,40 @@ def test_variables_that_ansible_does_not_read_are_named(tmp_path, name):
     assert "main.yml: warning[unread-variables]" in run(tmp_path, "-ia", f"lvs.cluster.{name}", "--check", status=2)
 
 
-def test_variables_beside_two_importing_playbooks_are_refused(tmp_path):
+def test_a_setting_beside_two_importing_playbooks_is_named_and_stops_nothing(tmp_path, expected):
     for name in "ab":
-        write(tmp_path / name, {**VARIABLES, "lb.yml": CHECK})
-    write(tmp_path, {"hosts.yml": INVENTORY})
-    assert "beside the inventory, or import" in run(tmp_path, "-ihosts.yml", "a/lb.yml", "b/lb.yml", status=2)
+        write(tmp_path / name, {"group_vars/all.yml": {"director_engine": "keepalived"}, "lb.yml": CHECK})
+    write(tmp_path, {**VARIABLES, "hosts.yml": INVENTORY})
+    assert "do not read this file, which sets director_engine" in run(tmp_path, "-ihosts.yml", "a/lb.yml", "b/lb.yml")
+    assert read_review(tmp_path) == expected
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_the_variables_of_an_application_stop_nothing_and_change_nothing_in_silence(tmp_path, oldest):
+    application = {
+        "group_vars/all/main.yml": {"uplink": "eth8", "vault_pass": "other345", "lvs_open_ports": True, "shop": 1},
+        "group_vars/all/same.yml": {"director_engine": "agent"},
+        "group_vars/all/vault.yml": VaultLib().encrypt("shop_key: 1", VaultSecret(b"unknown")).decode(),
+        "group_vars/all/broken.yml": "shop_theme: [",
+        "lb.yml": CHECK,
+    }
+    write(tmp_path, {**VARIABLES, "hosts.yml": INVENTORY})
+    write(tmp_path / "playbooks", application)
+    output = run(tmp_path, "-ihosts.yml", "playbooks/lb.yml", oldest=oldest)
+    assert set(re.findall(r"warning\[shadowed-variable\]: (.*?)\. The", output)) == {
+        "uplink is 'eth8' beside the playbook, and 'bond0' in the inventory",
+        "vault_pass has a secret value beside the playbook, and another in the inventory",
+        "lvs_open_ports is True beside the playbook, and not set in the inventory",
+    }
+    assert "vault.yml: warning[unread-variables]: it cannot be decrypted" in output
+    assert "broken.yml: warning[unread-variables]" in output
+    assert "interface eth8" in read_review(tmp_path)["review/d1/etc/keepalived/keepalived.conf"]
+
+
+def test_a_broken_file_with_a_variable_of_the_cluster_is_refused(tmp_path):
+    write(tmp_path, {**VARIABLES, "hosts.yml": INVENTORY})
+    write(tmp_path / "playbooks", {"group_vars/all.yml": "uplink: eth8\nshop_theme: [", "lb.yml": CHECK})
+    assert "all.yml has uplink, but is not a valid YAML" in run(tmp_path, "-ihosts.yml", "playbooks/lb.yml", status=2)
 
 
 @pytest.mark.parametrize(

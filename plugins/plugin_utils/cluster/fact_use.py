@@ -46,7 +46,7 @@ class FactUse:
         ignored: Collection[str] = (),
     ) -> None:
         self._known, self._read_raw, self._read_template = known, read_raw, read_template
-        self._seen: set[tuple[str, str]] = set()
+        self._seen: dict[str, set[str]] = {}
         self._seen_files: set[tuple[str, str]] = set()
         self.hosts: set[str] = set()
         """Those whose facts are used."""
@@ -69,17 +69,25 @@ class FactUse:
                 subsets.append(subset)
         return subsets
 
+    def list_followed_hosts(self) -> list[str]:
+        """Return the hosts of which a setting is read."""
+        return list(self._seen)
+
+    def list_used_names(self, host: str) -> set[str]:
+        """Return the settings of a host, and the variables that their templates name."""
+        return self._seen.get(host, set())
+
     def lacks_facts(self, host: str) -> bool:
         """Return whether a subset has not been gathered on this host."""
         facts = self._read_raw(host).get("ansible_facts") or {}
         return any(_SAMPLES[subset] not in facts for subset in self.list_subsets())
 
     def _follow(self, host: str, names: Iterable[str]) -> None:
-        variables = self._read_raw(host)
+        variables, seen = self._read_raw(host), self._seen.setdefault(host, set())
         for name in names:
-            if (host, name) in self._seen:
+            if name in seen:
                 continue
-            self._seen.add((host, name))
+            seen.add(name)
             if _is_fact(name, variables):
                 self.hosts.add(host)
             elif name in variables and name not in _NOT_FOLLOWED:
