@@ -31,6 +31,7 @@ ONLY_IN_PLAYS = {
     ),
     "it judges a key of the short form": "track-fails-closed tracks-differ",
     "it judges the choice of keepalived as engine": "agent-only announced-engine",
+    "it judges the sysctls that the role sets": "udp-weakens-tcp",
     "it judges the play itself": "include-not-read not-root probe-host-failed yaml-syntax",
     "it compares the time before and after a change": "adverts-changed no-successor server-lost service-lost",
     "it judges revisions, which only plays make": "change-pending file-edited not-applied",
