@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import errno
 import os
+import re
 from typing import TYPE_CHECKING
 
 from .failure_kind import FailureKind
@@ -32,6 +33,27 @@ def read_check_kind(check: Check) -> FailureKind | None:
     if check["check"] in ("TCP_CHECK", "PING_CHECK", "BFD_CHECK") or any(sign in text for sign in signs):
         return FailureKind.UNREACHABLE
     return FailureKind.BAD_RESPONSE
+
+
+def read_probe_detail(result: str, detail: str) -> tuple[FailureKind | None, int, bool]:
+    """Return the fields of the Symptom of a probe that a linked director has sent."""
+    status = re.match("HTTP status ([0-9]{3})", detail)
+    kinds = {
+        "timeout": FailureKind.SILENT,
+        "refused": FailureKind.BAD_RESPONSE,
+        "bad-response": FailureKind.BAD_RESPONSE,
+    }
+    kind = kinds.get(result)
+    if detail == "no response":
+        kind = FailureKind.UNREACHABLE
+    elif detail in ("connection refused", "rejected by ICMP"):
+        kind = FailureKind.REFUSED
+    return kind, int(status[1]) if status else 0, detail.endswith(", and the front page fails too")
+
+
+def says_clients_connect(text: str) -> bool:
+    """Return whether a probe is excused because it cannot connect, although clients can."""
+    return text.endswith("cannot connect, although clients can")
 
 
 def parse_kind(value: str) -> FailureKind:

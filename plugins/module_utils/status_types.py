@@ -418,7 +418,12 @@ class Share(TypedDict):
     broken: bool
 
 
-class ProbeTarget(TypedDict):
+class _ProbeOptions(TypedDict, total=False):
+    clients_connect: bool
+    """Only with cannot-tell: the probe cannot connect, although clients can."""
+
+
+class ProbeTarget(_ProbeOptions):
     """`state` is served, retrying, failed, cannot-tell or not-measured; `text` says why."""
 
     state: str

@@ -250,7 +250,7 @@ def _check_scheduler(finding: conf.Finding) -> conf.Finding:
         return finding
     from ..ipvs import netlink_io as ipvs  # noqa: PLC0415 - rarely needed
 
-    name = finding.message.split("'")[1]
+    name = finding.subject
     if ipvs.has_scheduler(name):
         return finding
     return replace(

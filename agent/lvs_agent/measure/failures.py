@@ -17,7 +17,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
     BAD_RESPONSE,
     NO_MASTER,
     SOURCE_PORTS,
+    Symptom,
     format_detail,
+    read_symptom,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_neighbour
@@ -51,8 +53,8 @@ def describe_failure(
         # Clients prove nothing here: they are served until their router forgets the MAC address.
         is_elsewhere = probe.router is not None and probe.router["interface"] != probe.target["interface"]
         network = "a network that passes no ARP between the directors"
-        return Failure(text, Facts(NO_MASTER, result.detail, unseen_filter=network, may_be_disconnected=is_elsewhere))
-    facts = _make_facts(probe, result.outcome, result.detail, is_partial=bool(result.served))._replace(
+        return Failure(text, Facts(NO_MASTER, Symptom(), unseen_filter=network, may_be_disconnected=is_elsewhere))
+    facts = _make_facts(probe, result.outcome, result.symptom, result.detail, is_partial=bool(result.served))._replace(
         clients=judge_clients(probe, pool, new, needs_all=bool(result.served)),
         servers=tuple(_describe_server(probe, server, links) for server in pool.servers),
     )
@@ -75,7 +77,13 @@ def describe_server_failure(
     """Describe the master's own request to one server. Neither its firewall nor NAT's return path plays a part."""
     source = measurement["source"].partition("/")[0]
     text = _format_failure(measurement["sent"], measurement["served"], source, format_detail(measurement))
-    facts = _make_facts(probe, measurement["result"], measurement["detail"], is_partial=bool(measurement["served"]))
+    facts = _make_facts(
+        probe,
+        measurement["result"],
+        read_symptom(measurement),
+        measurement["detail"],
+        is_partial=bool(measurement["served"]),
+    )
     servers = tuple(server for server in pool.servers if server.address == measurement["server"])
     facts = facts._replace(clients=judge_clients(probe, pool._replace(servers=servers), new, needs_all=True))
     if not facts.is_partial:
@@ -113,9 +121,9 @@ def _format_failure(sent: int, served: int, source: str, detail: str) -> str:
     return f"{sent - served} of {sent} requests from {source} failed ({detail})"
 
 
-def _make_facts(probe: Probe, result: str, detail: str, *, is_partial: bool) -> Facts:
+def _make_facts(probe: Probe, result: str, symptom: Symptom, detail: str, *, is_partial: bool) -> Facts:
     unseen_filter = "the cloud's filters" if probe.is_in_cloud else ""
-    facts = Facts(result, detail, is_partial, request=probe.request, unseen_filter=unseen_filter)
+    facts = Facts(result, symptom, is_partial, detail, request=probe.request, unseen_filter=unseen_filter)
     return facts._replace(has_read_all_firewalls=probe.key is None)  # behind a floating IP, there is no other host
 
 

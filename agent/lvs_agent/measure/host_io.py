@@ -12,10 +12,11 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io, servers_io
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
-    CONNECTION_FAILURES,
     HANDSHAKE,
+    HTTP_STATUS,
     NOT_MEASURED,
     make_request,
+    read_symptom,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.wire_io import WireTransport
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
@@ -130,7 +131,7 @@ class Prober:
                 if clients.judge_server(own, server) is Clients.SERVED and servers_io.may_ask(path, links):
                     paths[name] = path
         for name, measurement in zip(paths, servers_io.measure(list(paths.values()), links, self.plan.vips)):
-            if measurement["detail"] in CONNECTION_FAILURES:
+            if not read_symptom(measurement).has_connected:
                 failed[name] = failed[name]._replace(facts=failed[name].facts._replace(clients=Clients.SERVED))
 
     def _read_links(self, *, is_urgent: bool = False) -> dict[str, Link]:
@@ -161,8 +162,15 @@ def make_result(measurement: Measurement) -> Result:
     """Return the part of a measurement that its judge needs."""
     if measurement["result"] == NOT_MEASURED:
         return Result(NOT_MEASURED, measurement["detail"])
-    detail = measurement["detail"] or measurement.get("rate_limit", "")
-    return Result(measurement["result"], detail, measurement["source"], measurement["sent"], measurement["served"])
+    detail, symptom = measurement["detail"], read_symptom(measurement)
+    if not detail and "rate_limit" in measurement:
+        detail, symptom = (
+            f"{HTTP_STATUS} {measurement['rate_limit']}",
+            symptom._replace(status=measurement["rate_limit"]),
+        )
+    return Result(
+        measurement["result"], detail, measurement["source"], measurement["sent"], measurement["served"], symptom
+    )
 
 
 def sample_connections(keys: Collection[ServiceKey]) -> list[Connection]:

@@ -8,6 +8,8 @@ import ipaddress
 from typing import Any, NamedTuple
 
 import voluptuous as vol
+from ansible_collections.lvs.cluster.plugins.module_utils import older_agents
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Symptom
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 MAX_PROBES, MAX_ROWS, MAX_TEXT = 32, 128, 256
@@ -26,6 +28,15 @@ class Result(NamedTuple):
     source: str = ""
     sent: int = 0
     served: int = 0
+    symptom: Symptom = Symptom()
+
+
+class Row(NamedTuple):
+    """What a master reports of one probe. clients_connect: it is excused because clients can connect."""
+
+    state: State
+    text: str
+    clients_connect: bool = False
 
 
 class Probing(NamedTuple):
@@ -36,31 +47,51 @@ class Probing(NamedTuple):
     counts: dict[str, int] | None = None
     """A master asks for so many requests. The receiver's own file says what they are, and where they go."""
     results: dict[str, Result] | None = None
-    verdict: dict[str, tuple[State, str]] | None = None
+    verdict: dict[str, Row] | None = None
     """All that a master has to report, each with a text."""
 
 
 def _load_result(row: list[Any]) -> Result:
-    result = Result(*row)
+    result = Result(*row)._replace(symptom=Symptom(*older_agents.read_probe_detail(row[0], row[1])))
     if result.sent:
         ipaddress.ip_interface(result.source)
     return result
 
 
-def _load_row(row: list[str]) -> tuple[State, str]:
-    return next((state for state in State if state.value == row[0]), State.UNKNOWN), row[1]
+def _load_row(row: list[str]) -> Row:
+    state = next((state for state in State if state.value == row[0]), State.UNKNOWN)
+    return Row(state, row[1], older_agents.says_clients_connect(row[1]))
+
+
+def _load_symptom(row: list[Any]) -> Symptom:
+    return Symptom(older_agents.parse_kind(row[0]) if row[0] else None, row[1], row[2])
 
 
 _TEXT = vol.All(str, vol.Length(max=MAX_TEXT), vol.Match(r"[ -~]*\Z"))
 _RESULT = vol.All(list, vol.ExactSequence([_TEXT, _TEXT, _TEXT, int, int], msg="expected a result"), _load_result)
 _ROW = vol.All(list, vol.ExactSequence([_TEXT, _TEXT], msg="expected a state and a text"), _load_row)
+_SYMPTOM = vol.All(list, vol.ExactSequence([_TEXT, int, bool], msg="expected a symptom"), _load_symptom)
 SCHEMA = {
     "number": int,
     "counts": vol.All({_TEXT: vol.All(int, vol.Range(min=1))}, vol.Length(max=MAX_PROBES)),
     "results": {_TEXT: _RESULT},
+    "symptoms": {_TEXT: _SYMPTOM},
     "verdict": {_TEXT: _ROW},
+    "clients_connect": [_TEXT],
 }
-"""Gives the fields of Probing."""
+"""Agents up to version 1.3 refuse longer rows, so `symptoms` and `clients_connect` stand beside them."""
+
+
+def load(fields: dict[str, Any]) -> Probing:
+    """Return the message that SCHEMA has read. What the sender states replaces what its words suggest."""
+    results, verdict = fields.get("results"), fields.get("verdict")
+    if results and "symptoms" in fields:
+        results = {name: row._replace(symptom=fields["symptoms"].get(name, Symptom())) for name, row in results.items()}
+    if verdict and "clients_connect" in fields:
+        verdict = {
+            name: row._replace(clients_connect=name in fields["clients_connect"]) for name, row in verdict.items()
+        }
+    return Probing(fields.get("number", 0), fields.get("counts"), results, verdict)
 
 
 def dump(message: Probing) -> dict[str, object]:
@@ -69,10 +100,16 @@ def dump(message: Probing) -> dict[str, object]:
     if message.counts is not None:
         fields["counts"] = message.counts
     if message.results is not None:
-        fields["results"] = {name: row._replace(detail=_fit(row.detail)) for name, row in message.results.items()}
+        fields["results"] = {name: row._replace(detail=_fit(row.detail))[:-1] for name, row in message.results.items()}
+        fields["symptoms"] = {name: _dump_symptom(row.symptom) for name, row in message.results.items()}
     if message.verdict is not None:
-        fields["verdict"] = {name: (state.value, _fit(text)) for name, (state, text) in message.verdict.items()}
+        fields["verdict"] = {name: (row.state.value, _fit(row.text)) for name, row in message.verdict.items()}
+        fields["clients_connect"] = [name for name, row in message.verdict.items() if row.clients_connect]
     return fields
+
+
+def _dump_symptom(symptom: Symptom) -> tuple[str, int, bool]:
+    return symptom.kind.value if symptom.kind else "", symptom.status, symptom.front_page_fails
 
 
 def _fit(text: str) -> str:

@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients, Facts, History
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import find_excuse
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import Excuse, find_excuse
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 if TYPE_CHECKING:
@@ -68,6 +68,8 @@ class Record(NamedTuple):
     """While the requests were failing."""
     failing_since: float = math.inf
     stuck_at: float = -math.inf
+    excuse: Excuse | None = None
+    """The last one. It counts while the state is EXCUSED."""
 
 
 def note_served(due: float) -> Record:
@@ -111,7 +113,7 @@ def note_failure(record: Record, failure: Failure, began: float, now: float) -> 
     facts = failure.facts._replace(history=record.history, clients=_recall_clients(record, now))
     if excuse := find_excuse(facts):
         text = f"the probe {excuse.text}"
-        return record._replace(state=State.EXCUSED, text=text, due=now + min(MAX_INTERVAL, duration))
+        return record._replace(state=State.EXCUSED, text=text, due=now + min(MAX_INTERVAL, duration), excuse=excuse)
     return record._replace(state=State.FAILED, text=failure.text, due=now + FAILED_INTERVAL)
 
 

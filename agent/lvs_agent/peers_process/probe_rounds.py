@@ -9,7 +9,6 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Checks, History
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import HTTP_STATUS, RATE_LIMIT_DETAILS
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 from ..measure.messages import MAX_PROBES, Probing
@@ -200,10 +199,10 @@ class Rounds:
 
     def _note_status(self, name: str, result: Result) -> None:
         """Look for a rate limit. After another HTTP error, only whole requests can find the server that gives it."""
-        if result.detail.startswith(RATE_LIMIT_DETAILS):
+        if result.symptom.may_be_rate_limit:
             if self._read_checks(name) is not Checks.FAIL:
                 self._rate_limits.note_sign(name, self._loop.now())
-        elif result.served < result.sent and result.detail.startswith(HTTP_STATUS):
+        elif result.served < result.sent and result.symptom.status:
             self._rate_limits.forget(name)
 
     def _read_checks(self, name: str) -> Checks:

@@ -13,10 +13,11 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Checks
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import CLIENTS_CONNECT
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
-from ..measure.messages import MAX_ROWS, Probing
+from ..measure.messages import MAX_ROWS, Probing, Row
 from ..measure.passes import Passes
 from ..peers.ability import Health
 from ..problem import Finding, make_finding
@@ -40,7 +41,7 @@ log = logging.getLogger("peers")
 
 PLAN_DELAY = 5.0
 """Seconds from a start or reload to the planning, which would take CPU time from them."""
-Verdict = dict[str, tuple[State, str]]
+Verdict = dict[str, Row]
 _CHECKS = {Health.SERVES: Checks.PASS, Health.DOWN: Checks.FAIL}
 _RANKS = {state: rank for rank, state in enumerate(State)}
 
@@ -104,12 +105,12 @@ class Probes:
         return {
             "total": self._total,
             "failed": self._failed,
-            "targets": {name: {"state": state.value, "text": text} for name, (state, text) in verdict.items()},
+            "targets": {name: _describe_row(row) for name, row in verdict.items()},
         }
 
     def list_problems(self) -> Iterator[Finding]:
         """List the lasting failures that this director or another master has found."""
-        for name, (state, text) in self._merge_verdicts().items():
+        for name, (state, text, _clients_connect) in self._merge_verdicts().items():
             if state is State.FAILED:
                 yield make_finding("not-served", name, f"{name} is not served: {text}")
         if self._error:
@@ -163,8 +164,8 @@ class Probes:
         elif message.verdict is not None and self._document is not None:
             self._verdicts[director] = (self._loop.now(), message.verdict)
             for rounds in self._rounds.values():
-                for name, (state, _text) in message.verdict.items():
-                    rounds.adopt_history(name, state)
+                for name, row in message.verdict.items():
+                    rounds.adopt_history(name, row.state)
 
     def _send_requests(self, master: str, number: int, asked: Mapping[str, int], patience: int = 30) -> None:
         """Only a BACKUP hears adverts, and so is known to be connected. patience: seconds to wait for other work."""
@@ -200,8 +201,8 @@ class Probes:
         for rounds in self._rounds.values():
             for name, record in rounds.records.items():
                 if record.text or record.state is not State.UNKNOWN:
-                    _keep_worse(self._published, name, (record.state, record.text))
-        for name, (state, text) in self._published.items():
+                    _keep_worse(self._published, name, Row(record.state, record.text, record.excuse is CLIENTS_CONNECT))
+        for name, (state, text, _clients_connect) in self._published.items():
             had_failed = name in before and before[name][0] is State.FAILED
             if state is State.FAILED and not had_failed:
                 log.error("%s is not served: %s", name, text)
@@ -248,6 +249,13 @@ class Probes:
             finish((None, str(error)))
 
 
-def _keep_worse(verdict: Verdict, name: str, row: tuple[State, str]) -> None:
+def _describe_row(row: Row) -> status_types.ProbeTarget:
+    target: status_types.ProbeTarget = {"state": row.state.value, "text": row.text}
+    if row.state is State.EXCUSED:
+        target["clients_connect"] = row.clients_connect
+    return target
+
+
+def _keep_worse(verdict: Verdict, name: str, row: Row) -> None:
     if name not in verdict or _RANKS[row[0]] > _RANKS[verdict[name][0]]:
         verdict[name] = row

@@ -326,7 +326,7 @@ def decode(body: bytes) -> Message | None:
     elif "drain" in fields or "opinion" in fields:
         message = AskDrain(*fields["drain"]) if "drain" in fields else DrainOpinion(*fields["opinion"])
     elif "probing" in fields:
-        message = probing.Probing(**fields["probing"])
+        message = probing.load(fields["probing"])
     elif "sample" in fields:
         message = Sample(tuple(tuple(row) for row in fields["sample"]))
     return message

@@ -12,6 +12,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
+from ..failure_kind import FailureKind
 from .page import PageError, PageReader
 from .records import (
     BAD_RESPONSE,
@@ -53,10 +54,10 @@ class Dialogue:
         """Whether the transport sends a FIN after the handshake, and reports its ACK with `on_closed`."""
         return self.request["kind"] == HANDSHAKE
 
-    def finish(self, result: str, detail: str = "") -> None:
+    def finish(self, result: str, detail: str = "", *, kind: FailureKind | None = None, status: int = 0) -> None:
         """End the request, unless it has ended already."""
         if self.outcome is None:
-            self.outcome = Outcome(result, detail)
+            self.outcome = Outcome(result, detail, kind=kind, status=status)
 
     def on_connected(self) -> bytes:
         """Return the first bytes to send."""
@@ -90,7 +91,7 @@ class Dialogue:
 
     def on_rejected(self) -> None:
         """A reset has come in response to the handshake's last ACK, so the server has not got the connection."""
-        self.finish(REFUSED, "reset after the handshake")
+        self.finish(REFUSED, "reset after the handshake", kind=FailureKind.BAD_RESPONSE)
 
     def on_timeout(self, protocol: str) -> None:
         """The time limit is over."""
@@ -98,8 +99,10 @@ class Dialogue:
             self.finish(TIMEOUT, f"the response stalled after {self._page.size} bytes: {_CAUSES_OF_STALL}")
         elif self.is_connected and self.request["kind"] == PAGE:
             self.finish(TIMEOUT, f"no response after the handshake: {_CAUSES_OF_STALL}")
-        is_stalled = protocol == "TCP" and self.is_connected
-        self.finish(TIMEOUT, "no response after the handshake" if is_stalled else NO_RESPONSE)
+        elif self.is_connected and protocol == "TCP":
+            self.finish(TIMEOUT, "no response after the handshake")
+        else:
+            self.finish(TIMEOUT, NO_RESPONSE, kind=FailureKind.UNREACHABLE)
 
     def _read_status(self, data: bytes) -> None:
         """For a check's request, nothing after the status line counts."""
@@ -117,7 +120,7 @@ class Dialogue:
         except PageError as error:
             self.finish(BAD_RESPONSE, str(error))
         if self._page.status and not self._is_expected(self._page.status):
-            self.finish(BAD_RESPONSE, f"{HTTP_STATUS} {self._page.status}")
+            self.finish(BAD_RESPONSE, f"{HTTP_STATUS} {self._page.status}", status=self._page.status)
         elif self._page.is_complete:
             self.finish(SERVED)
 
@@ -128,4 +131,4 @@ class Dialogue:
         if status in _ACCESS_DENIED or self._is_expected(status):
             self.finish(SERVED)
         else:
-            self.finish(BAD_RESPONSE if status >= 500 else SERVED, f"{HTTP_STATUS} {status}")
+            self.finish(BAD_RESPONSE if status >= 500 else SERVED, f"{HTTP_STATUS} {status}", status=status)

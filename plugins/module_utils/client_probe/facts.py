@@ -11,10 +11,9 @@ from __future__ import annotations
 import enum
 from typing import TYPE_CHECKING, NamedTuple
 
-from .records import CONNECTION_FAILURES
-
 if TYPE_CHECKING:
     from ..health.records import AgentView, Service
+    from .records import Symptom
 
 
 class Clients(enum.Enum):
@@ -69,12 +68,14 @@ class RequestFacts(NamedTuple):
 
 
 class Facts(NamedTuple):
-    """result, detail: those of the measurement."""
+    """result, symptom: those of the measurement."""
 
     result: str
-    detail: str
+    symptom: Symptom
     is_partial: bool = False
     """Some of the requests were served."""
+    detail: str = ""
+    """The symptom in words, only for messages."""
     is_from_client: bool = False
     """The sender is a probe host, which stands for the clients."""
     request: RequestFacts = RequestFacts()
@@ -99,7 +100,7 @@ class Facts(NamedTuple):
     @property
     def has_connected(self) -> bool:
         """Whether the requests failed only after their handshakes."""
-        return self.detail not in CONNECTION_FAILURES
+        return self.symptom.has_connected
 
 
 def describe_request(service: Service, port: int) -> RequestFacts:

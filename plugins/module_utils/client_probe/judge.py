@@ -11,9 +11,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ..health.agent_view import CLIENTS_CONNECT
+from ..failure_kind import FailureKind
 from .facts import Checks, Clients, Facts, History, ReturnPath, ServerFacts
-from .records import BAD_RESPONSE, FRONT_PAGE_FAILS, HTTP_STATUS, NO_MASTER, NO_RESPONSE, TIMEOUT
+from .records import BAD_RESPONSE, NO_MASTER, TIMEOUT
 
 
 class Excuse(NamedTuple):
@@ -27,6 +27,8 @@ class Excuse(NamedTuple):
     """Nothing else shows that clients are served, so a change must not bring this about unasked."""
 
 
+CLIENTS_CONNECT = Excuse("cannot connect, although clients can")
+"""Plays and linked directors of version 1.2 or 1.3 look for its text."""
 _ADMIT = "try the VIP from a client; if that works, admit the directors too, or name a client in lvs_probe_hosts"
 _BYPASS = "gets the responses of NAT servers directly, not through the master"
 
@@ -63,7 +65,7 @@ def _excuse_master_firewall(facts: Facts) -> Excuse | None:
 def _excuse_connecting_clients(facts: Facts) -> Excuse | None:
     """The table shows only handshakes, so it says nothing about a later failure."""
     if facts.clients is Clients.SERVED and not facts.has_connected:
-        return Excuse(CLIENTS_CONNECT)
+        return CLIENTS_CONNECT
     return None
 
 
@@ -98,8 +100,9 @@ def _excuse_server(facts: Facts, server: ServerFacts) -> Excuse | None:
 def _excuse_rate_limit(facts: Facts) -> Excuse | None:
     """nginx limits with status 503. A server that really is unavailable fails its check too."""
     passes_as_check = facts.request.repeats_check and facts.checks is Checks.PASS
-    may_be_limit = facts.detail.startswith(f"{HTTP_STATUS} 503") and passes_as_check
-    if facts.detail == f"{HTTP_STATUS} 429" or (may_be_limit and facts.is_partial):
+    may_be_limit = facts.symptom.status == 503 and passes_as_check
+    is_limit = facts.symptom.status == 429 and not facts.symptom.front_page_fails
+    if is_limit or (may_be_limit and facts.is_partial):
         return Excuse(f"has met a rate limit ({facts.detail})", may_hide_outage=False)
     if may_be_limit:
         remedy = "try the VIP from a client; if that works, exempt the directors from the limit"
@@ -112,7 +115,7 @@ def _excuse_failing_check(facts: Facts) -> Excuse | None:
 
     Passing checks refute it, and so does a failing front page.
     """
-    if facts.result not in (BAD_RESPONSE, TIMEOUT) or not facts.has_connected or FRONT_PAGE_FAILS in facts.detail:
+    if facts.result not in (BAD_RESPONSE, TIMEOUT) or not facts.has_connected or facts.symptom.front_page_fails:
         return None
     if facts.request.is_optional and facts.checks is not Checks.PASS:
         remedy = "give the service a `probe` with a page that clients use"
@@ -124,14 +127,14 @@ def _excuse_unknown_site(facts: Facts) -> Excuse | None:
     """Clients send the site's name, and checks the server's address. A request that has passed refutes it."""
     if facts.result != BAD_RESPONSE or not facts.request.guesses_host or _has_passed(facts):
         return None
-    if facts.detail.startswith(HTTP_STATUS) and facts.checks is not Checks.PASS:
+    if facts.symptom.status and facts.checks is not Checks.PASS:
         return None
     return Excuse(f"does not know the site's name ({facts.detail})", "set virtualhost in the virtual server")
 
 
 def _excuse_unseen_filter(facts: Facts) -> Excuse | None:
     """A response refutes it, now or earlier."""
-    is_silent = facts.result == NO_MASTER or facts.detail == NO_RESPONSE
+    is_silent = facts.result == NO_MASTER or facts.symptom.kind is FailureKind.UNREACHABLE
     if facts.unseen_filter and is_silent and not _has_passed(facts):
         return Excuse(f"may be kept out by {facts.unseen_filter}", _ADMIT)
     return None
@@ -143,7 +146,7 @@ def _excuse_never_passed(facts: Facts) -> Excuse | None:
         return None
     if facts.has_read_all_firewalls and facts.result != BAD_RESPONSE:
         return None  # only the application could still keep it out
-    if facts.is_partial or facts.checks is Checks.FAIL or facts.detail.startswith(HTTP_STATUS):
+    if facts.is_partial or facts.checks is Checks.FAIL or facts.symptom.status:
         return None
     return Excuse("has never been served, and the servers may admit only clients", _ADMIT)
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple, TypedDict
 
+from ..failure_kind import NO_CONNECTION, FailureKind
+
 HALF_OPEN, HANDSHAKE, EXCHANGE, HTTP = "half-open", "handshake", "exchange", "http"
 """The kinds of request, by what ends them: the SYN-ACK, the ACK of our FIN, any data, or an HTTP status.
 
@@ -19,14 +21,14 @@ SERVED, REFUSED, TIMEOUT, BAD_RESPONSE, NO_MASTER = "served", "refused", "timeou
 NOT_MEASURED = "not-measured"
 """The result of a request that failed for a reason on the sending host."""
 NO_RESPONSE, PORT_CLOSED, ICMP_ERROR = "no response", "connection refused", "rejected by ICMP"
-CONNECTION_FAILURES = (NO_RESPONSE, PORT_CLOSED, ICMP_ERROR)
-"""The details of a request that has failed without a connection."""
-HTTP_STATUS = "HTTP status"
-"""Begins the detail of a response with an unexpected status."""
-RATE_LIMIT_DETAILS = (f"{HTTP_STATUS} 429", f"{HTTP_STATUS} 503")
-"""The details of a request that may have met a rate limit."""
-FRONT_PAGE_FAILS = ", and the front page fails too"
-"""Ends the detail of a failed request that has a `front_page`."""
+HTTP_STATUS, FRONT_PAGE_FAILS = "HTTP status", ", and the front page fails too"
+"""Parts of a request's detail. A linked director of version 1.2 or 1.3 looks for these five texts."""
+_KINDS = {
+    REFUSED: FailureKind.REFUSED,
+    TIMEOUT: FailureKind.SILENT,
+    BAD_RESPONSE: FailureKind.BAD_RESPONSE,
+    NOT_MEASURED: FailureKind.NOT_ASKED,
+}
 SOURCE_PORTS = range(61000, 65536)
 """Of a director's TCP requests. Linux gives them to no client, so a master can tell requests from clients."""
 CALL_ID = b"lvs-probe-call-id"
@@ -84,18 +86,45 @@ class Outcome(NamedTuple):
     """The end of one request. detail: the reason of a failure, or what was unusual about a success.
 
     is_handshake: the server has ended TLS before it got the request.
+    kind: only if it is not the usual one of the result. status: an HTTP status that was not expected.
     """
 
     result: str
     detail: str = ""
     is_handshake: bool = False
+    kind: FailureKind | None = None
+    status: int = 0
+
+
+class Symptom(NamedTuple):
+    """What programs may know of a measurement's detail."""
+
+    kind: FailureKind | None = None
+    """None if all requests were served, or if no host has the VIP."""
+    status: int = 0
+    """An HTTP status that was not expected."""
+    front_page_fails: bool = False
+
+    @property
+    def has_connected(self) -> bool:
+        """Whether the requests failed only after their handshakes."""
+        return self.kind not in NO_CONNECTION
+
+    @property
+    def may_be_rate_limit(self) -> bool:
+        """Whether the status is one with which servers turn away a sender that asks too often."""
+        return self.status in (429, 503)
 
 
 class _MeasurementOptions(TypedDict, total=False):
     server: str
     """The address of the server that the result is about, if a master has asked each server directly."""
-    rate_limit: str
-    """The detail of the round before, if that may have met a rate limit."""
+    rate_limit: int
+    """The HTTP status of the round before, if that may have met a rate limit."""
+    kind: str
+    status: int
+    front_page_fails: bool
+    """These three are the fields of Symptom, where they have a value."""
 
 
 class Measurement(_MeasurementOptions):
@@ -126,7 +155,7 @@ def make_request(kind: str = HANDSHAKE) -> Request:
 def summarize(target: Target, source: str, outcomes: Sequence[Outcome]) -> Measurement:
     """Return the measurement for the outcomes of one round."""
     worst = max(outcomes, key=_rank_outcome)
-    return {
+    measurement: Measurement = {
         "cluster": target["cluster"],
         "service": target["service"],
         "address": target["address"],
@@ -138,6 +167,17 @@ def summarize(target: Target, source: str, outcomes: Sequence[Outcome]) -> Measu
         "detail": worst.detail,
         "is_handshake": target["request"]["kind"] in (HALF_OPEN, HANDSHAKE) or worst.is_handshake,
     }
+    if kind := worst.kind or _KINDS.get(worst.result):
+        measurement["kind"] = kind.value
+    if worst.status:
+        measurement["status"] = worst.status
+    return measurement
+
+
+def read_symptom(measurement: Measurement) -> Symptom:
+    """Return how the requests of a measurement have failed."""
+    kind = FailureKind(measurement["kind"]) if "kind" in measurement else None
+    return Symptom(kind, measurement.get("status", 0), measurement.get("front_page_fails", False))
 
 
 def skip(target: Target, reason: str) -> Measurement:

@@ -15,13 +15,12 @@ from .dialogue import Dialogue
 from .position import PositionError
 from .records import (
     BAD_RESPONSE,
-    CONNECTION_FAILURES,
     FRONT_PAGE_FAILS,
     NO_MASTER,
     NOT_MEASURED,
-    RATE_LIMIT_DETAILS,
     SERVED,
     TIMEOUT,
+    read_symptom,
     skip,
     summarize,
 )
@@ -122,8 +121,8 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
         retried = dict(zip(failed, _run_round(retries, open_transport, TIMEOUT_OF_RETRY)))
         failed = []
         for index, measurement in retried.items():
-            if measurements[index]["detail"] in RATE_LIMIT_DETAILS:
-                measurement["rate_limit"] = measurements[index]["detail"]
+            if read_symptom(measurements[index]).may_be_rate_limit:
+                measurement["rate_limit"] = measurements[index]["status"]
             measurements[index] = measurement
             is_checked = targets[index]["request"].get("is_checked", True)
             if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed, is_checked=is_checked):
@@ -137,7 +136,7 @@ def _try_front_pages(targets: Sequence[Target], measurements: list[Measurement],
     all_series = {}
     for index, (target, measurement) in enumerate(zip(targets, measurements)):
         payload = target["request"].get("front_page")
-        has_connected = measurement["detail"] not in CONNECTION_FAILURES
+        has_connected = read_symptom(measurement).has_connected
         if payload and has_connected and measurement["result"] in (BAD_RESPONSE, TIMEOUT) and not measurement["served"]:
             request: Request = {**target["request"], "payload": payload}
             all_series[index] = _plan_retry({**target, "count": 1, "request": request}, measurement)
@@ -147,6 +146,7 @@ def _try_front_pages(targets: Sequence[Target], measurements: list[Measurement],
     for index, front_page in zip(all_series, _run_round(list(all_series.values()), open_transport, TIMEOUT_OF_RETRY)):
         if _has_failed(front_page):
             measurements[index]["detail"] += FRONT_PAGE_FAILS
+            measurements[index]["front_page_fails"] = True
 
 
 def _has_failed(measurement: Measurement) -> bool:
@@ -172,10 +172,11 @@ def _run_round(all_series: list[_Series], open_transport: OpenTransport, timeout
 def _plan_retry(target: Target, failed: Measurement) -> _Series:
     """A retry waits longer and sends no faster, because the probe itself may have tripped a limit."""
     timeout = min(MAX_TIMEOUT, max(TIMEOUT_OF_RETRY, target["request"]["timeout"]))
-    series = _Series(target, timeout, timeout, has_failed_to_connect=failed["detail"] in CONNECTION_FAILURES)
+    symptom = read_symptom(failed)
+    series = _Series(target, timeout, timeout, has_failed_to_connect=not symptom.has_connected)
     if target["request"].get("may_be_slow"):
         series.response_timeout = MAX_TIMEOUT
-    if failed["served"] and failed["detail"] in RATE_LIMIT_DETAILS:
+    if failed["served"] and symptom.may_be_rate_limit:
         series.spacing = LIMITED_SPACING
         series.next_start = time.monotonic() + LIMITED_SPACING
     elif failed["served"]:

@@ -40,6 +40,7 @@ class InvalidValue(Exception):  # noqa: N818 - it is raised for the finding it b
         self.word = word
         self.level = ERROR
         self.instead: list[str] = []
+        self.subject = ""
 
     @property
     def help(self) -> str:
@@ -75,6 +76,8 @@ class Finding:
     tolerated: bool = False
     also: tuple[int, ...] = ()
     """The lines of equal findings that `fold` has left out."""
+    subject: str = ""
+    """The name that the finding is about, if a program has to act on it."""
 
     def render(self, colour: bool = False) -> str:
         """`file:line:col: level[code]: message`, the line with a caret, and a line with help. No newline at the end."""

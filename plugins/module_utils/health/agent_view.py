@@ -8,15 +8,13 @@ from __future__ import annotations
 import enum
 from typing import TYPE_CHECKING
 
+from ..older_agents import says_clients_connect
 from ..service_key import ServiceKey
 from .records import name_service
 
 if TYPE_CHECKING:
     from ..status_types import Service, Status
     from .records import AgentView
-
-CLIENTS_CONNECT = "cannot connect, although clients can"
-"""Ends the text of a probe that has this excuse."""
 
 
 class State(enum.Enum):
@@ -44,7 +42,7 @@ def read_view(status: Status | None, *, is_outdated: bool = False) -> AgentView:
     for name, probe in peers["probes"]["targets"].items():
         if probe["state"] == State.EXCUSED.value:
             view["has_passed"][name] = False
-            if probe["text"].endswith(CLIENTS_CONNECT):
+            if probe.get("clients_connect", says_clients_connect(probe["text"])):
                 view["clients_connect"].append(name)
         elif probe["state"] in (State.SERVED.value, State.FAILED.value) and not is_outdated:
             view["has_passed"][name] = True  # a failure has been judged with more facts than ours

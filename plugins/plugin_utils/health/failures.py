@@ -18,6 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts imp
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
     BAD_RESPONSE,
     NO_MASTER,
+    read_symptom,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted, is_allow_list
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import EXPIRE_QUIESCENT
@@ -44,7 +45,11 @@ def collect_facts(
     """Return the facts about a measurement with failed requests. service None: a port of a floating IP."""
     is_client = sender not in survey.expected
     facts = Facts(
-        measurement["result"], measurement["detail"], is_partial=bool(measurement["served"]), is_from_client=is_client
+        measurement["result"],
+        read_symptom(measurement),
+        is_partial=bool(measurement["served"]),
+        detail=measurement["detail"],
+        is_from_client=is_client,
     )
     for master in masters:
         admission = survey.directors[master].get("admissions", {}).get(measurement["service"], {})

@@ -23,11 +23,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts imp
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import find_excuse
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
-    NO_RESPONSE,
     NOT_MEASURED,
     SERVED,
     TIMEOUT,
+    Symptom,
+    read_symptom,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured, regressions, services
@@ -112,7 +114,7 @@ def _imagine_silence(survey: Survey, service: Service, earlier: str, witness: st
     """Return the facts if the witness got no response after the change. It has passed only on the present paths."""
     is_client = witness not in survey.expected
     if service["snat"] or (is_client and earlier == service["name"]):
-        return Facts(TIMEOUT, NO_RESPONSE, history=History.PASSED)
+        return Facts(TIMEOUT, Symptom(FailureKind.UNREACHABLE), history=History.PASSED)
     sources = [one["source"] for host, one in survey.measurements.get(earlier, ()) if host == witness and one["source"]]
     present_methods: dict[str, str] = {}
     for report in survey.directors.values():
@@ -126,7 +128,7 @@ def _imagine_silence(survey: Survey, service: Service, earlier: str, witness: st
         is_new = present_methods.get(server["address"]) != server["method"]
         if server["method"] == "NAT" and (is_new or not sources or is_within(server["address"], sources)):
             untried.append(ServerFacts(ReturnPath.MAY_BYPASS_MASTER))
-    return Facts(TIMEOUT, NO_RESPONSE, servers=tuple(untried))
+    return Facts(TIMEOUT, Symptom(FailureKind.UNREACHABLE), servers=tuple(untried))
 
 
 def select_warnings(service: Service | None, warnings: Iterable[str]) -> list[str]:
@@ -177,7 +179,7 @@ def describe_failures(
         if measurement["result"] in (SERVED, NOT_MEASURED) or (service["may_lose_some"] and measurement["served"]):
             continue
         is_partial = bool(measurement["served"])
-        if find_excuse(Facts(measurement["result"], measurement["detail"], is_partial, history=History.PASSED)):
+        if find_excuse(Facts(measurement["result"], read_symptom(measurement), is_partial, history=History.PASSED)):
             continue
         evidence = measured.Evidence([(witness, measurement)], "", {})
         problems = measured.list_problems(name, evidence, is_explained=bool(service["hints"]))

@@ -115,7 +115,7 @@ def watch(targets: Sequence[Target], quiet: float, limit: float, signals: socket
                     dialogue.on_timeout(history.target["protocol"])
                 if dialogue.outcome is None:
                     break
-                result, detail, _is_handshake = dialogue.outcome
+                result, detail = dialogue.outcome.result, dialogue.outcome.detail
                 sample = Sample(sent, detail, "") if result == records.SERVED else Sample(sent, "", detail)
                 history.add(sample, quiet, since)
                 attempt.close()

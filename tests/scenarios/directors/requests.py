@@ -4,11 +4,12 @@
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import records
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Outcome
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from .kernel import find_interface
 from .processes import running
 
-_SERVED, _LOST = Outcome(records.SERVED), Outcome(records.TIMEOUT, records.NO_RESPONSE)
+_SERVED, _LOST = Outcome(records.SERVED), Outcome(records.TIMEOUT, records.NO_RESPONSE, kind=FailureKind.UNREACHABLE)
 
 
 def read_links():

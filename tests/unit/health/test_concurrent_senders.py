@@ -10,18 +10,11 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
     EXCHANGE,
-    NO_RESPONSE,
-    PORT_CLOSED,
     SERVED,
     make_request,
 )
 
-DETAILS = {
-    "silent": NO_RESPONSE,
-    "refuses": PORT_CLOSED,
-    "hangs": "no response after the handshake",
-    "closes": "closed without a response",
-}
+KINDS = {"silent": "unreachable", "refuses": "refused", "hangs": "silent", "closes": "bad-response"}
 """By the fault: what the first round has found."""
 
 
@@ -75,7 +68,7 @@ def test_every_sender_meets_both_the_broken_server_and_another(monkeypatch, send
     for broken in range(servers):
         master = RoundRobin(servers, broken, fault, delay)
         monkeypatch.setattr(rounds_io, "time", master)
-        first_round = {"served": 1, "detail": DETAILS[fault]}
+        first_round = {"served": 1, "kind": KINDS[fault]}
         retries = [rounds_io._plan_retry(target, first_round) for _sender in range(senders)]
         for measurement in rounds_io._run_round(retries, lambda *_round, master=master: master, 4):
             assert measurement["result"] != SERVED

@@ -26,7 +26,8 @@ def plan(text, ports=(), marks=()):
 
 
 def measurement(served, name=WEB, source=f"{ADDRESSES['d2']}/24", result="timeout"):
-    outcome = {"result": result, "detail": "no response"} if served < 6 else {"result": "served", "detail": ""}
+    failure = {"result": result, "detail": "no response", "kind": "unreachable"}
+    outcome = failure if served < 6 else {"result": "served", "detail": ""}
     place = {"cluster": "default", "service": name, "address": VIP, "port": int(name.rpartition(":")[2])}
     return {**place, "source": source, "sent": 6, "served": served, **outcome}
 

@@ -12,7 +12,6 @@ from typing import NamedTuple
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
-    FRONT_PAGE_FAILS,
     Outcome,
     summarize,
 )
@@ -29,9 +28,10 @@ from lvs_agent.ipvs.table import Forward
 from lvs_agent.measure.plan import plan_probes
 from lvs_agent.peers.ability import Health
 
-CLOSED = Outcome("bad-response", "closed without a response")
-ERROR, UNAVAILABLE = (Outcome("bad-response", f"HTTP status {status}") for status in (500, 503))
-FROZEN = Outcome("timeout", "no response after the handshake")
+CLOSED = Outcome("bad-response", "nonsense")
+ERROR, UNAVAILABLE = (Outcome("bad-response", "nonsense", status=status) for status in (500, 503))
+BROKEN_SITE = ERROR._replace(detail="the front page fails as well")
+FROZEN = Outcome("timeout", "nonsense")
 FAIL_OPEN, NAMED = "@lvs_agent fail_open", "virtualhost shop.example"
 
 
@@ -76,7 +76,7 @@ SITUATIONS = {
     "unknown names are dropped": Situation(False, (CLOSED,), has_passed=False),
     "unknown names get an error": Situation(False, (UNAVAILABLE,), has_passed=False),
     "the site's name gets an error": Situation(True, (ERROR,), False, keyword=NAMED, witness_lacks=NO_WITNESS),
-    "a rate limit with 429": Situation(False, (SERVED, Outcome("bad-response", "HTTP status 429"))),
+    "a rate limit with 429": Situation(False, (SERVED, Outcome("bad-response", "nonsense", status=429))),
     "a rate limit with 503": Situation(False, (SERVED, UNAVAILABLE), witness_lacks="the checks"),
     "the checks use up the limit": Situation(False, (UNAVAILABLE,), keyword=NAMED, witness_lacks="the checks"),
     "the checks get 503 too": Situation(True, (UNAVAILABLE,), checks_pass=False, keyword=FAIL_OPEN),
@@ -85,7 +85,7 @@ SITUATIONS = {
     ),
     "the check's URL and the front page fail": Situation(
         True,
-        (Outcome(ERROR.result, ERROR.detail + FRONT_PAGE_FAILS),),
+        (BROKEN_SITE,),
         checks_pass=False,
         keyword=FAIL_OPEN,
         path="/health",
@@ -97,7 +97,8 @@ pytestmark = pytest.mark.parametrize("situation", SITUATIONS.values(), ids=SITUA
 
 
 def measure(targets, outcomes):
-    return [summarize(target, "192.0.2.2/24", outcomes) for target in targets]
+    front_page = {"front_page_fails": BROKEN_SITE in outcomes}
+    return [{**summarize(target, "192.0.2.2/24", outcomes), **front_page} for target in targets]
 
 
 def measure_in_play(cluster, outcomes):

@@ -12,6 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import SOURCE_PORTS, Outcome, summarize
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.health import ruleset_iptables
 from scenarios.directors.processes import LoneLoop
 
@@ -27,7 +28,7 @@ from lvs_agent.peers_process import probes, wire
 
 VIP, R1, R2 = "192.0.2.80", "192.0.2.11", "192.0.2.12"
 WEB = f"TCP {VIP}:80"
-SERVED, LOST = Outcome("served"), Outcome("timeout", "no response")
+SERVED, LOST = Outcome("served"), Outcome("timeout", "no response", kind=FailureKind.UNREACHABLE)
 ALARM, QUIET = [["not-served"]] * 2, [[], []]
 ONLY_CLIENTS = f"-A INPUT ! -s 198.51.100.0/24 -d {VIP}/32 -j DROP"
 
@@ -107,7 +108,7 @@ class Pair:
             return self.outcome
         (server,) = target["servers"] or [target["address"]]
         outcome = self.direct_outcomes.get(server, SERVED)
-        if target["request"]["kind"] == "handshake" and outcome.detail.startswith("HTTP status"):
+        if target["request"]["kind"] == "handshake" and outcome.status:
             return SERVED
         return outcome
 
@@ -217,7 +218,7 @@ def test_a_position_that_was_never_served_says_nothing_until_clients_are_stuck(p
         ({"rule": f"-A INPUT -d {VIP}/32 -j DROP"}, ALARM),
         ({"clients": {R1: "FIN_WAIT"}}, QUIET),
         ({"clients": {R1: "FIN_WAIT"}, "probed_server": R2}, ALARM),
-        ({"clients": {R1: "FIN_WAIT"}, "outcome": Outcome("bad-response", "HTTP status 500")}, ALARM),
+        ({"clients": {R1: "FIN_WAIT"}, "outcome": Outcome("bad-response", "nonsense", status=500)}, ALARM),
         ({"clients": {R1: "ESTABLISHED"}, "outcome": Outcome("timeout", "no response after the handshake")}, ALARM),
         ({"outcome": Outcome("not-measured", "is one of the real servers")}, QUIET),
     ],

@@ -114,13 +114,15 @@ class Scheduler(Choice):
         like = len(word) > 2 and nearest(word, self.choices) is not None
         if like or len(words) > 1 or _NAME.fullmatch(word) is None:
             return super().read(words)
-        raise SuspectValue(
+        suspect = SuspectValue(
             word,
             f"'{word}' is not a standard Linux scheduler: keepalived uses wlc, and "
             f"lvs-agent uses the kernel module ip_vs_{word}",
             f"one of {', '.join(self.choices)}; or install the module on every director",
             code=UNKNOWN_SCHEDULER,
         )
+        suspect.subject = word
+        raise suspect
 
     def write(self, value: object) -> str:
         """Write any name that `read` accepts."""

@@ -387,7 +387,7 @@ class Reader:
         level = self._level(node, entry) if bad.level == ERROR else bad.level
         if self.places.silent(node[1]) or (not node[0].isascii() and self._report_odd_character(level, node, node[0])):
             return
-        self._find(level, bad.code, f"{keyword}: {bad.message}" if keyword else bad.message, node, bad.word, bad.help)
+        self.places.report(level, f"{keyword}: {bad.message}" if keyword else bad.message, bad, node[1], node[0])
 
     def _find(self, level: str, code: str, message: str, node: Node, word: int = 0, help_text: str = "") -> None:
         self.places.find(level, code, message, node[1], text=node[0], word=word, help_text=help_text)

@@ -12,8 +12,9 @@ has the column of each character.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
-from ..findings import ERROR, TOLERATED, WARNING, Finding
+from ..findings import ERROR, TOLERATED, WARNING, Finding, InvalidValue
 from .words import offsets
 
 FILE = 1 << 40
@@ -83,6 +84,11 @@ class Positions:
         """Record one finding at a word of a node."""
         if not self.silent(place):
             self.findings.append(self.finding(level, code, message, place, text=text, word=word, help_text=help_text))
+
+    def report(self, level: str, message: str, bad: InvalidValue, place: int, text: str) -> None:
+        """Record the finding about an invalid value."""
+        finding = self.finding(level, bad.code, message, place, text=text, word=bad.word, help_text=bad.help)
+        self.findings.append(replace(finding, subject=bad.subject) if bad.subject else finding)
 
     def finding(
         self, level: str, code: str, message: str, place: int, *, text: str = "", word: int = 0, help_text: str = ""
