@@ -110,3 +110,12 @@ class ServerKey(NamedTuple):
 def format_destination(service: ServiceKey, server: str) -> str:
     """Name a real server of a service, for output and JSON. server: `ADDRESS:PORT`."""
     return f"{service} -> {server}"
+
+
+def list_drain_names(server: str) -> tuple[str, ...]:
+    """The names that a drain may have for the server [ADDRESS]:PROTOCOL:PORT."""
+    if not server.startswith("["):
+        return (server,)
+    address, _bracket, rest = server[1:].partition("]")
+    port = rest.rpartition(":")[2]
+    return address, f"{address}:{port}", f"[{address}]:{port}"

@@ -221,6 +221,12 @@ class Server(_Server, total=False):
 
     label: str
     """Its `snmp_name`."""
+    reasons: list[str]
+    """Why it does not simply have `configured_weight`: values of ServerReason. Agents up to version 1.3 give none."""
+    limit: int
+    """The most connections, if a reason limits them."""
+    weight_as_master: int | None
+    """Only with the reason local-node: the weight without it."""
     since_seconds: float
     """The time for which `alive` has had its value."""
     transitions: int

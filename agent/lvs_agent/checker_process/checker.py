@@ -425,10 +425,9 @@ class Checker:
             self.pools.loads,
             rest,
             now=self.loop.now(),
-            weights_time=self.writer.weights_time,
+            decide=self.writer.decide_servers,
             histories=self.pools.history.services,
             count_rise=lambda key: self.plan.checks[key][0].rise,
-            find_drained=self.drains.find_drained,
             dns_pools=self.dns.status(),
             suspended=self.checks.presence.suspended if self.checks.presence else (),
         )

@@ -5,9 +5,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
-from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -15,10 +14,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..dns_pool import absences
 from ..dns_pool.members import JOIN_WAIT, Members, MemberState, Observation, add_held, follow_selection
 from ..failure_kind import FailureKind
-from ..ipvs.table import Destination, Entry, Forward
+from ..ipvs.table import Destination, Forward
 from ..plan import dns_pools as plan_pools
 from ..plan.checks import server_name
-from ..pool.state import table_entries
+from ..pool.decision import Circumstances, decide
 from ..problem import Finding, make_finding
 from .records import list_checks
 
@@ -31,6 +30,7 @@ if TYPE_CHECKING:
     from ..ipvs.stats import ServiceStats
     from ..plan.checkers import CheckKey
     from ..plan.checks import Service
+    from ..pool.drain import DrainState
     from ..pool.state import State
 
 
@@ -118,15 +118,10 @@ class FollowedPool:
             return replace(destination, port=service_port)
         return destination
 
-    def complete_entry(self, entry: Entry) -> Entry:
-        """Add the draining members to a wanted service, and sort it, so that no history decides its order."""
-        destinations = {destination.key: destination for destination in entry.destinations}
-        idle = (plan_pools.plan_idle_destination(self.block, self._servers[server]) for server in self.lingering)
-        for destination in (*self._draining.values(), *idle):
-            placed = self._place(destination, entry.service.key.port)
-            destinations.setdefault(placed.key, placed)
-        order = sorted(destinations, key=lambda key: (ip_address(key[0]).packed, key[1]))
-        return Entry(entry.service, tuple(destinations[key] for key in order))
+    def list_idle(self) -> dict[str, Destination]:
+        """Return by name the members that keep their connections although DNS no longer lists them."""
+        lingering = {one: plan_pools.plan_idle_destination(self.block, self._servers[one]) for one in self.lingering}
+        return {self._names[listing]: destination for listing, destination in {**lingering, **self._draining}.items()}
 
     def count_connections(self, services: Iterable[ServiceStats] | None) -> None:
         """Take the kernel's counters for the services of this pool; None if they are unknown."""
@@ -140,13 +135,13 @@ class FollowedPool:
         self,
         service: Service,
         state: State,
-        drained: Collection[str],
+        drains: Mapping[str, DrainState],
         has_result: Callable[[CheckKey], bool],
         tasks: Mapping[Any, Task[Any]],
     ) -> Observation:
-        """Describe the members by the state of their pool. drained: the servers that an operator has drained."""
-        weights = {entry.server: entry.weight for entry in table_entries(service.pool, state) if not entry.sorry}
-        serving = {name for name, weight in weights.items() if weight and name not in drained}
+        """Describe the members by the state of their pool."""
+        decisions = decide(service.pool, state, circumstances=Circumstances(drains))
+        serving = {name for name in service.real_servers if decisions[name].weight}
         member_states = {}
         for listing, name in self._names.items():
             server = service.pool.by_key.get(name)
@@ -162,7 +157,7 @@ class FollowedPool:
                 member_states[listing] = MemberState(
                     up=server_state.up,
                     has_result=all(map(has_result, list_checks(server))),
-                    in_table=name in weights or (listing in self.lingering and not is_dead),
+                    in_table=decisions[name].weight is not None or (listing in self.lingering and not is_dead),
                     is_dead=is_dead,
                     serves=name in serving,
                     share=server_state.weight(server) if counts else 0,

@@ -9,7 +9,7 @@ members are stored before the kernel's table changes, so that the next process n
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Callable
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import DnsPool
 
     from ..dns_pool.helper_io import Lookups
-    from ..ipvs.table import Entry, Table
+    from ..ipvs.table import Table
     from ..loop import Loop
 
 log = logging.getLogger("checker")
@@ -121,10 +121,6 @@ class DnsPools:
         blocks = {id(block): self.pools[name].expanded for name, block, _pool in plan_pools.list_pools(document)}
         expanded = (blocks.get(id(block), block) for block in document.virtual_servers)
         return replace(document, virtual_servers=tuple(expanded))
-
-    def complete_entries(self, name: str, entries: Iterable[Entry]) -> Iterable[Entry]:
-        """Return the wanted services of a virtual server with its draining members."""
-        return map(self.pools[name].complete_entry, entries) if name in self.pools else entries
 
     def repeat_lookup(self, name: str) -> None:
         """Look a pool up now, unless its lookup is running."""

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Applies the ledger's drains and the maintenance directory to the wanted table.
+"""Knows which servers are drained, by the ledger or by the maintenance directory.
 
 A drained server has weight 0 in every virtual server, whatever its checks report. At its deadline it is removed from
 the table, which cuts the remaining connections.
@@ -12,15 +12,13 @@ import copy
 import itertools
 import logging
 import math
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Container, Iterable, Mapping
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import is_covered
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Period
 
 from ..ipvs.connections import MAX_QUICK_LINES
-from ..ipvs.table import F_SCHED1
 from ..plan.checks import destination_in
 from ..pool.drain import DrainState
 from . import maintenance_io
@@ -30,7 +28,7 @@ if TYPE_CHECKING:
 
     from ..ipvs.connections import Connection
     from ..ipvs.stats import ServiceStats
-    from ..ipvs.table import Entry, ServiceKey
+    from ..ipvs.table import ServiceKey
     from ..loop import Loop
     from ..plan.checks import Service
 
@@ -38,9 +36,6 @@ log = logging.getLogger("checker")
 
 MAINTENANCE_POLL_INTERVAL = 1.0
 """Seconds between two checks of the maintenance directory."""
-FALLBACK_SCHEDULERS = ("sh", "mh")
-"""Schedulers whose first flag (sh-fallback, mh-fallback) sends clients of a server with weight 0 to another one."""
-
 
 IsRestored = Callable[[str, int], bool]
 """Whether the server with this address and port was drained and now serves again."""
@@ -123,34 +118,22 @@ class Drains:
 
     # the table
 
-    def apply(self, entries: Iterable[Entry], group_keys: Sequence[ServiceKey] = ()) -> Iterator[Entry]:
-        """The wanted table entries with the drains applied.
+    def find_states(self, service: Service, key: ServiceKey) -> dict[str, DrainState]:
+        """Return the drained servers of one kernel service, the sorry server included.
 
-        group_keys: the services of a group with nftables_ipvs. A DR or TUN server has port 0 in the service of the
-        mark, where the drain of any member's port applies to it.
+        In the mark of a group with nftables_ipvs, a DR or TUN server has port 0. The drain of any member's port applies
+        to it there.
         """
         if not self.drains and not self.files:
-            return iter(entries)
-        marks = {key for key in group_keys if key.fwmark}
-        ports = {key.port for key in group_keys}
-        return (self._apply_to_service(entry, ports if entry.service.key in marks else {0}) for entry in entries)
-
-    def _apply_to_service(self, entry: Entry, ports: set[int]) -> Entry:
-        """One service with the drains applied. With sh and mh a server of weight 0 keeps its share of the clients, and
-        they are refused unless the fallback flag is set (sh-fallback, mh-fallback).
-
-        ports: those that port 0 stands for.
-        """
-        service, destinations = entry.service, []
-        for destination in entry.destinations:
-            states = {self.find_state(destination.address, destination.port or port) for port in ports}
-            if states == {DrainState.NONE}:
-                destinations.append(destination)
-            elif DrainState.CUT_OFF not in states:
-                destinations.append(replace(destination, weight=0))
-                if service.scheduler in FALLBACK_SCHEDULERS:
-                    service = replace(service, flags=service.flags | F_SCHED1)
-        return entry._replace(service=service, destinations=tuple(destinations))
+            return {}
+        ports = {place.key.port for place in service.services} if service.has_group_mark and key.fwmark else {0}
+        drained = {}
+        for name in service.destinations:
+            address, own_port = destination_in(service, key, name).key
+            states = {self.find_state(address, own_port or port) for port in ports}
+            if states != {DrainState.NONE}:
+                drained[name] = DrainState.CUT_OFF if DrainState.CUT_OFF in states else DrainState.DRAINING
+        return drained
 
     def is_drained(self, address: str, port: int) -> bool:
         """Return whether a drain or a file keeps new connections from this server."""
@@ -165,16 +148,16 @@ class Drains:
                 return DrainState.CUT_OFF if deadline <= self.loop.now() else DrainState.DRAINING
         return DrainState.DRAINING if self.is_in_maintenance(address, port) else DrainState.NONE
 
-    def find_drained(self, service: Service) -> dict[str, bool]:
-        """Return the servers that are drained on every port of a virtual server, and whether each is cut off."""
-        if not self.drains and not self.files:
-            return {}
-        drained = {}
-        for name in service.real_servers:
-            states = {self.find_state(*destination_in(service, key, name).key) for key in service.keys}
-            if states and DrainState.NONE not in states:
-                drained[name] = states == {DrainState.CUT_OFF}
-        return drained
+    def find_drained(self, service: Service) -> dict[str, DrainState]:
+        """Return the servers that are drained on every port of a virtual server. One is cut off if it is on all."""
+        first, *others = [self.find_states(service, place.key) for place in service.services] or [{}]
+        for other in others:
+            first = {
+                name: other[name] if state is DrainState.CUT_OFF else state
+                for name, state in first.items()
+                if name in other
+            }
+        return first
 
     def status(
         self,

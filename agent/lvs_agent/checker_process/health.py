@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..peers.ability import FAILED, Health
+from ..pool.state import has_weight
 
 if TYPE_CHECKING:
     from ..checks import scheduler
@@ -106,7 +107,7 @@ def _find_threshold(pool: Pool) -> int:
 def _weigh(pool: Pool, state: State, server: Server, is_drained: Callable[[Server], bool]) -> int:
     """Return what a working server adds to the quorum. One backup server is enough."""
     server_state, load = state.server_states[server.key], state.loads.get(server.key)
-    if is_drained(server) or not server_state.table_weight(server) or (load is not None and load.drain):
+    if is_drained(server) or not has_weight(server, server_state, load):
         return 0
     return _find_threshold(pool) if server.backup else max(1, server_state.weight(server))
 

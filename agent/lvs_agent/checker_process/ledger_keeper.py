@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger_io import
 from ..control import events
 from ..ipc import messages
 from ..plan.checks import destination_in
+from ..pool.state import has_weight
 from ..problem import Finding, make_finding
 from ..state_file_io import list_damage
 from .records import list_checks
@@ -129,7 +130,7 @@ class LedgerKeeper:
     def _describe_server(self, service: Service, server: Server, key: Key) -> Candidate:
         state = self._checker.states[service.name]
         own, load = state.server_states[server.key], state.loads.get(server.key)
-        is_usable = own.table_weight(server) > 0 and not state.sorry_in and not (load and load.drain)
+        is_usable = has_weight(server, own, load) and not state.sorry_in
         checks = list(map(self._checker.runner.state, list_checks(server)))
         has_passed = all(check is not None and check.has_run and not check.failures for check in checks)
         # At a start, the retries of a check count as used up, so that its first failure decides.

@@ -14,22 +14,21 @@ from __future__ import annotations
 import contextlib
 import logging
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import replace
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.stats import PLACEHOLDER, STATE_BACKUP
-from ..ipvs.table import F_SCHED1, Entry, Forward, Table
-from ..plan.checks import destination_in
+from ..ipvs.table import Entry, Forward, Table
+from ..pool.decision import Pin
 from ..problem import Finding, lower_to_warning, make_finding
-from .drains import FALLBACK_SCHEDULERS
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..ipvs.netlink_io import Ipvs
+    from ..ipvs.table import Service as KernelService
     from ..plan.checks import Service
 
 log = logging.getLogger("checker")
@@ -130,25 +129,6 @@ def drop_remote_servers(table: Table, own: Collection[str]) -> Table:
         if local:  # a service without a server would refuse the master's packets
             kept[key] = Entry(entry.service, local)
     return kept
-
-
-def pin_entry(entry: Entry, service: Service, role: Role, *, is_synced: bool) -> Entry:
-    """Give all new connections to the local server, whatever its state here: the master has chosen it."""
-    place = entry.service
-    if place.key.address and place.key.address not in role.vips:
-        return entry
-    local = destination_in(service, place.key, role.server)
-    if not list_vips(service) and not any(each.weight for each in entry.destinations if each.key == local.key):
-        return entry  # the operator's rules usually leave the master's packets unmarked, so these come from clients
-    local = replace(local, weight=local.weight or 1, upper=0, lower=0)
-    # Weight 0 does not stop dh, nor the persistent clients that this director remembers from its time as master.
-    if place.scheduler == "dh" or (place.timeout and not is_synced):
-        return Entry(place, (local,))
-    if place.scheduler in FALLBACK_SCHEDULERS:
-        place = replace(place, flags=place.flags | F_SCHED1)
-    destinations = {destination.key: replace(destination, weight=0) for destination in entry.destinations}
-    destinations[local.key] = local
-    return Entry(place, tuple(destinations.values()))
 
 
 def _has_notifiers(document: model.Document) -> bool:
@@ -296,12 +276,17 @@ class LocalNode:
             ipvs.stop_daemon(STATE_BACKUP)
         self._is_bypassed = False
 
-    def pin_entries(self, service: Service, entries: Iterable[Entry]) -> Iterable[Entry]:
-        """Return a service's entries as the kernel is to have them."""
+    def find_pin(self, service: Service, place: KernelService) -> Pin | None:
+        """Return how one of a virtual server's kernel services is pinned, if it is."""
         role = self._pinned.get(service.name)
-        if role is None or role.server not in service.destinations:
-            return entries
-        return [pin_entry(entry, service, role, is_synced=self._is_synced) for entry in entries]
+        if role is None or role.server not in service.real_servers:
+            return None
+        if place.key.address and place.key.address not in role.vips:
+            return None
+        # Weight 0 does not stop dh, nor the persistent clients that this director remembers from its time as master.
+        removes_others = place.scheduler == "dh" or bool(place.timeout and not self._is_synced)
+        # The operator's own rules for a mark usually leave the master's packets unmarked.
+        return Pin(role.server, removes_others, needs_weight=not list_vips(service))
 
     def list_problems(self) -> Iterator[Finding]:
         """Report errors, and missing VIPs. Only `doctor` reads the firewall, which may redirect their packets."""

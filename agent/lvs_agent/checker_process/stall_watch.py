@@ -13,17 +13,14 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Iterable
-from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
-from ..plan.checks import destination_in
 from ..plan.services import hashes_idle_servers
 from ..pool.stalls import Progress, Stalls, find_stalls
 from .records import list_checks
 
 if TYPE_CHECKING:
     from ..checks.context_io import Context
-    from ..ipvs.table import Entry
     from ..loop import Loop
     from ..plan.checks import Service
     from ..pool.state import Server
@@ -73,18 +70,10 @@ class StallWatch:
         """Return the virtual servers whose verdicts wait, and until when."""
         return {name: until for name, until in self._doubts.items() if self._loop.now() < until}
 
-    def limit_servers(self, service: Service, entry: Entry) -> Entry:
-        """Return the entry with its stalled servers limited, if the others have at least half of the weight."""
+    def list_stalled(self, service: Service) -> frozenset[str]:
+        """Return the servers that should get no new clients for the moment."""
         stalls = self._stalls.get(service.name)
-        if stalls is None or not stalls.stalled or not hashes_idle_servers(service.block):
-            return entry
-        names = stalls.stalled & service.destinations.keys()
-        keys = {destination_in(service, entry.service.key, name).key for name in names}
-        spare = sum(each.weight for each in entry.destinations if each.key not in keys and not each.upper)
-        if 2 * spare < sum(each.weight for each in entry.destinations):
-            return entry
-        limited = (replace(each, upper=1, lower=0) if each.key in keys else each for each in entry.destinations)
-        return entry._replace(destinations=tuple(limited))
+        return stalls.stalled if stalls is not None and hashes_idle_servers(service.block) else frozenset()
 
     def _examine(self, _now: float) -> None:
         began, changed = self._loop.now(), []

@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
+import functools
 import json
 from collections.abc import Collection, Hashable, Iterable, Mapping
 from json.encoder import encode_basestring_ascii as _quoted
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING, Callable, Protocol
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import format_target
@@ -21,7 +22,7 @@ from ..ipvs.table import Forward
 from ..network import format_ports
 from ..plan.track_checks import read_standby_signs
 from ..pool import events as pool_events
-from ..pool import state as pool_state
+from ..server_reason import ServerReason
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost, DnsPool, Pool, Weight
@@ -32,11 +33,20 @@ if TYPE_CHECKING:
     from ..plan.checkers import CheckKey
     from ..plan.checks import Service
     from ..plan.requested import Overrides
+    from ..pool import state as pool_state
+    from ..pool.decision import Decision, Decisions
     from .history import ServerHistory
     from .loads import Loads
 
 _JSON_BOOLEANS = {True: "true", False: "false"}
 _METHODS = {Forward.MASQ: "NAT", Forward.DR: "DR", Forward.TUN: "TUN"}
+
+
+class Decide(Protocol):
+    """TableWriter.decide_servers."""
+
+    def __call__(self, service: Service, *, as_master: bool = False) -> Decisions:
+        """Return what the servers of a service get."""
 
 
 def report(
@@ -46,18 +56,17 @@ def report(
     rest: CheckerHost,
     *,
     now: float,
-    weights_time: float,
+    decide: Decide,
     histories: Mapping[str, Mapping[str, ServerHistory]] = MappingProxyType({}),
     count_rise: Callable[[CheckKey], int] = lambda _key: 1,
-    find_drained: Callable[[Service], Mapping[str, bool]] = lambda _service: {},
     suspended: Collection[str] = (),
     dns_pools: Mapping[str, DnsPool] = MappingProxyType({}),
 ) -> str:
     """The JSON of status_types.Checker.
 
-    rest: the keys besides `services`. weights_time: the time for which slow-start weights were last computed.
+    rest: the keys besides `services`.
     histories: by service and server. count_rise: the successes that a failed check needs.
-    find_drained: see Drains.find_drained. suspended: the services whose checks rest because of ha_suspend.
+    suspended: the services whose checks rest because of ha_suspend.
 
     The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
     """
@@ -73,10 +82,9 @@ def report(
             service,
             state,
             checks,
-            weights_time,
+            decide,
             loads,
             histories={key: _history(each, now) for key, each in histories.get(service.name, {}).items()},
-            drained=find_drained(service),
             standbys=_list_standbys(service, failures),
             is_suspended=service.name in suspended,
             dns_pool=dns_pools.get(service.name),
@@ -110,38 +118,32 @@ def _service(
     service: Service,
     state: pool_state.State,
     checks: Mapping[tuple[str, Hashable], list[str]],
-    now: float,
+    decide: Decide,
     loads: Loads,
     *,
     histories: Mapping[str, str],
-    drained: Mapping[str, bool],
     standbys: Collection[str],
     is_suspended: bool,
     dns_pool: DnsPool | None,
 ) -> str:
     pool = service.pool
-    weights = {entry.server: entry.weight for entry in pool_state.table_entries(pool, state, now) if not entry.sorry}
+    decisions, as_master = decide(service), None
     servers = []
     for server in pool.servers:
         key = server.key
-        slow = key in state.slow_starts and now < state.slow_starts[key] + pool.slow_start
+        decision = _decision(decisions[key])
+        if ServerReason.LOCAL_NODE in decisions[key].reasons:
+            as_master = as_master or decide(service, as_master=True)
+            decision += f'"weight_as_master":{_json(as_master[key].weight)},'
         override = "" if server.override is None else f'"runtime_weight":{server.override},'
         backup = '"backup":true,' if server.backup else ""
         standby = '"standby":true,' if key in standbys else ""
         name = service.real_servers[str(key)].snmp_name
         label = f'"label":{_quoted(name)},' if name else ""
-        drain = ""
-        if key in drained:
-            drain = '"drained":true,'
-            if drained[str(key)]:
-                weights.pop(key, None)
-            elif key in weights:
-                weights[key] = 0
         servers.append(
             f'{{"name":{_quoted(str(key))},"alive":{_JSON_BOOLEANS[state.server_states[key].up]},'
-            f'"held":{_JSON_BOOLEANS[key in state.held]},"slow_start":{_JSON_BOOLEANS[slow]},'
-            f'"configured_weight":{server.weight},"weight":{weights.get(key, "null")},'
-            f"{label}{backup}{standby}{drain}{override}{_load(service, str(key), loads)}{histories.get(str(key), '')}"
+            f'"held":{_JSON_BOOLEANS[key in state.held]},"configured_weight":{server.weight},{decision}'
+            f"{label}{backup}{standby}{override}{_load(service, str(key), loads)}{histories.get(str(key), '')}"
             f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
         )
     head: Pool = {
@@ -169,6 +171,21 @@ def _service(
     if block.ports:
         head["ports"] = f"{block.ports_protocol} {block.ports_address} ports {format_ports(block.list_port_ranges())}"
     return f'{_json(head)[:-1]},"servers":[{",".join(servers)}]}}'
+
+
+@functools.lru_cache(maxsize=1024)
+def _decision(decision: Decision) -> str:
+    weight, limit, reasons = decision
+    keys: dict[str, object] = {
+        "weight": weight,
+        "reasons": [reason.value for reason in reasons],
+        "slow_start": ServerReason.SLOW_START in reasons,
+    }
+    if limit:
+        keys["limit"] = limit
+    if ServerReason.DRAINED in reasons:
+        keys["drained"] = True
+    return f"{_json(keys)[1:-1]},"
 
 
 def _load(service: Service, server: str, loads: Loads) -> str:

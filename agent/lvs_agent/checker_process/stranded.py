@@ -10,13 +10,11 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ..ipvs import sync, transfer
 from ..ipvs.table import Destination, Forward, ServiceKey
-from ..plan.checks import destination_in
 
 if TYPE_CHECKING:
     from ..ipvs.connections import Connection
     from ..ipvs.table import Entry
     from ..plan.checks import Service
-    from ..pool.state import State
 
 Removals = Mapping[ServiceKey, Sequence[Destination]]
 """The destinations that are about to leave the kernel's table."""
@@ -71,18 +69,6 @@ def redirect_flow(flow: Connection, entry: Entry) -> sync.Record | None:
         return None
     moved = flow._replace(destination=server.address, destination_port=server.port or flow.virtual_port, expires=0)
     return next(transfer.records([moved], transfer.Ways({entry.service.key: entry})), None)
-
-
-def drop_failed_servers(service: Service, state: State, entry: Entry) -> Entry:
-    """Return a UDP service without its inhibited servers, if another one can take their clients."""
-    if not any(destination.weight for destination in entry.destinations):
-        return entry
-    failed = set()
-    for name, server_state in state.server_states.items():
-        if not server_state.up:
-            failed.add(destination_in(service, entry.service.key, str(name)).key)
-    kept = tuple(each for each in entry.destinations if each.weight or each.key not in failed)
-    return entry._replace(destinations=kept)
 
 
 def _leads_to(connection: Connection, server: Destination) -> bool:

@@ -8,7 +8,9 @@ virtual_server names are not changed.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from ipaddress import ip_address
 from typing import (
     TYPE_CHECKING,
 )
@@ -17,13 +19,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..ipvs.diff import diff
 from ..plan import checks as plan_checks
-from .drains import FALLBACK_SCHEDULERS, Drains
-from .stranded import drop_failed_servers
+from ..pool.decision import Circumstances, Decisions, decide
 
 if TYPE_CHECKING:
     from ..ipvs.table import Entry, ServiceKey, Table
     from ..loop import Loop
     from .dns_pools import DnsPools
+    from .drains import Drains
     from .kernel_table_io import KernelTable
     from .local_node import LocalNode
     from .pools import Pools
@@ -34,7 +36,7 @@ UPDATE_BACKOFF_FACTOR = 4.0
 
 
 class TableWriter:
-    """Makes the entries of the pools, with regard to drains, DNS, stalled servers and the local node."""
+    """Collects the circumstances of each pool for pool/decision.py, and makes its entries from the decisions."""
 
     def __init__(
         self,
@@ -128,7 +130,7 @@ class TableWriter:
     def restore_order(self) -> None:
         """Keep the order of the servers from DNS, on which sh and mh depend."""
         pools = (self._pools.plan.services[name] for name in self._dns.pools)
-        hashed = [service for service in pools if service.block.lvs_sched in FALLBACK_SCHEDULERS]
+        hashed = [service for service in pools if service.block.lvs_sched in plan_checks.FALLBACK_SCHEDULERS]
         if hashed:
             self._table.restore_order(entry for service in hashed for entry in self._entries(service))
 
@@ -136,24 +138,52 @@ class TableWriter:
         """The virtual servers that could take new connections, but do not because of drains."""
         if not self._drains.drains and not self._drains.files:
             return []
-        return [
-            name
-            for name, service in self._pools.plan.services.items()
-            if not _takes_connections(self._client_entries(service))
-            and _takes_connections(plan_checks.client_entries(service, self._pools.states[name], self.weights_time))
-        ]
+        names = []
+        for name, service in self._pools.plan.services.items():
+            drained = [Circumstances(self._drains.find_states(service, place.key)) for place in service.services]
+            if drained and not any(self._has_weight(service, circumstances) for circumstances in drained):
+                names += [name] if self._has_weight(service, Circumstances()) else []
+        return names
+
+    def decide_servers(self, service: plan_checks.Service, *, as_master: bool = False) -> Decisions:
+        """Return what the servers get. For a group, only the drains count that hold in all of its kernel services.
+
+        as_master: leave out that this director is a backup which pins the service.
+        """
+        service, circumstances = self._read_circumstances(service)
+        pin = None if as_master or not service.services else self._local_node.find_pin(service, service.services[0])
+        return self._decide(service, circumstances._replace(drains=self._drains.find_drained(service), pin=pin))
+
+    def _has_weight(self, service: plan_checks.Service, circumstances: Circumstances) -> bool:
+        return any(decision.weight for decision in self._decide(service, circumstances).values())
+
+    def _decide(self, service: plan_checks.Service, circumstances: Circumstances) -> Decisions:
+        return decide(service.pool, self._pools.states[service.name], self.weights_time, circumstances)
+
+    def _read_circumstances(self, service: plan_checks.Service) -> tuple[plan_checks.Service, Circumstances]:
+        """Return the service with the members that have left DNS, and what holds for all of its kernel services."""
+        idle = self._dns.pools[service.name].list_idle() if service.name in self._dns.pools else {}
+        if idle:
+            service = replace(service, destinations={**idle, **service.destinations})
+        stalled = self._stalls.list_stalled(service)
+        return service, Circumstances(
+            left_dns=idle,
+            stalled=stalled,
+            with_threshold={name for name, server in service.destinations.items() if server.upper} if stalled else (),
+            moves_flows=effective.has_udp_flows(service.block) and self._table.expires_connections(),
+        )
 
     def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
-        entries = (self._stalls.limit_servers(service, entry) for entry in self._client_entries(service))
-        if effective.has_udp_flows(service.block) and self._table.expires_connections():
-            entries = (drop_failed_servers(service, self._pools.states[service.name], entry) for entry in entries)
-        yield from self._local_node.pin_entries(service, entries)
+        service, shared = self._read_circumstances(service)
+        decided: tuple[Circumstances, Decisions] | None = None
+        for place in service.services:
+            drains, pin = self._drains.find_states(service, place.key), self._local_node.find_pin(service, place)
+            circumstances = shared._replace(drains=drains, pin=pin)
+            if decided is None or decided[0] != circumstances:  # a group may have thousands of equal members
+                decided = circumstances, self._decide(service, circumstances)
+            entry = plan_checks.make_entry(service, place, decided[1])
+            yield _sort_servers(entry) if service.name in self._dns.pools else entry
         yield from service.paths  # a drained server is still checked
-
-    def _client_entries(self, service: plan_checks.Service) -> Iterator[Entry]:
-        entries = plan_checks.client_entries(service, self._pools.states[service.name], self.weights_time)
-        group_keys = [place.key for place in service.services] if service.has_group_mark else ()
-        return self._drains.apply(self._dns.complete_entries(service.name, entries), group_keys)
 
 
 def list_keys(plan: plan_checks.Plan) -> set[ServiceKey]:
@@ -161,5 +191,8 @@ def list_keys(plan: plan_checks.Plan) -> set[ServiceKey]:
     return {key for service in plan.services.values() for key in service.keys}
 
 
-def _takes_connections(entries: Iterable[Entry]) -> bool:
-    return any(destination.weight for entry in entries for destination in entry.destinations)
+def _sort_servers(entry: Entry) -> Entry:
+    """Order the servers of a DNS pool by their addresses, so that no history decides what sh and mh choose."""
+    servers = {server.key: server for server in reversed(entry.destinations)}
+    order = sorted(servers, key=lambda key: (ip_address(key[0]).packed, key[1]))
+    return entry._replace(destinations=tuple(servers[key] for key in order))

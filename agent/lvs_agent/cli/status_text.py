@@ -9,11 +9,13 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_reasons
+
 from ..monitoring import problems, status_tracking
-from ..monitoring.server_states import is_drained
+from ..monitoring.server_states import list_drains
 from ..monitoring.status_parts import read_vip_states
 from ..monitoring.status_words import (
     describe_balancing,
@@ -23,8 +25,10 @@ from ..monitoring.status_words import (
     describe_time_in_state,
     describe_transitions,
     duration,
+    explain_reasons,
     name_service,
 )
+from ..server_reason import ServerReason
 from ..text import format_count, printable
 
 if TYPE_CHECKING:
@@ -100,7 +104,7 @@ def render(status: Status, *, colour: bool) -> str:
         lines += ["", screen.paint("Shared with other directors", "head"), *screen.table(rows)]
     if checker:
         drains = checker.get("drains") or ()
-        out = {row["server"]: row for row in drains if not row.get("deferred")}
+        out = list_drains(checker)
         for service in checker["services"]:
             lines += ["", *_service(screen, service, out)]
         if drains:
@@ -230,7 +234,7 @@ def _table(screen: Screen, checker: Checker) -> list[str]:
     return lines + [f"  {each['role']} sync daemon on {each['interface']}, id {each['id']}" for each in daemons]
 
 
-def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> Iterator[str]:
+def _service(screen: Screen, service: Service, drained: Collection[str]) -> Iterator[str]:
     servers = service["servers"]
     alive = sum(1 for server in servers if server["alive"])
     kind = "good" if alive == len(servers) else "doubt" if alive else "bad"
@@ -239,7 +243,7 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
     if "backup_pool" in service and service["backup_pool"]["in"]:
         quorum = screen.paint("  the backup servers serve", "doubt")
     yield f"{screen.paint(name_service(service), 'head')}  {count}{quorum}  {describe_balancing(service)}".rstrip()
-    rows = [_server(server, drained) for server in servers]
+    rows = [_server(server, read_reasons(service, server, drained)) for server in servers]
     sorry = service["sorry_server"]
     if sorry is not None:
         word = ("serves", "bad") if sorry["in"] else ("waits", "quiet")
@@ -261,7 +265,7 @@ def _describe_lookup(pool: DnsPool) -> str:
     return f"{len(pool['servers'])} from DNS, {pool['type']} {pool['name']}: {age}"
 
 
-def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
+def _server(server: Server, reasons: list[ServerReason]) -> list[object]:
     weight = f"weight {server['weight']}" if server["weight"] is not None else "not in the table"
     load = server.get("load")
     if load and server["weight"] is not None:
@@ -272,6 +276,7 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
         set_weight = "" if server["runtime_weight"] == server["weight"] else f"{server['runtime_weight']} "
         weight += f" ({set_weight}set at run time; the file has {server['configured_weight']})"
     notes, waiting = ["backup server"] if server.get("backup") else [], []
+    notes += explain_reasons(reasons)
     for check in server["checks"]:
         if "text" in check:
             rise = describe_rise(check)
@@ -281,7 +286,7 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
     word = ("up", "good") if server["alive"] else ("down", "bad")
     if server.get("standby"):
         word = ("standby", "good")
-    if is_drained(server, drained):
+    if ServerReason.DRAINED in reasons:
         word = ("drained", "doubt") if server["alive"] else ("down, drained", "bad")
     details = ["; ".join(notes + waiting) or "no check", describe_transitions(server), describe_last_failure(server)]
     since = describe_time_in_state(server, word[0])

@@ -10,6 +10,8 @@ from __future__ import annotations
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_weight_as_master
+
 from ..plan import devices
 
 if TYPE_CHECKING:
@@ -59,7 +61,8 @@ def script_path(script: model.Script | None) -> str | None:
 
 def weight(now: Server) -> int:
     """A real server's weight. A failed one is without it in the kernel, which keepalived does not show."""
-    return now["weight"] if now["alive"] and now["weight"] is not None else now["configured_weight"]
+    weight = read_weight_as_master(now)
+    return weight if now["alive"] and weight is not None else now["configured_weight"]
 
 
 def last_address(m: model.GroupMember) -> bytes | None:

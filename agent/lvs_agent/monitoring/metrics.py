@@ -13,6 +13,8 @@ from dataclasses import dataclass
 from operator import itemgetter
 from typing import TYPE_CHECKING, Callable, Literal, Union
 
+from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_weight_as_master
+
 from ..problem import SEVERITIES
 from ..text import printable
 from .status_parts import read_announced, read_instances, read_services, read_vip_states
@@ -471,7 +473,7 @@ FAMILIES: tuple[Family, ...] = (
         "gauge",
         "The weight that the checks give it; none while it is not in the table.",
         _SERVER,
-        _servers(lambda r: r["weight"]),
+        _servers(read_weight_as_master),
     ),
     Family(
         "real_server_configured_weight",

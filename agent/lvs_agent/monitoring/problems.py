@@ -11,9 +11,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_reasons, read_weight_as_master
+
 from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, lower_to_warning, make_finding, parse_status_row
+from ..server_reason import ServerReason
 from . import status_tracking
-from .server_states import Impairment, find_impairment, is_drained, is_unreachable
+from .server_states import Impairment, find_impairment, is_unreachable, list_drains
 from .status_parts import read_instances
 from .status_words import name_server, name_service
 
@@ -160,7 +163,7 @@ def _of_checker(status: Status) -> Iterator[Finding]:
         yield make_finding("kernel-refuses", "", f"the kernel refuses {text}")
     if "announced" in checker:
         yield from _of_announcements(checker["announced"])
-    drains = {row["server"] for row in checker.get("drains", ()) if not row.get("deferred")}
+    drains = list_drains(checker)
     for service in checker.get("services", ()):
         problems = list(_of_service(service))
         yield from problems
@@ -189,10 +192,11 @@ def _of_servers(service: Service, drains: Collection[str]) -> Iterator[Finding]:
     """List one problem for all servers of a service that are impaired in the same way."""
     impaired: dict[Impairment, list[str]] = {}
     for server in service["servers"]:
-        impairment = find_impairment(service, server, drains)
+        reasons = read_reasons(service, server, drains)
+        impairment = find_impairment(service, server, reasons)
         if impairment:
             impaired.setdefault(impairment, []).append(name_server(server))
-        if server.get("flapping") and not is_drained(server, drains):
+        if server.get("flapping") and ServerReason.DRAINED not in reasons:
             impaired.setdefault(Impairment("server-flapping", "flapping"), []).append(name_server(server))
     for (code, word), names in impaired.items():
         count = "1 server" if len(names) == 1 else f"{len(names):,} servers"
@@ -205,12 +209,13 @@ def _of_service(service: Service) -> Iterator[Finding]:
     primaries = [server["alive"] for server in service["servers"] if not server.get("backup")]
     backups = [server["alive"] for server in service["servers"] if server.get("backup")]
     sorry = "; the sorry server serves" if service["sorry_server"] and service["sorry_server"]["in"] else ""
-    used = [server for server in service["servers"] if server["alive"] and server["weight"]]
-    kept = [server for server in service["servers"] if server.get("held") and server["weight"]]
+    weighted = list(filter(read_weight_as_master, service["servers"]))
+    used = [server for server in weighted if server["alive"]]
+    kept = [server for server in weighted if server.get("held")]
     if used and "backup_pool" in service and service["backup_pool"]["in"]:
         text = f"{title}: the backup servers serve; {sum(primaries)} of {len(primaries)} primary servers are up"
         yield make_finding("backup-pool-serves", name, text)
-    elif kept and len(kept) == sum(bool(server["weight"]) for server in service["servers"]):
+    elif kept and len(kept) == len(weighted):
         up = sum(server["alive"] and not server.get("held") for server in service["servers"])
         text = f"{title}: {up} of {len(service['servers'])} up; it fails open, so servers that are down get its clients"
         finding = make_finding("all-servers-down", name, text)

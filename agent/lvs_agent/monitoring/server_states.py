@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_check_kind
 
 from ..failure_kind import NO_CONNECTION
-from .status_words import list_drain_names
+from ..server_reason import ServerReason
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Checker, Server, Service
 
 
 class Impairment(NamedTuple):
@@ -23,11 +23,9 @@ class Impairment(NamedTuple):
     word: str
 
 
-def is_drained(server: Server, drains: Collection[str]) -> bool:
-    """Return whether an operator has drained the server. drains: the names of all drains."""
-    if server.get("drained"):
-        return True
-    return bool(drains) and any(name in drains for name in list_drain_names(server["name"]))
+def list_drains(checker: Checker) -> set[str]:
+    """Return the names of the drains that are in force."""
+    return {row["server"] for row in checker.get("drains") or () if not row.get("deferred")}
 
 
 def is_unreachable(server: Server) -> bool:
@@ -37,15 +35,15 @@ def is_unreachable(server: Server) -> bool:
     return any(read_check_kind(check) in NO_CONNECTION for check in server["checks"])
 
 
-def find_impairment(service: Service, server: Server, drains: Collection[str]) -> Impairment | None:
-    """Return what is wrong with a server, or None. drains: the names of all drains."""
-    if server.get("held") or not (server["alive"] or server.get("standby")):
-        return _describe_down(server, drains)
-    if is_drained(server, drains) or ("load" in server and server["load"]["drained"]):
+def find_impairment(service: Service, server: Server, reasons: Collection[ServerReason]) -> Impairment | None:
+    """Return what is wrong with a server, or None."""
+    if ServerReason.KEPT in reasons:
+        return Impairment("server-down", "down, kept")
+    if ServerReason.DOWN in reasons and not server.get("standby"):
+        return _describe_down(server, reasons)
+    if ServerReason.DRAINED in reasons or ServerReason.LOAD_DRAIN in reasons:
         return Impairment("server-drained", "drained")
-    if server.get("standby"):
-        return None
-    if service.get("suspended"):
+    if server.get("standby") or service.get("suspended"):
         return None
     impairment = None
     for check in server["checks"]:
@@ -56,10 +54,8 @@ def find_impairment(service: Service, server: Server, drains: Collection[str]) -
     return impairment
 
 
-def _describe_down(server: Server, drains: Collection[str]) -> Impairment:
-    if server.get("held"):
-        return Impairment("server-down", "down, kept")
-    if is_drained(server, drains):
+def _describe_down(server: Server, reasons: Collection[ServerReason]) -> Impairment:
+    if ServerReason.DRAINED in reasons:
         return Impairment("server-drained", "down, drained")
     if server["checks"] and all(check.get("ok") for check in server["checks"]):
         return Impairment("server-down", "down, rising")

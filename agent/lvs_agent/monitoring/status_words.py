@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 import functools
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
+
+from ..server_reason import EXPLANATIONS, ServerReason
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Check, Pool, Request, Server
@@ -60,13 +63,9 @@ def describe_rise(check: Check) -> str:
     return f"{check['successes']} of {check['rise']} successes" if check.get("successes") else ""
 
 
-def list_drain_names(server: str) -> tuple[str, ...]:
-    """The names that a drain may have for the server [ADDRESS]:PROTOCOL:PORT."""
-    if not server.startswith("["):
-        return (server,)
-    address, _bracket, rest = server[1:].partition("]")
-    port = rest.rpartition(":")[2]
-    return address, f"{address}:{port}", f"[{address}]:{port}"
+def explain_reasons(reasons: Iterable[ServerReason]) -> list[str]:
+    """Say why a server has its weight, as far as its state does not."""
+    return [EXPLANATIONS[reason] for reason in reasons if reason in EXPLANATIONS]
 
 
 def describe_request(request: Request) -> str:

@@ -9,8 +9,9 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..ipvs.stats import Counters
-from ..plan.checks import SORRY_SERVER, destination_in
+from ..plan.checks import destination_in
 from ..plan.dns_pools import find_server, plan_idle_destination
+from ..pool.decision import SORRY_SERVER
 from .status_parts import read_services
 
 if TYPE_CHECKING:

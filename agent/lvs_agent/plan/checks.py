@@ -24,10 +24,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import E
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs import table as ipvs
+from ..pool import decision as pool_decision
 from ..pool import state as pool_state
 from ..pool import weights
+from ..pool.decision import Decision, Decisions, decide
 from ..pool.drain import DrainState
 from ..pool.fail_open import Failure
+from ..server_reason import ServerReason
 from ..service_key import ServerKey
 from . import services as plan_paths
 from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
@@ -41,8 +44,11 @@ if TYPE_CHECKING:
     from ..checks.runner_io import Check
     from ..checks.scheduler import Schedule
 
-SORRY_SERVER = "sorry_server"
-"""The sorry server's key in `Service.destinations`. Its name will not do, because a real server may have the same."""
+SORRY_SERVER = pool_decision.SORRY_SERVER
+"""The sorry server's key in `Service.destinations` too."""
+FALLBACK_SCHEDULERS = ("sh", "mh")
+"""Schedulers whose first flag (sh-fallback, mh-fallback) sends clients of a server with weight 0 to another one."""
+_NEED_FALLBACK = frozenset((ServerReason.DRAINED, ServerReason.LOCAL_NODE))
 
 
 @dataclass(frozen=True)
@@ -180,15 +186,26 @@ def build_table(planned: Plan, states: Mapping[str, pool_state.State], now: floa
 
 def entries_of(service: Service, state: pool_state.State, now: float = 0.0) -> Iterator[ipvs.Entry]:
     """The wanted kernel services of one virtual_server."""
-    yield from client_entries(service, state, now)
+    decisions = decide(service.pool, state, now)
+    yield from (make_entry(service, place, decisions) for place in service.services)
     yield from service.paths
 
 
-def client_entries(service: Service, state: pool_state.State, now: float = 0.0) -> Iterator[ipvs.Entry]:
-    """As `entries_of`, without the private services of checks."""
-    pool_entries = pool_state.table_entries(service.pool, state, now)
-    for place in service.services:
-        yield ipvs.Entry(place, tuple(_destination(service, place.key, entry) for entry in pool_entries))
+def make_entry(service: Service, place: ipvs.Service, decisions: Decisions) -> ipvs.Entry:
+    """Return one kernel service with the servers that are to be in it.
+
+    With sh and mh a server of weight 0 keeps its share of the clients, and they are refused. keepalived leaves that to
+    the file, but the weights that only the agent takes away must cost no client, so they set the fallback flag.
+    """
+    present = {str(key): decision for key, decision in decisions.items() if decision.weight is not None}
+    if place.scheduler in FALLBACK_SCHEDULERS and any(
+        _NEED_FALLBACK.intersection(each.reasons) for each in present.values()
+    ):
+        place = replace(place, flags=place.flags | ipvs.F_SCHED1)
+    key = place.key
+    return ipvs.Entry(
+        place, tuple(_apply_decision(destination_in(service, key, name), present[name]) for name in present)
+    )
 
 
 def starting_states(planned: Plan) -> dict[str, pool_state.State]:
@@ -286,13 +303,12 @@ def destination_in(service: Service, key: ipvs.ServiceKey, server: str) -> ipvs.
     return destination
 
 
-def _destination(service: Service, key: ipvs.ServiceKey, entry: pool_state.PoolEntry) -> ipvs.Destination:
-    name = SORRY_SERVER if entry.sorry else str(entry.server)
-    destination = destination_in(service, key, name)
-    if entry.max_connections:
-        upper = min(entry.max_connections, destination.upper or entry.max_connections)
+def _apply_decision(destination: ipvs.Destination, decision: Decision) -> ipvs.Destination:
+    weight, limit, _reasons = decision
+    if limit is not None:
+        upper = min(limit, destination.upper or limit)
         destination = replace(destination, upper=upper, lower=min(destination.lower, upper))
-    return destination if destination.weight == entry.weight else replace(destination, weight=entry.weight)
+    return destination if destination.weight == weight else replace(destination, weight=weight or 0)
 
 
 def _service(

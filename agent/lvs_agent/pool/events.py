@@ -85,4 +85,4 @@ Effect = Union[
     BackupIn,
     BackupOut,
 ]
-"""One change to report, in order. The table itself follows from `table_entries`."""
+"""One change to report, in order. The table itself follows from decision.py."""

@@ -15,6 +15,8 @@ seconds in which the weight of a server that recovers or is undrained grows from
 With fail_open, failed servers are held while no other one can serve; fail_open.py chooses them.
 
 Backup servers count for neither quorum nor floor. While they take over (backup.py), the table has only them.
+
+decision.py turns this state into the weights of the table.
 """
 
 from __future__ import annotations
@@ -60,7 +62,7 @@ NO_CHECKS: frozenset[Hashable] = frozenset()
 class Server:
     """A server of the pool. inhibit: weight 0 instead of removal when down. alpha_checks: checks that count as failed
     until they succeed. override: the weight that an operator has set at run time. drained:
-    only set in a pool with a fallback; the drains themselves are applied to the finished table. joining: it comes
+    only set in a pool with a fallback; decision.py applies the drains themselves. joining: it comes
     from DNS and has never been up, so while it is down it has not failed.
     """
 
@@ -169,15 +171,6 @@ class Verdict(NamedTuple):
     first: bool = False
     weight: int | None = None
     delta: int | None = None
-
-
-class PoolEntry(NamedTuple):
-    """One entry of the table: a server (or the sorry server), its weight, and the most connections its agent allows."""
-
-    server: Hashable
-    weight: int
-    sorry: bool = False
-    max_connections: int | None = None
 
 
 def initial_state(
@@ -308,42 +301,14 @@ def _server_downs(state: State) -> tuple[Effect, ...]:
     return (*map(ServerDown, up), *([BackupOut()] if state.backup_in else ()))
 
 
-def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry, ...]:
-    """The servers that belong in the table, with their present weights, in the order of the configuration."""
-    pool_entries: list[PoolEntry] = []
-    held = set(state.held)
-    for server in pool.servers:
-        server_state = state.server_states[server.key]
-        if server.key == pool.sorry and state.sorry_in:
-            continue
-        if (server_state.up or server.key in held) and not state.sorry_in and server.backup is state.backup_in:
-            load = state.loads.get(server.key)
-            weight = server_state.table_weight(server)
-            weight = weight if load is None else load.weight(weight)
-            weight = slow_start.slow_start_share(pool.slow_start, weight, state.slow_starts.get(server.key), now)
-            pool_entries.append(
-                PoolEntry(server.key, weight, max_connections=None if load is None else load.max_connections)
-            )
-        elif server.inhibit or (pool.failover_threshold is not None and _is_draining(server, state)):
-            pool_entries.append(PoolEntry(server.key, 0))
-    present = {entry.server for entry in pool_entries}
-    if pool.sorry is not None and pool.sorry not in present:
-        if state.sorry_in:
-            pool_entries.append(PoolEntry(pool.sorry, 1, sorry=True))
-        elif pool.sorry_inhibit:
-            pool_entries.append(PoolEntry(pool.sorry, 0, sorry=True))
-    return tuple(pool_entries)
+def has_weight(server: Server, server_state: ServerState, load: LoadEffect | None) -> bool:
+    """Whether a server would have a weight if its pool used it and no operator had drained it."""
+    return server_state.table_weight(server) > 0 and not (load and load.drain)
 
 
 def _is_available(server: Server, server_state: ServerState, load: LoadEffect | None) -> bool:
     """Whether a server may get clients, apart from its checks."""
-    return server_state.table_weight(server) > 0 and not server.drained and not (load and load.drain)
-
-
-def _is_draining(server: Server, state: State) -> bool:
-    """Whether a server has to keep its connections, although its drain may have made the other pool take over."""
-    load = state.loads.get(server.key)
-    return state.server_states[server.key].up and (server.drained or (load is not None and load.drain))
+    return has_weight(server, server_state, load) and not server.drained
 
 
 def alpha_failed(

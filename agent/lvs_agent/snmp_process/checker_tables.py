@@ -14,8 +14,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..ipvs.table import F_SCHED1, F_SCHED2, F_SCHED3
 from ..monitoring.keepalived_text import last_address, script_command, script_path, weight
 from ..monitoring.traffic import of_server, of_service
-from ..plan.checks import SORRY_SERVER
 from ..plan.dns_pools import find_server
+from ..pool.decision import SORRY_SERVER
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Reading, Rows, nested, numbered, scalar
 from .snapshot import KEEPALIVED, family, pack_address

@@ -9,6 +9,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..older_agents import read_reasons
+from ..server_reason import ServerReason
 from ..service_key import ServerKey, ServiceKey
 from .untouched import Untouched
 
@@ -160,11 +162,11 @@ def list_flapping(services: Iterable[Mapping[str, Any]]) -> frozenset[str]:
     return frozenset(ServerKey.parse(server["name"]).endpoint for server in servers if server.get("flapping"))
 
 
-def list_waiting(services: Iterable[Mapping[str, Any]]) -> dict[str, frozenset[str]]:
+def list_waiting(services: Iterable[Any]) -> dict[str, frozenset[str]]:
     """`View.waiting` from the services in the agent's status."""
     waiting: dict[str, frozenset[str]] = {}
     for service in services:
         if "backup_pool" in service:
-            idle = (one for one in service["servers"] if one.get("backup", False) != service["backup_pool"]["in"])
+            idle = (one for one in service["servers"] if ServerReason.WAITS in read_reasons(service, one))
             waiting[service["name"]] = frozenset(ServerKey.parse(one["name"]).endpoint for one in idle if one["alive"])
     return waiting

@@ -8,7 +8,7 @@ from __future__ import annotations
 import enum
 from typing import TYPE_CHECKING
 
-from ..older_agents import says_clients_connect
+from ..older_agents import read_weight_as_master, says_clients_connect
 from ..service_key import ServiceKey
 from .records import name_service
 
@@ -53,7 +53,7 @@ def _summarize_checks(service: Service) -> bool | None:
     """Return whether the servers that get clients pass their checks, or None if not all have been checked."""
     results: set[bool | None] = set()
     for server in service["servers"]:
-        if server["weight"]:
+        if read_weight_as_master(server):
             results.update(check.get("ok") for check in server["checks"])
     if False in results:
         return False

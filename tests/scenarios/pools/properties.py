@@ -9,6 +9,7 @@ drain     A drain cuts no connection and fails no check.
 alike     A director that starts now schedules like the one that went through the events.
 service   Clients leave a failed server or director in time, and service returns when all faults end. Otherwise `check`
           names the combination.
+status    The status has the weights and limits of the kernel's table, and a reason for each that is not the file's.
 floor     Failed checks leave a server in the table. With quorum_of, a director that has no other yields to a healthy one.
 """
 
@@ -106,8 +107,10 @@ def _run_step(director, step):
     _apply_event(director, step.event, step.subject)
     if step.disturbance:
         director.clock.advance(step.delay)
+        _judge_status(director)
         _disturb(director, step.disturbance)
     _settle(director)
+    _judge_status(director)
     if director.faults.get(step.subject) == "blip":  # its check is suspended
         del director.faults[step.subject]
 
@@ -189,6 +192,15 @@ def _is_same(one, other):
 def _read_history(director):
     keys = ("since_seconds", "transitions", "last_failure", "flapping")
     return {address: {key: server.get(key) for key in keys} for address, server in director.read_servers().items()}
+
+
+def _judge_status(director):
+    pools = [servers for key, servers in director.kernel.destinations.items() if not key.fwmark]
+    table = {server.address: (server.weight, server.upper) for servers in pools for server in servers.values()}
+    for address, server in director.read_servers().items():
+        shown = None if server["weight"] is None else (server["weight"], server.get("limit", 0))
+        require(shown == table.get(address), "status, table", server, table)
+        require(server["reasons"] or shown == (server["configured_weight"], 0), "status, reason", server)
 
 
 def _judge_history(director, step, before):

@@ -20,6 +20,7 @@ from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.task import LastAttempt
 from lvs_agent.parent import status as parent_status
 from lvs_agent.plan import checks as plan_checks
+from lvs_agent.pool.decision import Circumstances, decide
 
 TEXT = """virtual_server 192.0.2.1 80 {
  protocol TCP
@@ -35,10 +36,16 @@ TEXT = """virtual_server 192.0.2.1 80 {
 """
 
 
-def checker(last, failed=False):
+def checker(last, drains=None, failed=False):
     planned = plan_checks.plan(conf.read(TEXT, "x").document)
     states = plan_checks.starting_states(planned)
     checks = [(key, scheduler.State(not failed, True, 1, 0, None, 107.25), last) for key in planned.checks]
+
+    def decide_servers(service):
+        return decide(
+            service.pool, states[service.name], 100.0, Circumstances(drains.find_drained(service) if drains else {})
+        )
+
     silent = SimpleNamespace(status=list, refused="")
     return SimpleNamespace(
         loop=SimpleNamespace(now=lambda: 100.0, lateness=0.5),
@@ -47,14 +54,14 @@ def checker(last, failed=False):
         ),
         plan=planned,
         states=states,
-        writer=SimpleNamespace(weights_time=100.0),
+        writer=SimpleNamespace(decide_servers=decide_servers),
         table=SimpleNamespace(
             counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), access_error=""
         ),
         checks=SimpleNamespace(presence=None),
         dns=SimpleNamespace(status=dict),
         pools=SimpleNamespace(history=History(), notices=silent, loads=silent),
-        drains=SimpleNamespace(status=list, find_drained=lambda _service: {}),
+        drains=SimpleNamespace(status=list),
         weights={},
         settings=SimpleNamespace(sync=silent),
         announcements=None,
@@ -87,7 +94,8 @@ RUN = {"check": "TCP_CHECK", "target": "[10.0.0.1]:80", "up": True, "has_run": T
 )
 def test_the_checkers_part_is_json(last, shown) -> None:
     status = json.loads(Checker.status(checker(last)))
-    none = {"alive": True, "held": False, "slow_start": False, "weight": 1, "configured_weight": 1, "checks": []}
+    none = {"alive": True, "held": False, "slow_start": False, "weight": 1, "configured_weight": 1}
+    none |= {"checks": [], "reasons": []}
     assert status.pop("services") == [
         {
             "name": "[192.0.2.1]:tcp:80",
@@ -125,9 +133,7 @@ def test_the_parts_are_joined(parts, whole) -> None:
 
 @pytest.mark.parametrize(("deadline", "weight"), [(None, 0), (1.0, None)])
 def test_a_drained_server_has_the_weight_of_the_kernel(deadline, weight) -> None:
-    process = checker(None)
     drains = Drains(LoneLoop(), lambda: 2.0, None)
     drains.load({Key(DRAIN, "10.0.0.1"): Period(0.0, deadline)})
-    process.drains.find_drained = drains.find_drained
-    servers = json.loads(Checker.status(process))["services"][0]["servers"]
+    servers = json.loads(Checker.status(checker(None, drains)))["services"][0]["servers"]
     assert [(server["weight"], server.get("drained")) for server in servers] == [(weight, True), (1, None)]

@@ -15,6 +15,7 @@ from lvs_agent.checker_process.records import Recorder
 from lvs_agent.checks.outcome import AgentAnswer
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.pool import state as pool_state
+from lvs_agent.pool.decision import decide
 
 TEXT = """virtual_server 192.0.2.1 80 {
  protocol TCP
@@ -44,7 +45,7 @@ def planned(text):
 
 
 def weights(service, state):
-    return [entry.weight for entry in pool_state.table_entries(service.pool, state)]
+    return [decision.weight for decision in decide(service.pool, state).values() if decision.weight is not None]
 
 
 def started(text, *kernel):

@@ -11,6 +11,7 @@ from lvs_agent.checker_process.local_node import SETTLING_TIME, Kernel, LocalNod
 from lvs_agent.ipvs.stats import PLACEHOLDER, STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import F_SCHED1
 from lvs_agent.plan import checks
+from lvs_agent.pool.decision import Circumstances, decide
 
 VIP = "192.0.2.80"
 ROUTER = f"vrrp_instance V {{\n interface eth0\n virtual_router_id 1\n virtual_ipaddress {{\n {VIP}\n }}\n}}\n"
@@ -52,10 +53,9 @@ class Director:
     @property
     def entry(self):
         first = next(iter(self.plan.services.values()))
-        (entry,) = self.node.pin_entries(
-            first, checks.client_entries(first, checks.starting_states(self.plan)[first.name])
-        )
-        return entry
+        (place,), state = first.services, checks.starting_states(self.plan)[first.name]
+        decisions = decide(first.pool, state, circumstances=Circumstances(pin=self.node.find_pin(first, place)))
+        return checks.make_entry(first, place, decisions)
 
     @property
     def weights(self):

@@ -42,7 +42,7 @@ PUBLIC = {
     "Load": "weight share moving_to drained most_connections dry_run",
     "Failure": "check age",
     "Server": "name alive held slow_start configured_weight weight checks label since_seconds transitions "
-    "last_failure flapping load runtime_weight backup standby drained traffic",
+    "last_failure flapping load runtime_weight backup standby drained traffic reasons limit weight_as_master",
     "DrainingServer": "name connections",
     "DnsPool": "name type error age servers kept draining",
     "Pool": "name quorum hysteresis quorum_up weight_sum sorry_server label method scheduler backup_pool "
@@ -63,6 +63,7 @@ PUBLIC = {
     "shown_out port key shares",
     "PeersOptions": "probes",
     "Probes": "total failed targets",
+    "ProbeOptions": "clients_connect",
     "ProbeTarget": "state text",
     "Segment": "findings looks age failed",
     "Bfd": "sessions",

@@ -28,6 +28,7 @@ from lvs_agent.plan import announced, segment, simulated, table_diff
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan.requested import with_weights
 from lvs_agent.pool import state
+from lvs_agent.pool.decision import decide
 
 R1, R2, R3 = "192.0.2.11", "192.0.2.12", "192.0.2.13"
 
@@ -54,7 +55,14 @@ def table_of(service, now):
 
 
 def report(service, now):
-    text = status.report([(service, now)], (), SimpleNamespace(), {"kernel": "ok"}, now=0.0, weights_time=0.0)
+    text = status.report(
+        [(service, now)],
+        (),
+        SimpleNamespace(),
+        {"kernel": "ok"},
+        now=0.0,
+        decide=lambda _service: decide(service.pool, now),
+    )
     config = {"file": "x", "sha256": "", "last_refusal": []}
     return {"version": "1", "pid": 1, "config": config, "processes": {}, "checker": json.loads(text)}
 

@@ -12,6 +12,7 @@ from lvs_agent.plan import vrrp as plan_vrrp
 from lvs_agent.plan.hmac_keys import key_bytes
 from lvs_agent.plan.vrrp_limits import unsupported
 from lvs_agent.pool import events, state
+from lvs_agent.pool.weights import LoadEffect
 
 ADDRESS = "virtual_ipaddress {\n192.0.2.9\n}"
 MAIL = "global_defs {\nsmtp_server 192.0.2.25\nnotification_email {\nops@example.org\n}\n}\n"
@@ -143,11 +144,10 @@ def test_a_network_in_a_group_is_each_of_its_addresses():
         ("uthreshold 900\nlthreshold 800", 500, 500, 500),  # the kernel refuses a lower threshold above the upper one
     ],
 )
-def test_maxconn_of_an_agent_is_a_threshold(lines, maxconn, upper, lower, monkeypatch):
+def test_maxconn_of_an_agent_is_a_threshold(lines, maxconn, upper, lower):
     service_plan = service(server(real=lines))
     now = state.initial_state(service_plan.pool, {})[0]
-    limited = [entry._replace(max_connections=maxconn) for entry in state.table_entries(service_plan.pool, now)]
-    monkeypatch.setattr(state, "table_entries", lambda *_arguments: limited)
+    now = state.with_load(now, service_plan.pool.servers[0].key, LoadEffect(max_connections=maxconn))
     ((destination,),) = (entry.destinations for entry in checks.entries_of(service_plan, now))
     assert (destination.upper, destination.lower) == (upper, lower)
 

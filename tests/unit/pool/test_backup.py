@@ -9,6 +9,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from pool_entries import table_entries
 
 from lvs_agent.pool import events, state
 from lvs_agent.pool.weights import LoadEffect, LoadSettings
@@ -56,7 +57,7 @@ def play(pool, history):
 
 
 def serving(pool, now):
-    entries = state.table_entries(pool, now)
+    entries = table_entries(pool, now)
     return {each.server for each in entries if each.weight and (each.sorry or not pool.by_key[each.server].drained)}
 
 

@@ -4,11 +4,10 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-from socket import AF_INET
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import (
     Candidate,
     Pool,
@@ -21,8 +20,10 @@ from scenarios.directors.processes import LoneLoop
 from lvs_agent.checker_process import maintenance_io
 from lvs_agent.checker_process.drains import Drains
 from lvs_agent.control import requests
-from lvs_agent.ipvs.table import F_SCHED1, Destination, Entry, Forward, Service, ServiceKey
+from lvs_agent.ipvs.table import F_SCHED1, Destination, Forward
 from lvs_agent.network import parse_server
+from lvs_agent.plan import checks as plan_checks
+from lvs_agent.pool.decision import Circumstances, decide
 from lvs_agent.pool.drain import DrainState
 
 ONE, TWO, UNCUT = Key(DRAIN, "192.0.2.1", 80), Key(DRAIN, "192.0.2.2", 80), Period(0.0)
@@ -87,18 +88,25 @@ def test_under_dh_it_is_said_first_that_clients_would_be_refused() -> None:
     assert find_refusal(pools, (), ONE, 0) == ""
 
 
+def drain_last_entry(head, drain):
+    """Return the last kernel service of a virtual server with two DR servers, after one drain."""
+    servers = "".join(f"real_server 192.0.2.{number} 80 {{\n}}\n" for number in (1, 2))
+    planned = plan_checks.plan(conf.read(f"{head}\nprotocol TCP\nlvs_method DR\n{servers}}}\n", "k.conf").document)
+    (service,), (state,) = planned.services.values(), plan_checks.starting_states(planned).values()
+    drains, place = Drains(LoneLoop(), lambda: 100.0, lambda _back: None), service.services[-1]
+    drains.load({drain: UNCUT})
+    circumstances = Circumstances(drains.find_states(service, place.key))
+    return plan_checks.make_entry(service, place, decide(service.pool, state, circumstances=circumstances))
+
+
 @pytest.mark.parametrize(
     ("scheduler", "server", "flags"),
     [("sh", "192.0.2.1", F_SCHED1), ("mh", "192.0.2.1", F_SCHED1), ("wlc", "192.0.2.1", 0), ("sh", "192.0.2.9", 0)],
 )
-def test_the_clients_of_a_drained_server_get_another(tmp_path, scheduler, server, flags) -> None:
+def test_the_clients_of_a_drained_server_get_another(scheduler, server, flags) -> None:
     """Under sh and mh a server without weight keeps its clients, who are refused, unless the service may fall back."""
-    service = Service(ServiceKey(AF_INET, 6, "198.51.100.1", 80), scheduler)
-    entry = Entry(service, tuple(Destination(f"192.0.2.{number}", 80, Forward.DR, 1) for number in (1, 2)))
-    drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
-    drains.load({Key(DRAIN, server): UNCUT})
-    (result,) = drains.apply([entry])
-    assert result.service == replace(service, flags=flags)
+    result = drain_last_entry(f"virtual_server 198.51.100.1 80 {{\nlvs_sched {scheduler}", Key(DRAIN, server))
+    assert result.service.flags == flags
     assert [each.weight for each in result.destinations] == [int(server != "192.0.2.1"), 1]
 
 
@@ -211,10 +219,7 @@ def test_maintenance_directory(tmp_path) -> None:
 
 @pytest.mark.parametrize(("port", "weight"), [(80, 0), (None, 0), (25, 1)])
 def test_the_drain_of_a_member_s_port_applies_to_the_mark_of_its_group(port, weight) -> None:
-    member, mark = ServiceKey(AF_INET, 6, "198.51.100.1", 80), ServiceKey(AF_INET, fwmark=1000)
-    drains = Drains(LoneLoop(), lambda: 100.0, lambda _back: None)
-    drains.load({Key(DRAIN, "192.0.2.1", port or 0): UNCUT})
-    (result,) = drains.apply(
-        [Entry(Service(mark, "rr"), (Destination("192.0.2.1", 0, Forward.DR, 1),))], [member, mark]
-    )
+    group = "global_defs {\nnftables_ipvs\n}\nvirtual_server_group web {\n198.51.100.1 80\n}\n"
+    result = drain_last_entry(f"{group}virtual_server group web {{", Key(DRAIN, "192.0.2.1", port or 0))
+    assert result.service.key.fwmark
     assert result.destinations[0].weight == weight

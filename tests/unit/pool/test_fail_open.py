@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from pool_entries import table_entries
 
 from lvs_agent.pool import events, state
 from lvs_agent.pool.fail_open import Failure
@@ -22,7 +23,7 @@ def make_pool(keys="abc", sorry=None, **of_c):
 
 
 def list_serving(pool, current):
-    return "".join(entry.server for entry in state.table_entries(pool, current) if entry.weight)
+    return "".join(entry.server for entry in table_entries(pool, current) if entry.weight)
 
 
 @pytest.mark.parametrize(

@@ -10,6 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.scalars imp
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import value_of
 from hypothesis import given
 from hypothesis import strategies as st
+from pool_entries import table_entries
 
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.pool import state
@@ -57,7 +58,7 @@ def test_neither_checks_nor_a_new_size_take_a_pool_below_its_floor(percent, even
         elif event[0] in pool.by_key:
             now, _effects = state.step(pool, now, [state.Verdict(event[0], "check", event[1])])
         up = sum(one.up for one in now.server_states.values())
-        assert len(state.table_entries(pool, now)) == now.sum == max(up, pool.floor_count)
+        assert len(table_entries(pool, now)) == now.sum == max(up, pool.floor_count)
 
 
 @pytest.mark.parametrize(("floor", "warns"), [("50", True), ("5", False), ("50%", False)])

@@ -10,6 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain.commands import 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import WEIGHT, Key
 from hypothesis import given
 from hypothesis import strategies as st
+from pool_entries import table_entries
 
 from lvs_agent.checker_process.ledger_keeper import select_weights
 from lvs_agent.control import requests
@@ -88,7 +89,7 @@ def test_checks_and_load_agents_still_count(verdict, share, expected):
     pool = state.Pool((state.Server("a", 10, override=40),))
     before = state.with_load(state.initial_state(pool, {})[0], "a", LoadEffect(share))
     after, _effects = state.step(pool, before, [state.Verdict("a", "check", **verdict)])
-    assert [entry.weight for entry in state.table_entries(pool, after)] == expected
+    assert [entry.weight for entry in table_entries(pool, after)] == expected
 
 
 def test_a_restart_and_diff_take_the_weight_for_neither_load_nor_drift():

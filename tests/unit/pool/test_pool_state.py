@@ -7,6 +7,7 @@ from __future__ import annotations
 import random
 
 import pytest
+from pool_entries import PoolEntry, table_entries
 
 from lvs_agent.pool.events import (
     QuorumDown,
@@ -21,7 +22,6 @@ from lvs_agent.pool.events import (
 )
 from lvs_agent.pool.state import (
     Pool,
-    PoolEntry,
     Server,
     Verdict,
     alpha_failed,
@@ -33,7 +33,6 @@ from lvs_agent.pool.state import (
     removal_effects,
     step,
     stop,
-    table_entries,
 )
 
 

@@ -8,8 +8,12 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import quote
 
+from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_reasons, read_weight_as_master
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import list_drain_names
+
+from ...server_reason import ServerReason
 from ...text import octets
-from ..server_states import find_impairment
+from ..server_states import find_impairment, list_drains
 from ..status_words import (
     describe_balancing,
     describe_last_failure,
@@ -17,7 +21,7 @@ from ..status_words import (
     describe_time_in_state,
     describe_transitions,
     duration,
-    list_drain_names,
+    explain_reasons,
     name_server,
     name_service,
 )
@@ -46,6 +50,7 @@ class Server(NamedTuple):
     status: status_types.Server
     state: State
     words: str
+    reasons: list[ServerReason]
 
 
 class Service(NamedTuple):
@@ -58,7 +63,7 @@ class Service(NamedTuple):
 
 def read(checker: status_types.Checker, critical: Collection[str]) -> list[Service]:
     """All services, faults first. critical: the subjects of the critical problems."""
-    drained = {row["server"] for row in checker["drains"]}
+    drained = list_drains(checker)
     services = []
     for service in checker["services"]:
         servers = [_read_server(service, server, drained) for server in service["servers"]]
@@ -72,32 +77,32 @@ def read(checker: status_types.Checker, critical: Collection[str]) -> list[Servi
 
 def _read_server(service: status_types.Service, server: status_types.Server, drained: Collection[str]) -> Server:
     names = list_drain_names(server["name"])
-    state = _judge_server(service, server, drained)
+    reasons = read_reasons(service, server, drained)
+    state = _judge_server(service, server, reasons)
     results = (check.get("text", "") for check in server["checks"])
     role = "backup" if server.get("backup") else ""
     title = (name_service(service), *list_drain_names(service["name"]))
     words = (*title, name_server(server), *names, state.word, role, *results)
-    return Server(server, state, " ".join(words).lower())
+    return Server(server, state, " ".join(words).lower(), reasons)
 
 
 def _do_backups_serve(service: status_types.Service) -> bool:
     return "backup_pool" in service and bool(service["backup_pool"]["in"])
 
 
-def _judge_server(service: status_types.Service, server: status_types.Server, drained: Collection[str]) -> State:
-    impairment = find_impairment(service, server, drained)
+def _judge_server(service: status_types.Service, server: status_types.Server, reasons: list[ServerReason]) -> State:
+    impairment = find_impairment(service, server, reasons)
     if impairment:
         return State(impairment.word, BAD if impairment.code == "server-down" else DOUBT)
     if server.get("standby"):
         return State("standby", QUIET)
     if server.get("flapping"):
         return State("up, flapping", DOUBT)
-    if not server["weight"]:
-        does_other_pool_serve = server.get("backup", False) != _do_backups_serve(service)
-        return State("up, waits" if does_other_pool_serve else "up, idle", QUIET)
+    if not read_weight_as_master(server):
+        return State("up, waits" if ServerReason.WAITS in reasons else "up, idle", QUIET)
     if not server["checks"] or service.get("suspended"):
         return State("unchecked", QUIET)
-    return State("up, starting" if server["slow_start"] else "up", GOOD)
+    return State("up, starting" if ServerReason.SLOW_START in reasons else "up", GOOD)
 
 
 def _judge_service(service: status_types.Service, servers: Sequence[Server], kernel: str) -> State:
@@ -111,7 +116,7 @@ def _judge_service(service: status_types.Service, servers: Sequence[Server], ker
         return State(words, BAD)
     if not service["quorum_up"] and not _do_backups_serve(service):
         return State(f"{words}, no quorum", BAD)
-    if not any(each.status["weight"] for each in servers):
+    if not any(read_weight_as_master(each.status) for each in servers):
         return State(f"{words}, none takes connections", BAD)
     if _do_backups_serve(service):
         return State(f"{words}, the backup servers serve", DOUBT)
@@ -156,7 +161,7 @@ def _tally(states: Sequence[State], noun: str) -> str:
 
 def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[Server]) -> Html:
     status = service.status
-    rows = [(_add_history(server), _list_cells(server.status)) for server in shown]
+    rows = [(_add_history(server), _list_cells(server.status, server.reasons)) for server in shown]
     sorry = status["sorry_server"]
     if sorry:
         state = State("serves", BAD) if sorry["in"] else State("waits", QUIET)
@@ -177,7 +182,7 @@ def _describe_traffic(service: Service) -> str:
     return f"{active:,} active, {rates}"
 
 
-def _list_cells(server: status_types.Server) -> list[object]:
+def _list_cells(server: status_types.Server, reasons: list[ServerReason]) -> list[object]:
     traffic = server.get("traffic")
     numbers = [f"{traffic[key]:,}" if traffic else "" for key in ("active", "inactive", "cps")]
     rates = [_format_rate(traffic[key]) if traffic else "" for key in ("inbps", "outbps")]
@@ -185,6 +190,7 @@ def _list_cells(server: status_types.Server) -> list[object]:
     marks = ["backup server"] if server.get("backup") else []
     if "runtime_weight" in server:
         marks.append(f"weight set at run time; the file has {server['configured_weight']}")
+    marks += explain_reasons(reasons)
     if "label" in server:
         marks.insert(0, server["name"])
     name = join([server.get("label", server["name"]), *(tag("div", note(mark)) for mark in marks)])

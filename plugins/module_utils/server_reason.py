@@ -1,0 +1,47 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Why a real server does not simply have its configured weight. The agent's pool/decision.py has the rule of each."""
+
+from __future__ import annotations
+
+import enum
+
+
+class ServerReason(enum.Enum):
+    """The values are those of the status."""
+
+    DOWN = "down"
+    KEPT = "kept"
+    NO_QUORUM = "no-quorum"
+    WAITS = "waits"
+    CHECK_WEIGHT = "check-weight"
+    RUNTIME_WEIGHT = "runtime-weight"
+    LOAD = "load"
+    LOAD_DRAIN = "load-drain"
+    LOAD_LIMIT = "load-limit"
+    SLOW_START = "slow-start"
+    LEFT_DNS = "left-dns"
+    DRAINED = "drained"
+    CUT_OFF = "cut-off"
+    STALLED = "stalled"
+    FLOWS_MOVED = "flows-moved"
+    LOCAL_NODE = "local-node"
+
+
+EXPLANATIONS = {
+    ServerReason.KEPT: "kept by floor or fail_open",
+    ServerReason.NO_QUORUM: "the sorry server serves",
+    ServerReason.WAITS: "the other pool serves",
+    ServerReason.CHECK_WEIGHT: "a check sets its weight",
+    ServerReason.LOAD_DRAIN: "drained by its load agent",
+    ServerReason.LOAD_LIMIT: "its load agent limits its connections",
+    ServerReason.SLOW_START: "slow start",
+    ServerReason.LEFT_DNS: "no longer listed in DNS",
+    ServerReason.CUT_OFF: "the deadline of its drain has passed",
+    ServerReason.STALLED: "no new clients while its check is overdue or retried",
+    ServerReason.FLOWS_MOVED: "removed so that its UDP clients move",
+    ServerReason.LOCAL_NODE: "this backup serves only what the master sends it",
+}
+"""For the reasons that a server's state and weight do not tell already."""
