@@ -16,11 +16,9 @@ from recipe_hosts import (
     PROXY_UNIT_FILE,
     paste_recipe,
     read_status,
-    run_keepalived,
     start_proxies,
     time_on_hosts,
 )
-from recipes import SCRIPTS
 
 pytestmark = pytest.mark.hosts
 
@@ -34,21 +32,16 @@ def user():
         yield user
 
 
-def measure(cluster, engine, signal):
+def measure(cluster, signal):
     """Print the time of a failover after this signal to HAProxy on d1, and start it again."""
     took, _promotion = time_on_hosts(cluster, partial(ask_proxy, VIP), f"systemctl kill -s {signal} haproxy")
-    print(f"haproxy, SIG{signal}: {engine} {took:.2f} s, load {os.getloadavg()[0]:.1f}")
+    print(f"haproxy, SIG{signal}: {took:.2f} s, load {os.getloadavg()[0]:.1f}")
     assert wait(lambda: holders(cluster) == ["d2"], 20, 0.5) is not None
     cluster.ssh("d1", "systemctl restart haproxy")
 
 
 def read_instance(cluster, name):
     return read_status(cluster, name)["vrrp"]["instances"]["VIP_10.7.0.100"]
-
-
-def test_the_time_of_keepalived_with_a_script(user):
-    with run_keepalived(user.cluster, "proxy", SCRIPTS["proxy"]):
-        measure(user.cluster, "keepalived", "KILL")
 
 
 def test_a_misspelt_unit_is_refused_in_check_mode(user):
@@ -84,7 +77,7 @@ def test_a_dead_or_frozen_proxy_loses_the_address(user, signal):
         assert wait(lambda: holders(cluster) == ["d1"], 20, 0.5) is not None
         cluster.ssh("d2", "systemctl start haproxy")
     assert wait(lambda: read_instance(cluster, "d2")["state"] == "BACKUP", 20, 0.5) is not None
-    measure(cluster, "agent", signal)
+    measure(cluster, signal)
 
 
 def test_a_unit_without_a_file_differs_from_a_stopped_one(user):

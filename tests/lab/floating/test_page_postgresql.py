@@ -17,24 +17,20 @@ from recipe_hosts import (
     install_databases,
     paste_recipe,
     read_status,
-    run_keepalived,
     start_databases,
     time_on_hosts,
     write_vault,
 )
 from recipes import ADDRESSES
-from service_servers import PGBIN
 
 pytestmark = pytest.mark.hosts
 
-SCRIPT = f"{PGBIN}/psql -h /tmp -U postgres -Atc 'select pg_is_in_recovery()' | grep -q f"
 
-
-def measure(cluster, engine):
+def measure(cluster):
     client = Database(VIP, "vip", answer_timeout=ANSWER_TIMEOUT)
     with closing(client), closing(Database(ADDRESSES["d2"], "postgres")) as standby:
         took, promotion = time_on_hosts(cluster, client.ask_primary, "systemctl kill -s KILL postgresql", standby)
-    print(f"postgresql: {engine} {took:.2f} s (promotion {promotion:.2f} s), load {os.getloadavg()[0]:.1f}")
+    print(f"postgresql: {took:.2f} s (promotion {promotion:.2f} s), load {os.getloadavg()[0]:.1f}")
     assert wait(lambda: holders(cluster) == ["d2"], 20, 0.5) is not None
 
 
@@ -44,12 +40,6 @@ def user():
         write_vault(user)
         install_databases(user.cluster)
         yield user
-
-
-def test_the_time_of_keepalived_with_a_script(user):
-    start_databases(user.cluster)
-    with run_keepalived(user.cluster, "primary", SCRIPT):
-        measure(user.cluster, "keepalived")
 
 
 def test_the_play_gives_the_address_to_the_primary_and_names_the_standby(user):
@@ -81,9 +71,9 @@ def test_the_verdict_names_a_standby_that_refuses_the_check(user):
 
 
 def test_the_address_follows_the_promotion(user):
-    measure(user.cluster, "agent")
+    measure(user.cluster)
     for _run in range(4):
         start_databases(user.cluster)
         assert wait(lambda: holders(user.cluster) == ["d1"], 20, 0.5) is not None
         becomes(lambda: read_status(user.cluster, "d2")["problems"], [], 20)
-        measure(user.cluster, "agent")
+        measure(user.cluster)

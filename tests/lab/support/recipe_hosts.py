@@ -14,11 +14,11 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from cluster import Cluster
-from existing_pair import PAIR, holders, write
+from existing_pair import PAIR, write
 from netns import wait
 from pages import blocks, installed
 from recipe_clients import time_failover
-from recipes import ACCESS_RULES, ADDRESSES, DATABASE_SETTINGS, PAGE, PROXY, description, find_recipe, render_file
+from recipes import ACCESS_RULES, ADDRESSES, DATABASE_SETTINGS, PAGE, PROXY, find_recipe
 from service_servers import AS_POSTGRES, PGBIN, POSTGRESQL
 
 PROXY_UNIT_FILE = "/etc/systemd/system/haproxy.service"
@@ -106,23 +106,6 @@ def start_databases(cluster):
     cluster.ssh("d2", f"touch {DATA}/standby.signal; systemctl start postgresql")
     query = f"{PGBIN}/psql -h /tmp -U postgres -Atc 'select state from pg_stat_replication'"
     assert wait(lambda: cluster.ssh("d1", query).stdout == "streaming\n", 30, 0.5) is not None
-
-
-@contextmanager
-def run_keepalived(cluster, check, command):
-    """Run the recipe with keepalived and this shell command as its script; d1 has the address."""
-    for name in cluster.hosts:
-        text = render_file(description(check, "/root/check"), name)
-        write(cluster, name, {"/etc/keepalived/keepalived.conf": text, "/root/check": f"#!/bin/sh\n{command}\n"})
-        cluster.ssh(name, "systemctl start keepalived")
-        assert wait(lambda: holders(cluster) == ["d1"], 30, 0.5) is not None
-    log = "journalctl -u keepalived -o cat"
-    assert wait(lambda: "VRRP_Script" in cluster.ssh("d2", log).stdout, 30, 0.5) is not None
-    try:
-        yield
-    finally:
-        for name in cluster.hosts:
-            cluster.ssh(name, "systemctl stop keepalived; rm /etc/keepalived/keepalived.conf /root/check")
 
 
 def time_on_hosts(cluster, ask, command, standby=None):
