@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import ast
+import functools
 import graphlib
 import pathlib
 from collections.abc import Iterator
@@ -56,9 +57,16 @@ BANNED_NAMES = {"utils.py", "common.py", "helpers.py", "base.py", "manager.py", 
 FILES = sorted([*AGENT.rglob("*.py"), *CONF.rglob("*.py")])
 
 
+@functools.cache
+def parse_imports(path: pathlib.Path) -> list[ast.Import | ast.ImportFrom]:
+    """Several laws ask for the imports of each file, and parsing takes most of their time."""
+    nodes = ast.walk(ast.parse(path.read_text(encoding="utf-8")))
+    return [node for node in nodes if isinstance(node, (ast.Import, ast.ImportFrom))]
+
+
 def imports(path: pathlib.Path) -> Iterator[tuple[str, tuple[str, ...], int]]:
     """(module, names, line) of every import, relative ones as lvs_agent.…; type-checking blocks count too."""
-    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+    for node in parse_imports(path):
         if isinstance(node, ast.Import):
             for name in node.names:
                 yield name.name, (), node.lineno
@@ -125,15 +133,13 @@ def source_path(module: str) -> pathlib.Path | None:
 
 def imported_files(path: pathlib.Path) -> Iterator[tuple[pathlib.Path, int]]:
     """(file, line) for the project's files that a file imports, also for typing only or inside a function."""
-    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+    for node in parse_imports(path):
         if isinstance(node, ast.Import):
             places = [(source_path(name.name), "__init__") for name in node.names]
-        elif isinstance(node, ast.ImportFrom):
+        else:
             module = node.module or ""
             place = path.parents[node.level - 1].joinpath(*module.split(".")) if node.level else source_path(module)
             places = [(place, name.name) for name in node.names]
-        else:
-            continue
         for place, name in places:
             if place is not None:
                 candidates = (place / f"{name}.py", place / name / "__init__.py", place.with_suffix(".py"))

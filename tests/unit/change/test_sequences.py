@@ -222,6 +222,12 @@ def test_every_sequence_keeps_the_invariants(first, end):
     assert [name for name in SITUATIONS if not seen[name]] == []
 
 
+def test_a_few_more_sequences_keep_them():
+    """Too few to meet every situation, and so fast enough for each commit."""
+    for seed in range(10_000, 10_020):
+        run_sequence(seed)
+
+
 def prepare_no_server_unless_all_clusters_are_known(change, plan=preparation.plan_new_settings):
     return {host: request for host, request in plan(change).items() if request.only is None}
 
@@ -265,12 +271,21 @@ FAULTS = {
 }
 
 
+FIRST_SEEDS = {
+    "an unknown master loses its servers": 54,
+    "a rollback takes every cluster": 229,
+    "servers wait for all clusters": 63,
+}
+"""The first seed that shows a rare fault. The search goes on from there, because seeds change with the generator."""
+
+
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_sequences_find_a_fault_that_is_put_back(monkeypatch, fault):
     put_back, symptom = FAULTS[fault]
     put_back(monkeypatch)
+    first = FIRST_SEEDS.get(fault, 0)
     with pytest.raises(AssertionError, match=symptom):
-        list(map(run_sequence, range(1000)))
+        list(map(run_sequence, range(first, first + 1000)))
 
 
 @pytest.mark.parametrize("seed", range(4))
