@@ -112,7 +112,7 @@ def changes(counts: dict[str, int]) -> str:
 
 
 def deploy(demo: Demo) -> bool:
-    """The first play, the second that changes nothing, and who is master then."""
+    """The first play, and who is master then."""
     screen = demo.screen
     good, counts, took = demo.play("ansible-playbook playbooks/site.yml")
     screen.line("first play", f"{changes(counts)} in {took:.1f} s", good and any(counts.values()))
@@ -125,13 +125,13 @@ def deploy(demo: Demo) -> bool:
     who = [name for name in ("d1", "d2") if demo.master(name)]
     screen.line("master", f"{' and '.join(who) or 'nobody'} (priorities: d1 200, d2 190) has {VIP}", who == ["d1"])
     screen.line("real servers in d1's, d2's table", f"{demo.serving('d1')}, {demo.serving('d2')}", settled is not None)
-    again(demo, "second play")
     return settled is not None
 
 
-def again(demo: Demo, label: str) -> None:
-    good, counts, took = demo.play(f"{label}: nothing may change")
-    demo.screen.line(label, f"{changes(counts)} in {took:.1f} s", good and not any(counts.values()))
+def play_again(demo: Demo) -> None:
+    """The same play changes nothing, although hosts have failed since."""
+    good, counts, took = demo.play("second play: nothing may change")
+    demo.screen.line("second play", f"{changes(counts)} in {took:.1f} s", good and not any(counts.values()))
 
 
 def requests(demo: Demo) -> None:
@@ -217,9 +217,9 @@ def run(screen: Screen, engine: str) -> None:
         if not deploy(demo):
             return
         requests(demo)
-        lose_real_server(demo)
         lose_director(demo)
-        again(demo, "play after the failures")
+        lose_real_server(demo)
+        play_again(demo)
         add_persistence(demo)
     finally:
         if screen.failures:
