@@ -7,7 +7,7 @@ PACKAGES = -p lvs_agent -p testrun -p ansible_collections.lvs.cluster.plugins
 SCRIPTS = tools/build-deb tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
 KERNEL_TESTS = $(patsubst %,tests/lab/%.py,ipvs/test_ipvs_kernel ipvs/test_ipvs_sync vrrp/test_vrrp_features vrrp/test_vrrp_vmac vrrp/test_vrrp_devices)
 
-.PHONY: help demo probe test test-all unit coverage lint mypy sanity conformance parity differential interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs deb setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo probe test test-all unit coverage lint mypy collect sanity conformance parity differential interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs deb setup lab-up lab-down lab-shell clean build/lvs-agent
 
 ## Getting started
 
@@ -27,10 +27,11 @@ setup:                 # packages, Python environments and disk images for the t
 
 ## Before a commit
 
-test: probe            # every subsystem in about five minutes; the last line is `N passed, 0 failed, 0 skipped`
+test: probe            # every subsystem in a few minutes; the last line is `N passed, 0 failed, 0 skipped`
 	@tools/run-tests --tier quick
 
-test-all: probe        # every test (hours); continues an interrupted or failed run on the same sources
+test-all: probe        # every test (hours); after an interruption or a failure, only what has not passed or has changed
+	@if tools/probe uml >/dev/null; then tools/setup newkernel; fi
 	@tools/run-tests --tier all --resume
 
 unit:                  # the tests of make test that need no namespaces or virtual machines
@@ -50,6 +51,10 @@ lint: mypy             # ruff, ansible-lint and the types
 mypy:                  # the types, strictly
 	@tools/setup venv
 	MYPYPATH=agent:tools:.ansible/collections mypy --strict $(PACKAGES)
+
+collect:               # all test files can be imported by one pytest, which tools/run-tests does not try
+	@tools/setup venv
+	@pytest --collect-only -qq >.cache/collect.log 2>&1 || { tail -n 60 .cache/collect.log; exit 1; }
 
 sanity:                # ansible-test with the newest and the oldest Python; release-check also takes those between
 	@tools/setup venv
@@ -111,7 +116,7 @@ safe:                  # bad changes, upgrades, rollbacks and undoing on lab hos
 floating:              # a floating address on lab hosts: HAProxy, PostgreSQL, an adopted pair (an hour)
 	@tools/run-tests floating
 
-firewalls:             # NAT, DR and TUN behind real firewalld and ufw; builds a kernel first (an hour)
+firewalls:             # NAT, DR and TUN behind real firewalld and ufw; builds a kernel first
 	@tools/run-tests firewalls
 
 # Left out: no_accept on Debian's User Mode Linux 5.10, which is built without the nftables family inet.

@@ -5,7 +5,8 @@
 # A file belongs to the part with the longest path that contains it. Jobs start in the order of the parts.
 #
 #   lane                 pure; background: in virtual time, at a low priority; hosts: whole hosts;
-#                        timed: with protocol timers, never beside whole hosts; alone: beside nothing
+#                        timed: with protocol timers; alone: it measures times, so only the background runs beside it
+#   alone                the names of its files that are in that lane instead
 #   needs                names of tools/probe. Every lab test also needs `netns`, and what its marks say
 #   setup                steps of tools/setup. Every lab test also gets `packages`, and `servers` after the quick tier
 #   environment          the virtual environment, if not .venv
@@ -13,16 +14,35 @@
 #   prints_measurements  the output of passed tests is printed too
 #   downloads            it installs packages, so it keeps the machine's network
 parts:
+  restarts:  # First, because the background then uses the processor time that these leave.
+    title: restarts and drains while clients send requests
+    paths: [tests/lab/agent/test_agent_restart.py, tests/lab/checks/test_drain_kernel.py]
+    lane: alone  # A new parent has 10 s to adopt the children, and a guest that shares its CPU needs longer to start one.
+
   unit:
     title: unit tests, plays on localhost, packages, the test runner
-    # Each path is a job. The slowest directories are listed so that they run beside the rest.
-    paths: [tests/unit, tests/unit/conf, tests/unit/checks, tests/unit/parent, tests/unit/peers, tests/playbooks, tests/packaging, tests/runner]
+    # Each path is a job, the longest first. A run prints their times: list a path that makes its job the last to end.
+    paths:
+      - tests/playbooks
+      - tests/playbooks/test_change_plays.py
+      - tests/playbooks/test_repositories.py
+      - tests/unit
+      - tests/unit/peers
+      - tests/unit/conf
+      - tests/unit/plugin_utils
+      - tests/unit/checks
+      - tests/unit/parent
+      - tests/runner
+      - tests/packaging
     lane: pure
     setup: [venv216]
-  scenarios: {title: simulations, paths: [tests/scenarios], lane: background}
+  scenarios:
+    title: simulations
+    paths: [tests/scenarios, tests/scenarios/test_lease.py, tests/scenarios/test_able_master.py]
+    lane: background
   unit39:
     title: unit tests and simulations on Python 3.9
-    paths: [tests/unit, tests/scenarios]
+    paths: [tests/unit, tests/unit/peers, tests/unit/conf, tests/scenarios]
     lane: pure
     needs: [python3.9]
     setup: [venv39]
@@ -41,10 +61,6 @@ parts:
   vrrp: {title: several routers on a segment, paths: [tests/lab/vrrp], lane: timed}
   modules: {title: modules on real kernels, paths: [tests/lab/modules], lane: timed}
 
-  restarts:  # A new parent has 10 s to adopt the children, and a guest that shares its CPU needs longer to start one.
-    title: restarts and drains while clients send requests
-    paths: [tests/lab/agent/test_agent_restart.py, tests/lab/checks/test_drain_kernel.py]
-    lane: alone
   announce:
     title: directors behind routers
     paths: [tests/lab/announce]
@@ -53,7 +69,7 @@ parts:
     setup: [image]
     prints_measurements: true
   chaos: {title: random faults on real directors, paths: [tests/lab/chaos], lane: alone, prints_measurements: true}
-  commands: {title: every command with every example file, paths: [tests/lab/commands], lane: alone}
+  commands: {title: every command with every example file, paths: [tests/lab/commands], lane: timed}
   connections:
     title: a thousand connections while directors fail and return
     paths: [tests/lab/downloads]
@@ -63,23 +79,25 @@ parts:
   firewalls:
     title: every method behind firewalld and ufw
     paths: [tests/lab/firewalls]
-    lane: alone
+    lane: hosts
     needs: [hosts]
     setup: [image, firewalls, firewalld2, newkernel]
   floating:
     title: a floating IP on whole hosts
     paths: [tests/lab/floating]
-    lane: alone
+    lane: hosts
+    alone: [test_recipe_soak.py, test_recipe_times.py, test_soak_on_hosts.py]
     needs: [hosts]
     setup: [venv, image, deb]
     prints_measurements: true
-  interop: {title: VRRP together with FRR, paths: [tests/lab/interop], lane: alone, setup: [frr]}
+  interop: {title: VRRP together with FRR, paths: [tests/lab/interop], lane: timed, setup: [frr]}
   monitoring:
     title: metrics and alerts by promtool, dumps, the status page in a browser
     paths: [tests/lab/monitoring]
-    lane: alone
+    lane: timed
+    alone: [test_page_at_scale.py]
     setup: [promtool, trixie, chromium]
-  neutron: {title: OpenStack Neutron drives the agent, paths: [tests/lab/neutron], lane: alone, setup: [neutron]}
+  neutron: {title: OpenStack Neutron drives the agent, paths: [tests/lab/neutron], lane: timed, setup: [neutron]}
   patroni:
     title: a floating IP that follows real Patroni
     paths: [tests/lab/patroni]
@@ -89,62 +107,84 @@ parts:
   packages:
     title: the Debian packages on whole hosts, and the container image
     paths: [tests/lab/packages]
-    lane: alone
+    lane: hosts
     needs: [hosts]
     setup: [image, deb, container]
     prints_measurements: true
   plays:
     title: every method and the manual's pages on whole hosts
     paths: [tests/lab/plays]
-    lane: alone
+    lane: hosts
     needs: [hosts]
     setup: [venv, venv216, image, ldirectord, cloudinit, qemu]
   pools: {title: "a storm of failing checks, every limit, drains, alerts", paths: [tests/lab/pools], lane: alone}
   readme:
     title: the README's commands on a fresh Debian 12 and 13
     paths: [tests/lab/plays/test_readme.py]
-    lane: alone
+    lane: hosts
     needs: [hosts, git]
     prints_measurements: true
     downloads: true
   safe:
     title: bad changes, upgrades and rollbacks on whole hosts
     paths: [tests/lab/safe]
-    lane: alone
+    lane: hosts
+    alone: [test_busy_pair.py]
     needs: [hosts]
     setup: [image, deb]
     prints_measurements: true
   verdict:
     title: sabotage and harmful changes, judged by a client
     paths: [tests/lab/verdict]
-    lane: alone
+    lane: hosts
+    alone: [test_false_alarms.py, test_sabotage_status.py, test_sabotage_with_clients.py]  # many clusters in one guest
     needs: [hosts]
     setup: [image]
     prints_measurements: true
-  versions: {title: an older nft and a newer BIRD, paths: [tests/lab/versions], lane: alone, setup: [programs]}
+  versions: {title: an older nft and a newer BIRD, paths: [tests/lab/versions], lane: timed, setup: [programs]}
+
+# After `tools/setup newkernel`, guests boot that kernel in the tiers ci and all. The tier quick stays on Debian's, as do these.
+debian_kernel:
+  # A sample, because users run that kernel.
+  - tests/lab/environment
+  - tests/lab/ipvs/test_ipvs_kernel.py
+  - tests/lab/ipvs/test_ipvs_sync.py
+  - tests/lab/plays/test_lasting.py
+  - tests/lab/plays/test_network_manager.py
+  - tests/lab/site
+  # They test the agent's rules for iptables, or expect a kernel without the nftables families inet and netdev.
+  - tests/lab/chaos
+  - tests/lab/downloads
+  - tests/lab/ipvs/test_connections_kept.py
+  - tests/lab/ipvs/test_paused_master.py
+  - tests/lab/ipvs/test_sharing_connections.py
+  - tests/lab/modules/test_uploads.py
 
 # The first tier that runs a test:
 #
-#   quick  make test      about 5 minutes: every subsystem, with the tests that show the most for their time
-#   ci     .ci/run        about 30 minutes: those most likely to catch a regression
-#   all    make test-all  hours: more seeds, whole matrices, limits, and the long scenarios on whole hosts
+#   quick  make test      every subsystem, with the tests that show the most for their time
+#   ci     .ci/run        those most likely to catch a regression
+#   all    make test-all  more seeds, whole matrices, limits, and the long scenarios on whole hosts
 #
 # An entry is a directory or a file with its tier, or a file with a tier for each pattern of a test's name (* and ?).
 # The longest path decides, and in it the last pattern that matches. An entry that matches nothing fails the run.
 # Where the tests of a lab file build on one another, a test's tier must not be below the tier of those that it builds on.
+# Unless the file boots whole hosts, its tests of the tier ci must not build on its quick ones: CI runs them apart.
 tiers:
   tests/unit: quick
   tests/unit/change/test_sequences.py:
     test_every_sequence_keeps_the_invariants: all
-    test_every_sequence_keeps_the_invariants[0-*]: quick
+    test_every_sequence_keeps_the_invariants[0-*]: ci
     test_the_sequences_find_a_fault_that_is_put_back: ci
-  tests/unit/change/test_slips.py: {"test_no_slip_*": ci, "test_*[2000]": all, "test_*[1000]": all}
+  tests/unit/change/test_slips.py: {"test_no_slip_*": ci, "test_*[60]": ci, "test_*[100]": ci, "test_*[2000]": all, "test_*[1000]": all}
   tests/unit/cli/test_exit_statuses.py: {test_a_closed_pipe_is_silent: ci}
   tests/unit/cli/test_file_commands.py: {test_a_full_disk_is_reported_in_one_line: ci}
   tests/unit/cli/test_findings.py: {test_check_a_reload_and_the_roles_give_one_verdict: ci}
-  tests/unit/conf/test_cache.py: {test_mistakes_behind_and_before_other_blocks: ci}
+  tests/unit/conf/test_cache.py: {test_mistakes_behind_and_before_other_blocks: ci, test_random_changes: ci}
   tests/unit/conf/test_explain.py: {test_the_bad_example_is_bad_and_the_good_one_is_good: ci}
   tests/unit/conf/test_ignored.py: ci
+  tests/unit/conf/test_layout.py: {test_whatever_is_laid_out_is_stable: ci}
+  tests/unit/conf/test_mapping.py: {test_whatever_is_given_*: ci}
   tests/unit/conf/test_mutations.py: ci
   tests/unit/conf/test_odd_words.py: ci
   tests/unit/conf/test_planned.py: {test_documents_made_at_random_are_planned: ci}
@@ -155,7 +195,9 @@ tiers:
   tests/unit/docs/test_bench_page.py: ci
   tests/unit/incident/test_incident_page.py: {test_a_hundred_thousand_events: all}
   tests/unit/plugin_utils/test_misplaced_secrets.py: {"test_every_shape_*": all}
+  tests/unit/plugin_utils/test_yaml_help.py: {test_every_proposal_is_accepted: ci, test_the_key_that_is_proposed_*: ci}
   tests/unit/prove/test_prove.py: {"*": ci, test_the_command: quick}
+  tests/unit/shares/test_division.py: {test_only_the_clients_*: ci}
   tests/unit/test_earlier_programs.py: ci
   tests/unit/test_laws.py: {test_no_*_in_a_circle: ci}
 
@@ -168,7 +210,7 @@ tiers:
     test_a_broken_director_*: all
     test_after_random_faults_*: all
     test_after_random_faults_*[?]: ci
-  tests/scenarios/test_able_master.py: {"*": ci, test_it_fails_back_*: quick}
+  tests/scenarios/test_able_master.py: ci
   tests/scenarios/test_best_host.py:
     "*": ci
     test_a_fault_of_all_hosts_is_critical: quick
@@ -176,7 +218,7 @@ tiers:
     test_after_random_faults_*[0-*: ci
   tests/scenarios/test_degraded.py: ci
   tests/scenarios/test_yield_on_failure.py: {"*": ci, test_a_failing_backup_*: quick}
-  tests/scenarios/test_lease.py: {"*": ci, test_the_status_says_why: quick, test_the_moves_stop_*: all, "test_the_moves_stop_*[-priorities0*": ci}
+  tests/scenarios/test_lease.py: {"*": ci, test_the_moves_stop_*: all, "test_the_moves_stop_*[-priorities0*": ci}
   tests/scenarios/test_cluster.py:
     "*": all
     test_a_schedule_that_revealed_a_fault: ci
@@ -192,19 +234,30 @@ tiers:
   tests/scenarios/test_needless_failover.py: {"*": ci, test_no_connection_*: all, "test_no_connection_*-0.03]": ci, test_none_is_lost_by_*: all}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
   tests/scenarios/test_mastership.py: {"*": ci, test_the_shortcuts_*: all}
-  tests/scenarios/test_pools.py: {test_no_property_*: all, "test_no_property_*[*0]": ci, test_no_damaged_*: all, "test_no_damaged_*[None]": ci}
+  tests/scenarios/test_pools.py:
+    test_a_case_that_revealed_a_fault: ci
+    test_no_property_*: all
+    test_no_property_*[*0]: ci
+    test_no_damaged_*: all
+    test_no_damaged_*[None]: ci
+  tests/scenarios/test_probed_site.py: {test_a_restart_in_an_outage_*: ci}
   tests/scenarios/test_random_faults.py: ci
   tests/scenarios/test_refresh.py: {test_thousands_*: all}
   tests/scenarios/test_shared_address.py: {"*": ci, test_each_gets_*: quick, test_a_stop_*: quick, "*_that_it_cannot_see": all}
   tests/scenarios/test_dns_evidence.py: {test_partial_*: ci, test_a_dropped_*: ci, test_a_difference_*: ci}
-  tests/scenarios/test_drains.py: {test_no_property_*: all, "test_no_property_*[0]": ci}
+  tests/scenarios/test_drains.py:
+    test_no_property_*: all
+    test_no_property_*[0]: ci
+    test_a_bad_file_*: ci
+    test_a_command_that_cannot_reach_*: ci
+    test_a_drain_that_took_*: ci
+    test_a_deferred_drain_*: ci
   tests/scenarios/test_shared_drains.py: {test_all_directors_*: all, "test_all_directors_*[0]": ci}
   tests/scenarios/test_slow_handover.py: {test_a_return_*: ci, test_a_standby_waits_*: ci}
   tests/scenarios/test_reported_health.py: {"*": all, test_a_refused_service_*: ci, test_a_new_server_*: ci}
   tests/scenarios/test_requests_in_restart.py: {"*": all, test_a_restart_waits_*: ci, test_a_read_only_*: ci}
 
   tests/packaging: ci
-  tests/packaging/test_archive.py: quick
   tests/playbooks: ci
   tests/playbooks/test_change_plays.py:
     "*": all
@@ -273,7 +326,6 @@ tiers:
   tests/lab/ipvs/test_sync_daemon_mishaps.py: all
   tests/lab/ipvs/test_tables_of_files.py: all
 
-  tests/lab/modules/test_cluster_probe.py: quick
   tests/lab/modules/test_director_announce.py: all
   tests/lab/modules/test_drill_fault.py: quick
   tests/lab/modules/test_drill_proof.py: all

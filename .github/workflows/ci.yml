@@ -12,7 +12,11 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lint, pure, lab]
     container:
       image: python:3.9-bookworm  # Debian 12 with git, make and the oldest Python of hosts
       options: --privileged --init --shm-size 4g  # the lab makes namespaces and boots User Mode Linux
@@ -21,7 +25,7 @@ jobs:
         with:
           fetch-depth: 0
       - name: Run the checks
-        run: git config --system --add safe.directory '*' && .ci/run
+        run: git config --system --add safe.directory '*' && .ci/run ${{ matrix.part }}
 
   molecule:  # as a user runs it, on the runner's own kernel
     runs-on: ubuntu-latest

@@ -41,6 +41,7 @@ class Checkout:
         self.write("tools/probe", PROBE)
         self.write("tools/setup", '#!/bin/sh\necho "setup: $*"\n')
         self.write(".venv/bin/python", f'#!/bin/sh\nexec {sys.executable} "$@"\n')
+        self.write("tests/lab/uml/build-kernel", f"#!/bin/sh\necho {root}/.cache/built-kernel\n")
         self.write("pytest.ini", "")
         for directory in PARTS:
             self.write(f"tests/{directory}/test_good.py", "def test_good(): pass\n")
@@ -52,8 +53,8 @@ class Checkout:
         path.write_text(text)
         path.chmod(0o755)
 
-    def declare_tiers(self, tiers):
-        self.write("tests/tiers.yml", yaml.safe_dump({"parts": PARTS, "tiers": tiers}, sort_keys=False))
+    def declare_tiers(self, tiers, **sections):
+        self.write("tests/tiers.yml", yaml.safe_dump({"parts": PARTS, "tiers": tiers, **sections}, sort_keys=False))
 
     def commit(self):
         script = "git init -q; git add -A; git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m test"

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 
 from testrun import ROOT
-from testrun.jobs import Job, choose_next, plan_jobs
+from testrun.jobs import Job, assign_kernel, choose_next, plan_jobs
 from testrun.tiers import Part, Suite, is_within, read_suite
 
 FILES = sorted(str(path.relative_to(ROOT)) for path in ROOT.glob("tests/**/test_*.py"))
@@ -45,25 +45,46 @@ def test_a_file_of_no_part_is_refused():
         plan_jobs(read_suite(), [*FILES, "tests/new/test_a.py"], "quick", [])
 
 
-def test_the_quick_tier_sets_up_no_servers_and_no_second_python():
-    assert {step for job in plan_jobs(read_suite(), FILES, "quick", []) for step in job.setup} == {"packages", "image"}
+def test_the_quick_tier_sets_up_no_servers_no_second_python_and_no_kernel():
+    jobs = assign_kernel(read_suite(), plan_jobs(read_suite(), FILES, "quick", []), "new")
+    assert {step for job in jobs for step in job.setup} == {"packages", "image12"}
+
+
+def test_ci_can_continue_after_every_job_of_make_test():
+    quick, ci = (plan_jobs(read_suite(), FILES, tier, []) for tier in ("quick", "ci"))
+    assert [job.title for job in quick if job not in ci] == [], "these tests would run twice in CI"
+
+
+def make_jobs(words):
+    """Each word is a lane, with `:new` for that kernel."""
+    pairs = {word: word.partition(":")[::2] for word in words.split()}
+    return [Job(word, ("all",), ".venv", Part("", [], pairs[word][0]), pairs[word][1]) for word in words.split()]
 
 
 @pytest.mark.parametrize(
     ("waiting", "running", "expected"),
     [
-        ("timed pure", "hosts", "pure"),
-        ("hosts", "timed", None),
+        ("timed", "hosts timed timed", "timed"),
+        ("timed pure", "hosts timed timed timed", "pure"),
         ("hosts timed", "hosts hosts", None),
+        ("hosts timed", "timed timed timed timed", None),
+        ("hosts:new", "hosts:new hosts:new hosts:new", "hosts:new"),
+        ("hosts:new", "hosts hosts:new hosts:new", None),
         ("timed", "timed pure background", "timed"),
-        ("alone", "background", None),
-        ("pure", "alone", None),
-        ("alone", "", "alone"),
+        ("alone", "pure", None),
+        ("alone", "timed", None),
+        ("pure timed background", "alone", "background"),
+        ("alone", "background", "alone"),
     ],
 )
 def test_which_lanes_run_together(waiting, running, expected):
-    def make_jobs(lanes):
-        return [Job(lane, ("quick",), ".venv", Part("", [], lane)) for lane in lanes.split()]
-
     job = choose_next(make_jobs(waiting), make_jobs(running))
     assert (job and job.path) == expected
+
+
+@pytest.mark.parametrize("processors", [1, 2, 4])
+def test_more_processors_run_more_clusters(processors):
+    waiting, running = make_jobs("hosts:new " * 10), []
+    while job := choose_next(waiting, running, processors):
+        running.append(job)
+    assert len(running) == 2 * processors

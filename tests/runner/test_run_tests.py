@@ -5,10 +5,13 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 import time
 
 import pytest
+
+from testrun.plugin import SLOW_SECONDS
 
 FAILS_ONCE = """
 import os
@@ -29,6 +32,12 @@ def test_it(resource):
         open(".cache/started", "w").close()
         time.sleep(120)  # until the interrupt
         open(".cache/finished", "w").close()
+"""
+BUSY = f"""
+import time
+def test_it():
+    end = time.process_time() + {SLOW_SECONDS} + 0.1
+    while time.process_time() < end: pass
 """
 NEEDS_ROOT = "import pytest\n@pytest.mark.needs('root')\ndef test_it(): assert False"
 
@@ -111,6 +120,48 @@ def test_results_of_other_sources_do_not_count(checkout, change):
         checkout.write(change, "# changed\n")
     checkout.run("--resume", "unit")
     assert "0 of 1 jobs have already passed" in checkout.output
+
+
+@pytest.mark.needs("git")
+def test_a_lab_file_is_repeated_only_if_something_that_it_reads_has_changed(checkout):
+    checkout.write("docs/page.md", "")
+    checkout.write("tests/lab/servers.py", "")
+    checkout.write("tests/lab/test_page.py", 'def test_it(): open("docs/page.md").close()')
+    checkout.write("tests/lab/test_servers.py", "import servers\ndef test_it(): pass")
+    checkout.write("tests/lab/test_unfinished.py", "import os\ndef test_it(): os._exit(1)")
+    checkout.commit()
+    checkout.run("lab")
+    checkout.write("docs/page.md", "changed")
+    checkout.write("tests/lab/servers.py", "# changed")
+    checkout.write("tests/lab/test_unfinished.py", "def test_it(): pass")
+    checkout.commit()
+    assert checkout.run("--resume", "lab") == (0, "4 passed, 0 failed, 0 skipped")
+    assert re.findall(r" s  tests/lab/(\w+)", checkout.output) == ["test_page", "test_servers", "test_unfinished"]
+
+
+@pytest.mark.needs("git")
+def test_a_job_whose_input_changes_while_it_runs_is_not_saved(checkout):
+    checkout.write("product.py", "")
+    checkout.write("tests/lab/test_good.py", "def test_it(): open('product.py', 'w').close()")
+    checkout.commit()
+    checkout.run("lab")
+    assert list(checkout.root.glob(".cache/tests/*.passed")) == []
+
+
+def test_guests_after_the_quick_tier_boot_a_built_kernel_except_the_sample(checkout):
+    for name, kernel in {"good": "", "later": "new", "sample": ""}.items():
+        test = f"import os\ndef test_it(): assert os.environ['LVS_LAB_GUEST_KERNEL'] == {kernel!r}"
+        checkout.write(f"tests/lab/test_{name}.py", test)
+    tiers = {"tests/lab": "ci", "tests/lab/test_good.py": "quick"}
+    checkout.declare_tiers(tiers, debian_kernel=["tests/lab/test_sample.py"])
+    (checkout.root / ".cache/built-kernel").mkdir(parents=True)
+    assert checkout.run("lab") == (0, "3 passed, 0 failed, 0 skipped")
+
+
+def test_a_quick_test_that_needs_much_processor_time_is_named(checkout):
+    checkout.write("tests/unit/test_d.py", BUSY)
+    assert checkout.run("unit") == (0, "2 passed, 0 failed, 0 skipped")
+    assert re.findall(r"(?m)^ +[\d.]+ (tests\S+)$", checkout.output) == ["tests.unit.test_d::test_it"]
 
 
 @pytest.mark.needs("git")

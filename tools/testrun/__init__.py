@@ -4,6 +4,7 @@
 
 tiers.py reads tests/tiers.yml, and jobs.py divides the chosen tests into jobs of one pytest each. pool.py runs them,
 each under sandbox.py. Within pytest, plugin.py selects the tests by tier and by what the machine has.
+progress.py saves the jobs that passed, under a digest of what inputs.py finds that they read.
 """
 
 from pathlib import Path

@@ -5,6 +5,7 @@
 Tests that this machine cannot run are left out and listed, with the reason. With LVS_TESTS_STRICT=1 they fail the run.
 A run also fails if no test could run, if a test is skipped for another reason, or if one leaves the machine changed.
 A lab file with a failed test runs once more, alone. A test that passes then is reported as flaky, and the run is green.
+After `tools/setup newkernel`, most guests of the later tiers boot that kernel. LVS_LAB_GUEST_KERNEL= turns this off.
 """
 
 from __future__ import annotations
@@ -18,9 +19,9 @@ import time
 from collections.abc import Sequence
 
 from . import OUTPUT, ROOT
-from .jobs import Job, plan_jobs
+from .jobs import FAST_KERNEL, Job, assign_kernel, plan_jobs
 from .needs import STRICT, is_strict, list_unmet
-from .pool import run_jobs
+from .pool import GUEST_KERNEL, run_jobs
 from .progress import Progress
 from .report import format_report
 from .results import NOT_RUN, Results, deserves_rerun, is_green, merge_rerun
@@ -41,12 +42,20 @@ def parse_options(suite: Suite) -> argparse.Namespace:
     parser.add_argument("names", nargs="*", metavar="PART", help="a part, or a path such as tests/unit/vrrp")
     parser.add_argument("--tier", choices=TIERS, help="the default is quick without a PART, and all with one")
     parser.add_argument("--all", dest="tier", action="store_const", const="all", help="the same as --tier all")
-    parser.add_argument("--resume", action="store_true", help="leave out the jobs that have passed on these sources")
+    parser.add_argument("--resume", action="store_true", help="leave out the jobs that have passed on the same inputs")
     parser.add_argument("--list", action="store_true", help="only print the jobs")
     options = parser.parse_intermixed_args()
     if not options.tier:
         options.tier = "all" if options.names else "quick"
     return options
+
+
+def choose_kernel() -> str:
+    """Return the kernel for guests: the one that the user names, or the fast one if this machine has built it."""
+    if GUEST_KERNEL in os.environ:
+        return os.environ[GUEST_KERNEL]
+    folder = subprocess.check_output([ROOT / "tests/lab/uml/build-kernel", "--where"], text=True).strip()
+    return FAST_KERNEL if os.path.isdir(folder) and not list_unmet(["uml"]) else ""
 
 
 def set_up(jobs: Sequence[Job]) -> None:
@@ -59,13 +68,13 @@ def set_up(jobs: Sequence[Job]) -> None:
         sys.exit("run-tests: the set-up failed")
 
 
-def run_tests(jobs: Sequence[Job], *, resume: bool) -> bool:
+def run_tests(suite: Suite, jobs: Sequence[Job], *, resume: bool) -> bool:
     """Run the jobs and print the report. Return True if the run is green."""
-    progress = Progress()
+    progress = Progress(suite)
     finished: dict[Job, Results] = {}
     if resume:
         finished = {job: results for job in jobs if (results := progress.load(job))}
-        print(f"=== {len(finished)} of {len(jobs)} jobs have already passed on these sources")
+        print(f"=== {len(finished)} of {len(jobs)} jobs have already passed on the same inputs")
 
     def record(job: Job, results: Results) -> None:
         finished[job] = merge_rerun(finished.get(job, {}), results)
@@ -74,6 +83,8 @@ def run_tests(jobs: Sequence[Job], *, resume: bool) -> bool:
     remaining = [job for job in jobs if job not in finished]
     set_up(remaining)
     print(f"=== running {len(remaining)} jobs; their logs are in {OUTPUT.relative_to(ROOT)}")
+    for kernel in {job.kernel for job in remaining if job.kernel}:
+        print(f"=== guests boot the kernel `{kernel}`, except a sample on Debian's")
     started = time.monotonic()
     run_jobs(remaining, record)
     reruns = [job for job in remaining if job.is_lab and deserves_rerun(finished[job])]
@@ -101,11 +112,12 @@ def main() -> int:
         jobs = plan_jobs(suite, files, options.tier, [os.path.relpath(ROOT / name, ROOT) for name in options.names])
     except ValueError as error:
         sys.exit(f"run-tests: {error}")
+    jobs = assign_kernel(suite, jobs, choose_kernel())
     if options.list:
         print(*(job.title for job in jobs), sep="\n")
         return 0
     OUTPUT.mkdir(parents=True, exist_ok=True)
-    return 0 if run_tests(jobs, resume=options.resume) else 1
+    return 0 if run_tests(suite, jobs, resume=options.resume) else 1
 
 
 if __name__ == "__main__":

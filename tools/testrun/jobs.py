@@ -5,13 +5,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from fractions import Fraction
 
 from .tiers import TIERS, Part, Suite, is_within, list_tiers_up_to
 
 LAB = "tests/lab"
-JOBS_AT_ONCE = {"pure": 2, "background": 1, "hosts": 2, "timed": 5, "alone": 1}
-"""By lane. Tests with protocol timers wait more than half the time."""
+FAST_KERNEL = "new"
+JOBS_AT_ONCE = {"pure": 3, "background": 2, "hosts": 2, "timed": 6, "alone": 1}
+"""By lane, on two processors. Tests with protocol timers wait two thirds of the time, and pure ones a third."""
+FAST_HOSTS_AT_ONCE = 4
+"""Instead, if whole hosts boot FAST_KERNEL."""
+SHARING_LANES = ("hosts", "timed")
+"""Their jobs suffer from one another's load, so together they get no more than either would get by itself."""
 
 
 @dataclass(frozen=True)
@@ -22,6 +28,8 @@ class Job:
     tiers: tuple[str, ...]
     environment: str
     part: Part = field(compare=False)
+    kernel: str = ""
+    """What its guests boot: a folder in .cache/kernels, or "" for Debian's kernel."""
 
     @property
     def title(self) -> str:
@@ -42,6 +50,11 @@ class Job:
         return [path for path in self.part.paths if path != self.path and is_within(path, self.path)]
 
     @property
+    def lane(self) -> str:
+        """Decides which jobs run beside this one."""
+        return "alone" if self.path.rpartition("/")[2] in self.part.alone else self.part.lane
+
+    @property
     def is_lab(self) -> bool:
         """True for tests on real kernels."""
         return is_within(self.path, LAB)
@@ -58,13 +71,21 @@ class Job:
 
     @property
     def setup(self) -> list[str]:
-        """The steps of tools/setup. The quick tier does without servers such as nginx, and without an older Ansible."""
+        """The steps of tools/setup. The quick tier does without servers, an older Ansible and Debian 13."""
         steps = list(self.part.setup)
         if self.is_lab:
             steps = ["packages", "servers", *steps]
+        if self.kernel == FAST_KERNEL:
+            steps.append("newkernel")
         if self.tiers == TIERS[:1]:
-            return [step for step in steps if step not in ("servers", "venv216")]
+            return ["image12" if step == "image" else step for step in steps if step not in ("servers", "venv216")]
         return steps
+
+    @property
+    def share(self) -> Fraction:
+        """How much of its lane the job takes."""
+        is_fast = self.lane == "hosts" and self.kernel == FAST_KERNEL
+        return Fraction(1, FAST_HOSTS_AT_ONCE if is_fast else JOBS_AT_ONCE[self.lane])
 
 
 def plan_jobs(suite: Suite, files: Sequence[str], tier: str, names: Sequence[str]) -> list[Job]:
@@ -93,6 +114,15 @@ def plan_jobs(suite: Suite, files: Sequence[str], tier: str, names: Sequence[str
     return sorted(dict.fromkeys(jobs), key=lambda job: parts.index(job.part))
 
 
+def assign_kernel(suite: Suite, jobs: Sequence[Job], kernel: str) -> list[Job]:
+    """Let the guests boot this kernel. The quick tier and a sample of the others stay on Debian's, which users run."""
+
+    def keeps_debian(job: Job) -> bool:
+        return job.tiers == TIERS[:1] or any(is_within(job.path, path) for path in suite.debian_kernel)
+
+    return [replace(job, kernel=kernel) if job.is_lab and not keeps_debian(job) else job for job in jobs]
+
+
 def _find_owner(suite: Suite, file: str) -> str:
     """Return the longest path of any part that contains the file."""
     paths = [path for part in suite.parts.values() for path in part.paths if is_within(file, path)]
@@ -111,26 +141,35 @@ def _list_job_paths(part: Part, owners: dict[str, str]) -> Iterator[str]:
 
 
 def _make_jobs(suite: Suite, part: Part, path: str, tier: str) -> list[Job]:
-    """Pure tests get a job for each tier. A lab test may build on those before it, so its file runs in one job."""
+    """Pure tests get a job for each tier. A lab test may build on those before it, so its file runs in one job.
+
+    But CI runs `make test` first. Unless they share whole hosts, the tests of the tier ci therefore get their own job.
+    """
     if tier not in part.runs:
         return []
     wanted = list_tiers_up_to(part.runs[tier])
     present = tuple(other for other in suite.list_tiers(path) if other in wanted)
-    if present and is_within(path, LAB):
+    if present and is_within(path, LAB) and (present != TIERS[:2] or "hosts" in part.needs):
         return [Job(path, present, part.environment, part)]
     return [Job(path, (other,), part.environment, part) for other in present]
 
 
-def _lanes_conflict(lane: str, other: str) -> bool:
-    """Whole hosts take all the CPU time that they get, so no test with protocol timers runs beside them."""
-    return "alone" in (lane, other) or {lane, other} == {"hosts", "timed"}
+def choose_next(waiting: Sequence[Job], running: Sequence[Job], processors: int = 2) -> Job | None:
+    """Return the first waiting job that may start now.
 
-
-def choose_next(waiting: Sequence[Job], running: Sequence[Job]) -> Job | None:
-    """Return the first waiting job that may start now."""
-    busy = [job.part.lane for job in running]
+    A job that does not fit yet keeps its place: no later one of its lane starts, or small jobs would pass it for ever.
+    """
+    foreground = {job.lane for job in running} - {"background"}
+    full: set[str] = set()
     for job in waiting:
-        lane = job.part.lane
-        if busy.count(lane) < JOBS_AT_ONCE[lane] and not any(_lanes_conflict(lane, other) for other in busy):
+        lane = job.lane
+        lanes = SHARING_LANES if lane in SHARING_LANES else (lane,)
+        if lane != "background" and "alone" in {lane, *foreground}:
+            fits = not foreground
+        else:
+            shares = [other.share for other in running if other.lane in lanes]
+            fits = not shares or sum(shares) + job.share <= Fraction(processors, 2)
+        if fits and lane not in full:
             return job
+        full.update(lanes)
     return None

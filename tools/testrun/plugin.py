@@ -1,18 +1,30 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pytest plugin that selects tests by their tier, and leaves out those that the machine cannot run."""
+"""The pytest plugin that selects tests by their tier, leaves out those that the machine cannot run, and times them."""
 
 from __future__ import annotations
 
+import functools
+import gc
 import os
 from collections import defaultdict
+from collections.abc import Generator
+from typing import TYPE_CHECKING
 
 import pytest
 
 from .needs import UNMET, list_unmet
 
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from .tiers import Suite
+
 LAB_MARKS = ("netns", "uml", "hosts")
 """Each is also the name of a need."""
+SLOW_SECONDS = 2.0
+"""A test that needs more processor time than this says so in its JUnit entry."""
+NEW_OBJECTS_PER_COLLECTION = 50_000
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -24,6 +36,31 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     """Declare the mark here, because ansible-test ignores pyproject.toml."""
     config.addinivalue_line("markers", "needs(NEED, ...): runs only where tools/probe finds these")
+    gc.set_threshold(NEW_OBJECTS_PER_COLLECTION)
+
+
+def pytest_collection_finish() -> None:
+    """The modules and the tests live until the end, so the garbage collector need not search them again and again."""
+    gc.freeze()
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Do not import a file that has no test of the chosen tiers."""
+    if not config.option.tiers or not collection_path.match("test_*.py"):
+        return None
+    tiers = _read_suite().list_tiers(os.path.relpath(collection_path, config.rootpath))
+    return True if set(tiers).isdisjoint(config.option.tiers.split(",")) else None
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
+    """Note the processor time of a slow test with its programs. Unlike the duration, it hardly depends on the load."""
+    before = sum(os.times()[:4])
+    try:
+        return (yield)
+    finally:
+        if (seconds := sum(os.times()[:4]) - before) > SLOW_SECONDS:
+            item.user_properties.append(("processor_seconds", f"{seconds:.1f}"))
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -55,10 +92,18 @@ def _list_needs(item: pytest.Item) -> list[str]:
     return needs
 
 
-def _select_tiers(config: pytest.Config, items: list[pytest.Item]) -> None:
-    from .tiers import FILE, read_suite  # noqa: PLC0415 - importing PyYAML is slow in a guest
+@functools.cache
+def _read_suite() -> Suite:
+    from .tiers import read_suite  # noqa: PLC0415 - importing PyYAML is slow in a guest
 
-    suite = read_suite()
+    return read_suite()
+
+
+def _select_tiers(config: pytest.Config, items: list[pytest.Item]) -> None:
+    from .tiers import FILE, choose_tier  # noqa: PLC0415 - as above
+
+    suite = _read_suite()
+    list_patterns = functools.cache(suite.list_patterns)
     wanted = config.option.tiers.split(",")
     tests_by_file = defaultdict(list)
     selected = []
@@ -66,7 +111,7 @@ def _select_tiers(config: pytest.Config, items: list[pytest.Item]) -> None:
     for item in items:
         file, _, test = item.nodeid.partition("::")
         tests_by_file[file].append(test)
-        if suite.find_tier(file, test) in wanted:
+        if choose_tier(list_patterns(file), test) in wanted:
             selected.append(item)
         else:
             deselected.append(item)

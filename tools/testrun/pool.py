@@ -20,6 +20,9 @@ from .needs import list_unmet
 from .results import FAILED, MACHINE, Result, Results, is_green, read_results, summarize
 
 POLL_SECONDS = 0.05
+GUEST_KERNEL = "LVS_LAB_GUEST_KERNEL"
+MOST_PROCESSORS = 8
+"""More jobs than for these would be limited by memory and by the slowest job."""
 
 
 class RunningJob:
@@ -41,6 +44,7 @@ class RunningJob:
             self.process = subprocess.Popen(
                 [*self._make_sandbox_command(), *self._make_pytest_command()],
                 cwd=ROOT / "tools",
+                env=dict(os.environ, **{GUEST_KERNEL: job.kernel}),
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -52,7 +56,7 @@ class RunningJob:
         if self.is_isolated:
             command += ["--isolate", "files" if self.job.part.downloads else "network"]
         command += [self.temporary.name, str(self.differences)]
-        if self.job.part.lane == "background":
+        if self.job.lane == "background":
             command.append(str(ROOT / "tools" / "low-priority"))
         return command
 
@@ -62,6 +66,8 @@ class RunningJob:
         options += [f"--ignore={path}" for path in self.job.excluded]
         if self.is_isolated:  # tests find their processes by a path, which must not be the same in another job's /tmp
             options.append(f"--basetemp=/tmp/{Path(self.temporary.name).name}")
+        if self.job.is_lab:  # without the profile of hypothesis, whose import would take a third of pytest's start
+            options += ["-o", "addopts=-ra --strict-markers -p no:cacheprovider -p no:xdist"]
         if self.job.part.prints_measurements:
             options.append("-raP")
         if unmet := list_unmet(self.job.needs):
@@ -95,9 +101,10 @@ def run_jobs(jobs: Sequence[Job], record: Callable[[Job, Results], None], suffix
     """
     waiting = list(jobs)
     running: list[RunningJob] = []
+    processors = min(len(os.sched_getaffinity(0)), MOST_PROCESSORS)
     try:
         while waiting or running:
-            while job := choose_next(waiting, [run.job for run in running]):
+            while job := choose_next(waiting, [run.job for run in running], processors):
                 waiting.remove(job)
                 running.append(RunningJob(job, suffix))
             time.sleep(POLL_SECONDS)

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from .results import FAILED, FLAKY, MACHINE, NOT_RUN, PASSED, RUN, SKIPPED, Results, summarize
+from .tiers import FILE, TIERS
 
 if TYPE_CHECKING:
     from .jobs import Job
@@ -20,7 +21,8 @@ PRECEDENCE = (NOT_RUN, PASSED, FLAKY, SKIPPED, FAILED)
 
 
 def format_report(jobs: Mapping[Job, Results]) -> Iterator[str]:
-    """Name the tests that were flaky, did not run or failed. The last line counts all tests."""
+    """Name the tests that were slow, were flaky, did not run or failed. The last line counts all tests."""
+    yield from _format_slow(jobs)
     yield from _format_flaky(jobs)
     yield from _format_not_run(jobs)
     distinct: Results = {}
@@ -32,6 +34,19 @@ def format_report(jobs: Mapping[Job, Results]) -> Iterator[str]:
                 yield from (f"    {line}" for line in result.log.splitlines())
             distinct[name] = max(result, distinct.get(name, result), key=lambda other: PRECEDENCE.index(other.outcome))
     yield summarize(distinct.values())
+
+
+def _format_slow(jobs: Mapping[Job, Results]) -> Iterator[str]:
+    seconds = {
+        name: result.slow_seconds
+        for job, results in jobs.items()
+        if job.tiers == TIERS[:1] and not job.is_lab
+        for name, result in results.items()
+        if result.slow_seconds
+    }
+    if seconds:
+        yield f"=== slow for the tier quick, in seconds of processor time; speed them up, or move them in {FILE}"
+        yield from (f"{seconds[name]:6.1f} {name}" for name in sorted(seconds, key=lambda name: -seconds[name]))
 
 
 def _format_flaky(jobs: Mapping[Job, Results]) -> Iterator[str]:

@@ -26,6 +26,8 @@ class Result(NamedTuple):
 
     outcome: str
     log: str = ""
+    slow_seconds: float = 0.0
+    """The processor time of a test that has passed, if plugin.py found it slow."""
 
 
 Results = dict[str, Result]
@@ -49,7 +51,8 @@ def read_results(path: Path, status: int) -> Results:
         elif (skip := case.find("skipped")) is not None:
             results.setdefault(name, _judge_skip(skip.get("message", "")))
         else:  # a test can stand there twice: once for its call, and once for a failed teardown
-            results.setdefault(name, Result(PASSED))
+            slow = case.find("properties/property[@name='processor_seconds']")
+            results.setdefault(name, Result(PASSED, slow_seconds=0.0 if slow is None else float(slow.attrib["value"])))
     if not results or status != int(has_failure):
         results[RUN] = Result(FAILED, f"pytest exited with status {status} after {len(results)} tests")
     return results

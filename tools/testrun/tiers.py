@@ -24,6 +24,7 @@ class Part:
     title: str
     paths: Sequence[str]
     lane: str
+    alone: Sequence[str] = ()
     needs: Sequence[str] = ()
     setup: Sequence[str] = ()
     environment: str = ".venv"
@@ -39,15 +40,17 @@ class Suite:
     parts: Mapping[str, Part]
     tiers: Mapping[str, Mapping[str, str]]
     """By directory or file, and by pattern of a test's name: the tier."""
+    debian_kernel: Sequence[str] = ()
+    """The directories and files whose guests boot Debian's kernel, also where a faster one is built."""
+
+    def list_patterns(self, path: str) -> list[tuple[str, str]]:
+        """Return the patterns for the tests in `path`, with their tiers. The last one that matches decides."""
+        entries = sorted((other for other in self.tiers if is_within(path, other)), key=len)
+        return [item for entry in entries for item in self.tiers[entry].items()]
 
     def find_tier(self, path: str, test: str = "") -> str:
         """Return the tier of a test; without a test, the tier of those in `path` that no pattern names."""
-        result = TIERS[0]
-        for declared in sorted((other for other in self.tiers if is_within(path, other)), key=len):
-            for pattern, tier in self.tiers[declared].items():
-                if matches(test, pattern):
-                    result = tier
-        return result
+        return choose_tier(self.list_patterns(path), test)
 
     def list_tiers(self, path: str) -> list[str]:
         """Return the tiers of the tests in a directory or file, in the order of TIERS."""
@@ -73,6 +76,11 @@ def matches(test: str, pattern: str) -> bool:
     return fnmatchcase(test, escaped) or fnmatchcase(test.partition("[")[0], escaped)
 
 
+def choose_tier(patterns: Sequence[tuple[str, str]], test: str) -> str:
+    """Return the tier of the last pattern that matches the test."""
+    return next((tier for pattern, tier in reversed(patterns) if matches(test, pattern)), TIERS[0])
+
+
 def list_tiers_up_to(tier: str) -> tuple[str, ...]:
     """Return a tier and those that it includes."""
     return TIERS[: TIERS.index(tier) + 1]
@@ -80,14 +88,19 @@ def list_tiers_up_to(tier: str) -> tuple[str, ...]:
 
 def read_suite() -> Suite:
     """Read tests/tiers.yml. Raises ValueError for an unknown tier or a path that does not exist."""
-    document = yaml.safe_load((ROOT / FILE).read_text(encoding="utf-8"))
+    document = yaml.load((ROOT / FILE).read_text(encoding="utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     parts = {name: Part(**fields) for name, fields in document["parts"].items()}
     tiers = {}
     for path, value in document["tiers"].items():
         tiers[path] = {"*": value} if isinstance(value, str) else value
         if not set(tiers[path].values()) <= set(TIERS):
             raise ValueError(f"{FILE}: {path} has an unknown tier; use one of {', '.join(TIERS)}")
-    for path in [*tiers, *(path for part in parts.values() for path in part.paths)]:
+    debian_kernel = document.get("debian_kernel", ())
+    for path in [*tiers, *debian_kernel, *(path for part in parts.values() for path in part.paths)]:
         if not (ROOT / path).exists():
             raise ValueError(f"{FILE}: {path} does not exist; rename or remove the entry")
-    return Suite(parts, tiers)
+    for part in parts.values():
+        for name in part.alone:
+            if not any((ROOT / path / name).exists() for path in part.paths):
+                raise ValueError(f"{FILE}: {part.paths[0]}/{name} does not exist; rename or remove the entry")
+    return Suite(parts, tiers, debian_kernel)

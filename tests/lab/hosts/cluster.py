@@ -38,11 +38,16 @@ BOOT_LIMIT = 400  # s from power on to sshd's banner
 LOGINS = {"inventory.ini": ("ansible_user=ops", "ansible_become=true"), "root.ini": ("ansible_user=root",)}
 USERS = ("root", "ops")
 
-ASK_BANNER = """
-import socket, sys
-with socket.create_connection((sys.argv[1], 22), 1) as sshd:
-    sshd.settimeout(20)  # each connection starts a process, and a slow host would never catch up with new ones
-    raise SystemExit(0 if sshd.recv(9).startswith(b'SSH-2.0') else 1)
+AWAIT_BANNER = """
+import socket, sys, time
+for _attempt in range(20):  # starting this program for each attempt would take the processor from the booting hosts
+    try:
+        with socket.create_connection((sys.argv[1], 22), 0.2) as sshd:
+            sshd.settimeout(20)  # each connection starts a process, and a slow host would never catch up with new ones
+            sys.exit(0 if sshd.recv(9).startswith(b'SSH-2.0') else 1)
+    except OSError:
+        time.sleep(0.1)
+sys.exit(1)
 """
 
 
@@ -56,6 +61,12 @@ def image(release: str) -> Path:
     if done.returncode:
         raise LabError(f"the disk image of {release} could not be built (status {done.returncode})")
     return Path(done.stdout.strip())
+
+
+def has_image(release: str) -> bool:
+    """True if the disk image of a release has been built."""
+    folder = subprocess.check_output([str(HERE / "build-image"), "--where", release], text=True).strip()
+    return Path(folder, "complete").exists()
 
 
 class Cluster:
@@ -230,7 +241,7 @@ class Cluster:
             for name in list(left):
                 if not self._program(name).runs():
                     raise LabError(f"{name} did not boot: see {self.folder}/{name}/console.log")
-                banner = [sys.executable, "-SE", "-c", ASK_BANNER, self.hosts[name].address]
+                banner = [sys.executable, "-SE", "-c", AWAIT_BANNER, self.hosts[name].address]
                 if self.run(banner, check=False).returncode == 0:
                     took[name] = time.monotonic() - start
                     left.remove(name)

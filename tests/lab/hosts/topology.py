@@ -13,6 +13,11 @@ def usual_release() -> str:
     return os.environ.get("LVS_LAB_RELEASE", "bookworm")
 
 
+def usual_kernel() -> str:
+    """The kernel of a host that names none: LVS_LAB_KERNEL, LVS_LAB_GUEST_KERNEL, or "" for that of its release."""
+    return os.environ.get("LVS_LAB_KERNEL") or os.environ.get("LVS_LAB_GUEST_KERNEL", "")
+
+
 @dataclass(frozen=True)
 class HostSpec:
     """A host: its name, and for eth0, eth1, ... the bridge and the address with prefix length. ssh uses eth0's.
@@ -26,7 +31,7 @@ class HostSpec:
     nets: tuple[tuple[str, str], ...]
     release: str = field(default_factory=usual_release)
     qemu: bool = False
-    kernel: str = field(default_factory=lambda: os.environ.get("LVS_LAB_KERNEL", ""))
+    kernel: str = field(default_factory=usual_kernel)
 
     @property
     def address(self) -> str:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """playbooks/site.yml over ssh on the demo's hosts: real systemd, real ip_vs. The tests follow one another.
 
-d1 and r1 have Debian 12, d2 and r2 Debian 13.
+d1 and r1 have Debian 12. d2 and r2 have Debian 13 if its image is there: CI builds it, but `make test` does without.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from pathlib import Path
 import pages
 import pytest
 import yaml
-from cluster import Cluster
+from cluster import Cluster, has_image
 from director_plays import STATE
 from netns import SLOWER, wait
 from topology import DEMO, mixed
@@ -62,7 +62,8 @@ class Play:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    cluster = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"))
+    topology = mixed(DEMO, "d2", "r2") if has_image("trixie") else DEMO
+    cluster = Cluster.up(tmp_path_factory.mktemp("site") / "lab", topology)
     for name in ("r1", "r2"):
         cluster.ssh(name, "systemctl enable --now web")
     yield cluster

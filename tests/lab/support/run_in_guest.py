@@ -32,6 +32,8 @@ HANDED_ON += ("COVERAGE_PROCESS_START", "PYTHONPATH", "RESTARTS", "ROUTED")
 """What a guest gets of the environment."""
 KERNEL = os.environ.get("LVS_LAB_KERNEL")
 """A folder in .cache/kernels: the tests of both marks then run in guests with that kernel."""
+GUEST_KERNEL = KERNEL or os.environ.get("LVS_LAB_GUEST_KERNEL")
+"""The same only for the tests that need a guest anyway. Without either variable, guests boot Debian's kernel."""
 LOST = "the test's report never came: {why}\n\nLast words from there:\n{tail}"
 
 # Its own /run holds `ip netns` names, its own /sys shows the namespace's devices. The shell stays:
@@ -69,7 +71,7 @@ class Run:
         if mark.name == "uml" or KERNEL:
             memory = str(mark.kwargs.get("mem", MEMORY))
             command = ["setpriv", "--pdeathsig", "TERM", str(HERE / "uml" / "uml-run")]
-            command += ["-k", str(HERE.parents[1] / ".cache" / "kernels" / KERNEL)] if KERNEL else []
+            command += ["-k", str(HERE.parents[1] / ".cache" / "kernels" / GUEST_KERNEL)] if GUEST_KERNEL else []
             command += ["-t", str(self.limit), "-m", memory, "-o", str(self.out)]
             command += ["-C", str(self.config.rootpath)]
             command += [word for name in HANDED_ON if name in os.environ for word in ("-e", name)]
