@@ -47,10 +47,8 @@ def pair():
     pair.close()
 
 
-def serve(pair):
-    return pair.ours.start(
-        sys.executable, "-m", "http.server", "-b", "127.0.0.1", "-d", "/run", "8080", log="/dev/null"
-    )
+def serve(pair, address="127.0.0.1"):
+    return pair.ours.start(sys.executable, "-m", "http.server", "-b", address, "-d", "/run", "8080", log="/dev/null")
 
 
 def status(pair):
@@ -78,6 +76,18 @@ def test_a_dead_service_is_a_fault_and_with_a_weight_a_lower_priority(pair):
     assert "VI_1 tracks check web, which is down (HTTP_GET: Connection refused): it is BACKUP with priority 90" in text
     serve(pair)
     pair.moved(pair.ours)
+
+
+@pytest.mark.parametrize("address", [VIP, "10.0.0.1"])
+def test_a_service_that_is_bound_to_one_address_gets_the_vip_and_is_asked_there(pair, address):
+    pair.ours.sysctl(**{"net/ipv4/ip_nonlocal_bind": 1})
+    pair.play(config(f"yield_on_failure\n{HTTP}"), rival=instance(100))
+    pair.moved(pair.theirs)
+    server = serve(pair, address)
+    pair.moved(pair.ours)
+    assert wait(lambda: tracked(pair)["last"].endswith("HTTP status code 200"), 10) is not None
+    pair.ours.stop(server)
+    pair.moved(pair.theirs)
 
 
 @pytest.mark.parametrize("master", ["resigned", "resigned and returned"])
