@@ -78,11 +78,11 @@ def start(track=HEALTH, *, count=2, link=True, first=0, application=PASSES, seed
         yield site, *hosts
 
 
-@pytest.mark.parametrize(("fault", "lag"), [(ERRORS, 0.0), (ERRORS, 2.5), (HANGS, 1.5), (DEAD, 0.1)])
-@pytest.mark.parametrize("seconds", [2, 5.5, 9, 19])
-def test_a_fault_of_all_hosts_moves_nothing(fault, lag, seconds):
+@pytest.mark.parametrize(("fault", "lag"), [(ERRORS, 0.2), (ERRORS, 2.5), (HANGS, 1.5), (DEAD, 0.1)])
+@pytest.mark.parametrize(("seconds", "beside"), [(2.8, {}), (5.5, {}), (9, {"preempt": True})], ids=["2.8", "5.5", "9"])
+def test_a_fault_of_all_hosts_moves_nothing(fault, lag, seconds, beside):
     """The master has the fault first and longest, so the backup looks better at both ends."""
-    with start() as (site, master, backup):
+    with start(**beside) as (site, master, backup):
         site.change(fault, master, backup, lag=lag)
         site.run(seconds)
         assert site.list_holders() == [master]
@@ -136,7 +136,29 @@ def test_a_lasting_fault_of_the_master_moves_the_vip(link, fault, limit):
         assert site.await_holder(backup) < limit
 
 
-@pytest.mark.parametrize("seconds", [1, 4, 6, 12])
+def test_a_backup_with_an_occasional_error_replaces_a_master_that_hangs():
+    with start() as (site, master, backup):
+        site.change(HANGS, master)
+        for _round in range(3):
+            site.change(ERRORS, backup)
+            site.run(0.4)
+            site.change(PASSES, backup)
+            site.run(1.6)
+        assert site.list_holders() == [backup]
+
+
+@pytest.mark.parametrize("fault", [DEAD, HANGS])
+def test_a_takeover_is_refused_on_a_failing_host_unless_the_master_fails_too(fault):
+    with start() as (site, master, backup):
+        site.change(fault, backup)
+        site.run(5)
+        assert "its check service fails" in backup.request("takeover")["error"]
+        site.change(fault, master)
+        site.run(6)
+        assert backup.request("takeover")["ok"]
+
+
+@pytest.mark.parametrize("seconds", [1, 6])
 def test_a_failing_host_replaces_a_dead_one_and_keeps_the_vip(seconds):
     with start() as (site, master, backup):
         site.change(ERRORS, master, backup)

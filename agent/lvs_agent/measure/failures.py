@@ -49,6 +49,8 @@ def describe_failure(
     """Describe requests through the master. firewall None: it cannot be read. new: connections since the last look."""
     source = result.source.partition("/")[0]
     text = _format_failure(result.sent, result.served, source, result.detail)
+    if probe.key is None and result.outcome != NO_MASTER and probe.target["port"]:
+        text += "; if clients use another port, write it as client_port in the tracked check"
     if result.outcome == NO_MASTER:
         # Clients prove nothing here: they are served until their router forgets the MAC address.
         is_elsewhere = probe.router is not None and probe.router["interface"] != probe.target["interface"]

@@ -74,11 +74,13 @@ class Places(NamedTuple):
     """Where else a check of 127.0.0.1 may find its application: the VIPs and interfaces of the instances that track it.
 
     may_trust_socket: a socket on the VIP is enough for a backup. It says nothing about a role, such as the primary.
+    client_port: a socket on the host's own address is not enough for this port, because clients could not reach it.
     """
 
     vips: tuple[str, ...] = ()
     interfaces: frozenset[str] = frozenset()
     may_trust_socket: bool = False
+    client_port: int = 0
 
 
 NO_PLACES = Places()
@@ -147,6 +149,7 @@ def _list_places(document: model.Document, block: model.VrrpTrackCheck) -> Place
         tuple(str(ip_address(line.address.partition("%")[0])) for line in lines),
         frozenset(one.interface for one in instances if one.interface),
         may_trust_socket=bool(block.yield_on_failure),
+        client_port=block.client_port or 0,
     )
 
 

@@ -205,11 +205,14 @@ def list_tracked_objects(
         ("bfd", block.track_bfd, document.bfd_instances, model.TrackWeight(0)),
     )
     yielding = effective.list_yielding(document)
+    patient = {("script", each.name) for each in document.vrrp_scripts if each.yield_after}
+    patient |= {("check", each.name) for each in document.vrrp_track_checks if each.yield_after}
     for kind, lines, declared, otherwise in kinds:
         weights = {each.name: each.weight for each in declared}
         for line in lines:
             own = weights.get(line.name) or otherwise
             weight = own.weight if line.weight is None else line.weight
             reverse = own.reverse if line.reverse is None else line.reverse
-            objects.append(Tracked(kind, line.name, weight, reverse, (kind, line.name) in yielding))
+            key = kind, line.name
+            objects.append(Tracked(*key, weight, reverse, yields=key in yielding, is_patient=key in patient))
     return tuple(objects)

@@ -21,28 +21,33 @@ from ..failure_kind import FailureKind
 if TYPE_CHECKING:
     from ..plan.track_checks import Places
 
-FAILURE_MEMORY = 300.0
-"""Seconds for which a failure at the VIP counts after the VIP has left. Without it, a fault of all hosts would pass the
-VIP around, because each host would look healthy as soon as it had given the VIP away."""
+FIRST_MEMORY, MAX_MEMORY = 10.0, 320.0
+"""Seconds for which a failure at the VIP counts after the VIP has left. They double while it keeps failing there.
+Otherwise a fault of all hosts would pass the VIP around: each host looks healthy once it has given the VIP away."""
 
 
 class Binding(NamedTuple):
-    """address: where the check connects. failed_at: when it failed at the VIP, unless it has passed since."""
+    """address: where the check connects. failed_at: when it failed at the VIP, unless it has passed since.
+
+    memory: the seconds for which that failure counts; 0 until the VIP has left.
+    """
 
     address: str = LOCAL_ADDRESS
     failed_at: float = -math.inf
+    memory: float = 0.0
 
 
 class Host(NamedTuple):
     """bound: the addresses on which the check's port listens. addresses: the host's own, each with its interfaces."""
 
+    port: int
     bound: Collection[str]
     addresses: Mapping[str, AbstractSet[str]]
 
 
-def needs_host(binding: Binding, outcome: Outcome, places: Places) -> bool:
-    """Return whether an outcome may be about the wrong address: it was refused, or the VIP may have moved."""
-    return _is_refusal(outcome) or binding.address in places.vips
+def needs_host(binding: Binding, outcome: Outcome) -> bool:
+    """Return whether an outcome may be about the wrong address: it was refused, or the VIP or a socket may be gone."""
+    return binding.address != LOCAL_ADDRESS or (not outcome.ok and outcome.kind is FailureKind.REFUSED)
 
 
 def follow(
@@ -55,11 +60,16 @@ def follow(
         for address in sorted(host.bound)
         if address not in places.vips and not places.interfaces.isdisjoint(host.addresses.get(address, ()))
     ]
+    if own and not vips and host.port == places.client_port:
+        text = f"it listens only on {own[0]}, where clients of the VIP do not reach it"
+        return Binding(), Outcome(False, text, kind=FailureKind.REFUSED)
     held = [address for address in vips if address in host.addresses and places.may_trust_socket]
     address = next(iter((*own, *held)), LOCAL_ADDRESS)
     if address == binding.address and address in held:
-        return Binding(address, -math.inf if outcome.ok else now), outcome
+        return Binding(address) if outcome.ok else binding._replace(failed_at=now), outcome
     if vips and address == LOCAL_ADDRESS:
+        if binding.address in vips:
+            binding = binding._replace(memory=min(MAX_MEMORY, 2 * binding.memory or FIRST_MEMORY))
         return binding._replace(address=address), _judge_socket(binding, vips[0], places, now)
     if address not in (binding.address, LOCAL_ADDRESS):
         return binding._replace(address=address), None
@@ -70,10 +80,6 @@ def _judge_socket(binding: Binding, vip: str, places: Places, now: float) -> Out
     if not places.may_trust_socket:
         text = f"it listens only on {vip}, but a check that fails closed needs 127.0.0.1 or the host's own address too"
         return Outcome(False, text, kind=FailureKind.REFUSED)
-    if now - binding.failed_at < FAILURE_MEMORY:
+    if now - binding.failed_at < binding.memory:
         return Outcome(False, f"it listens only on {vip}, and failed when this host last had that address")
     return Outcome(True, f"it listens only on {vip}, and is not asked while another host has that address")
-
-
-def _is_refusal(outcome: Outcome) -> bool:
-    return not outcome.ok and outcome.kind is FailureKind.REFUSED

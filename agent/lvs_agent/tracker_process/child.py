@@ -191,12 +191,12 @@ class Tracker:
     def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
         """Return the outcome that counts. If the kernel does not list its sockets, that is the attempt's own."""
         before, places = self._bindings.get(key.subject, binding.Binding()), self._plans[key.service].places
-        if places is track_checks.NO_PLACES or not binding.needs_host(before, outcome, places):
+        if places is track_checks.NO_PLACES or not binding.needs_host(before, outcome):
             return outcome
         try:
             is_udp = isinstance(key.condition.check, get_args(DatagramCheck))
             bound = list_bound_addresses(key.condition.port, is_udp=is_udp)
-            host = binding.Host(bound, list_addresses() if bound else {})
+            host = binding.Host(key.condition.port, bound, list_addresses() if bound else {})
         except OSError:
             return outcome
         self._bindings[key.subject], counted = binding.follow(before, outcome, places, host, self._loop.now())

@@ -19,7 +19,7 @@ class Fitness(enum.IntEnum):
 
     FIT = 0
     UNSTEADY = 1
-    """The application has recently given a bad response, or none."""
+    """The application has just given a bad response or none, or has only just recovered from a lasting failure."""
     RESTARTING = 2
     """It has refused a connection, but not yet `fall` times; or it runs again, and has not yet passed `rise` times."""
     FAILING = 3
@@ -55,11 +55,16 @@ def make_patience(yield_after: float | None, timeout: float) -> Patience:
 
 
 class Grade(NamedTuple):
-    """passed_at: the last success while it was up. steady_at: when a recovery will have lasted long enough."""
+    """The fitness, and what the next one depends on.
+
+    passed_at: the last success while it was up. was_down: bad or missing responses have taken it down since then.
+    steady_at: when a recovery will have lasted long enough.
+    """
 
     fitness: Fitness = Fitness.FIT
     passed_at: float = -math.inf
     steady_at: float = -math.inf
+    was_down: bool = False
 
 
 def begin_grade(now: float, *, is_up: bool | None) -> Grade:
@@ -75,8 +80,11 @@ def grade_attempt(before: Grade, attempt: Attempt, patience: Patience, now: floa
         return before._replace(fitness=Fitness.RESTARTING if is_up else Fitness.DEAD)
     if attempt is Attempt.FAILED:
         has_lasted = not is_up and now - before.passed_at >= patience.failure
-        return Grade(Fitness.FAILING if has_lasted else Fitness.UNSTEADY, before.passed_at, now + patience.recovery)
+        return before._replace(fitness=Fitness.FAILING if has_lasted else Fitness.UNSTEADY, was_down=not is_up)
     if not is_up:
         return before._replace(fitness=Fitness.RESTARTING) if before.fitness is Fitness.DEAD else before
-    steady_at = now + patience.recovery if before.fitness is Fitness.FAILING else before.steady_at
+    # Only a failure long enough for a master to yield needs a wait. After each blip, the wait would never end on a host
+    # with an occasional error, and a master that hangs would keep the VIP.
+    was_long = before.was_down and now - before.passed_at >= patience.failure
+    steady_at = now + patience.recovery if was_long else before.steady_at
     return Grade(Fitness.UNSTEADY if now < steady_at else Fitness.FIT, now, steady_at)

@@ -143,7 +143,7 @@ def _send_farewell(router: Router, number: int, now: float) -> Step:
 
 def resign(router: Router) -> Effects:
     """Return the last adverts of a master that leaves in any case. The last resort insists, or backups might wait."""
-    is_last_resort = router.own == STANDBY and router.settings.priority != STANDBY
+    is_last_resort = router.priority == STANDBY and router.settings.priority != STANDBY
     return (SendAdvert(INSISTING), SendAdvert(0)) if is_last_resort else (SendAdvert(0),)
 
 

@@ -204,7 +204,7 @@ def decide(tracked: int, reasons: Collection[Reason], leased: int = 0, fitness: 
         offer = max(offer, rule.offer)
         declines = max(declines, rule.declines)
     is_dead = fitness is Fitness.DEAD and Reason.TRACKED_FAILS in counted
-    if is_dead or (Reason.STOPPING in counted and declines is not Decline.NONE):
+    if is_dead or (Reason.STOPPING in counted and (declines is not Decline.NONE or Reason.STANDBY in counted)):
         offer = Offer.INSISTENT
     return Decision(tuple(counted), own, planned, offer, declines)
 

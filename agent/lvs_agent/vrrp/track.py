@@ -29,6 +29,8 @@ class Tracked:
     reverse: bool = False
     yields: bool = False
     """yield_on_failure: a failure is no fault, but a reason for the lowest priority (reasons.py)."""
+    is_patient: bool = False
+    """It has yield_after."""
 
 
 Verdict = Optional[int]

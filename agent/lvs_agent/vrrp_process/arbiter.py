@@ -158,7 +158,9 @@ class Arbiter:
         if fitness is before:
             return
         if fitness is Fitness.DEAD:
-            self.offer(name)
+            with self.gather():
+                self._ports.end_takeover(name)
+                self.offer(name)
         else:
             self.update(name)
 
@@ -209,9 +211,9 @@ class Arbiter:
 
     def interpret_resignation(self, name: str) -> int:
         """Return the priority that an advert with priority 0 counts for. A declined offer is a sign of life."""
-        router = self._ports.routers[name].machine
-        needed = Decline.LAST_RESORT if router.master_priority == STANDBY else Decline.ALL
-        declines = router.state is State.BACKUP and self.decide(name).declines >= needed
+        router = self._ports.routers[name]
+        needed = Decline.LAST_RESORT if router.reasons.heard_priority == STANDBY else Decline.ALL
+        declines = router.machine.state is State.BACKUP and self.decide(name).declines >= needed
         self._find_entry(name).declined = needed if declines else Decline.NONE
         return STANDBY if declines else 0
 

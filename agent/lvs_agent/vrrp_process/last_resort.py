@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from ..problem import Finding, make_finding
 from ..vrrp import track
 from ..vrrp.fitness import Fitness
+from ..vrrp.planned import INSISTING
 from ..vrrp.reasons import Reason
 from ..vrrp.router import State
 
@@ -69,7 +70,23 @@ class LastResort:
         """A master has clients to lose, so it sits out a short failure. A backup has none, and must not preempt."""
         if router.machine.state is State.MASTER:
             return fitness >= Fitness.FAILING
+        may_preempt_early = fitness is Fitness.UNSTEADY and router.machine.settings.preempt
+        if may_preempt_early and Reason.TRACKED_FAILS in self._arbiter.list_reasons(router.plan.name):
+            return True
         return track.is_failing(tracked, self._tracking.verdicts.get((tracked.kind, tracked.name)))
+
+    def refuse_takeover(self, name: str) -> str:
+        """Return why a takeover would take the VIPs from a working master to an application that fails; or ''.
+
+        Without yield_after, an operator may overrule any failure but a dead application.
+        """
+        router = self._routers[name]
+        if router.machine.state is State.BACKUP and router.machine.master_priority > INSISTING:
+            for each in router.plan.tracked:
+                limit = Fitness.FAILING if each.is_patient else Fitness.DEAD
+                if each.yields and self._tracking.find_fitness(each) >= limit:
+                    return f"its {each.kind} {each.name} fails, and the master works; repair that first"
+        return ""
 
     def list_problems(self) -> list[Finding]:
         """One problem for each reason."""

@@ -62,6 +62,8 @@ class Ports:
     send: messages.Send
     explain_unfit: Callable[[str], str]
     """Returns why the linked directors would serve an instance worse than this one; '' if one would not."""
+    refuse_takeover: Callable[[str], str]
+    """Returns why what an instance tracks forbids a takeover, or ''."""
 
 
 class Mastership:
@@ -124,7 +126,7 @@ class Mastership:
             chosen = [name for name in chosen if name in self.mastership_requests]
         blocked: set[str] = set()
         for name in chosen:
-            why = planned.refusal(routers[name].machine, kind) or self._refuse_standby(kind, name)
+            why = planned.refusal(routers[name].machine, kind) or self._refuse_worse_master(kind, name)
             if why:
                 refused.append(f"{name}: {why}")
                 blocked.update(self.ports.members(name))
@@ -178,7 +180,9 @@ class Mastership:
             for name, (kind, until) in self.mastership_requests.items()
         }
 
-    def _refuse_standby(self, kind: str, name: str) -> str:
+    def _refuse_worse_master(self, kind: str, name: str) -> str:
+        if kind == "takeover":
+            return self.ports.refuse_takeover(name)
         if kind != "standby" or self.ports.routers[name].machine.state is not State.MASTER:
             return ""
         reason = self.ports.explain_unfit(name)

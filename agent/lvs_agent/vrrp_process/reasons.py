@@ -24,6 +24,8 @@ class Reasons:
         self._refused_at = float("-inf")
         self.heard_from = b""
         """The source address of the last advert."""
+        self.heard_priority = 0
+        """The last priority but 0. The state machine does not record one that it is about to preempt."""
         self.master = ""
         """Why it last became MASTER: the old master sent priority 0 ("priority"), was preempted or did not respond."""
         self.protocol_error = ""
@@ -32,6 +34,7 @@ class Reasons:
     def record_advert(self, priority: int, source: bytes = b"") -> None:
         """Record the priority and the source address of an accepted advert."""
         self._last_priority, self.heard_from = priority, source
+        self.heard_priority = priority or self.heard_priority
 
     def refused(self, name: str, cause: Discard, source: bytes, now: float) -> None:
         """Record and report a discarded packet."""

@@ -134,6 +134,7 @@ class Routers:
                 self.returning,
                 send_to_parent,
                 lambda name: self.link_reasons.compared.unfit.get(name, ""),
+                self.last_resort.refuse_takeover,
             ),
         )
         self.acquisitions = acquisitions.Acquisitions(

@@ -334,8 +334,9 @@ def _check_ports(expected: Requirements, ports: list[int], facts: director_check
     floating = [(vip, own["protocol"].lower(), own["port"]) for vip, own in list_floating_ports(expected, ports)]
     listeners = {protocol: host_io.read_listeners(protocol) for protocol in {row[1] for row in floating}}
     host = server_checks.Host(facts.links, [], listeners, facts.firewall, {})
+    other_port = "; if clients use another port, write it as `client_port` in `track`"
     return [
-        finding._replace(subject=vip)
+        finding._replace(subject=vip, remedy=finding.remedy + ("" if port in ports else other_port))
         for vip, protocol, port in floating
         for finding in server_checks.check_port(host, vip, protocol, port, "")
     ]

@@ -7,7 +7,7 @@ import pytest
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.failure_kind import FailureKind
 from lvs_agent.plan.track_checks import Places
-from lvs_agent.tracker_process.binding import FAILURE_MEMORY, Binding, Host, follow
+from lvs_agent.tracker_process.binding import FIRST_MEMORY, Binding, Host, follow
 
 LOCAL, OWN, VIP, BRIDGE = "127.0.0.1", "192.0.2.1", "192.0.2.80", "192.168.122.1"
 BACKUP = {LOCAL: {"lo"}, OWN: {"eth0"}, BRIDGE: {"virbr0"}}
@@ -23,6 +23,8 @@ PASSED, ERROR, REFUSED = Outcome(True, "200"), Outcome(False, "503"), Outcome(Fa
         ([], MASTER, HEALTH, LOCAL, False),
         ([BRIDGE, "127.0.0.53"], MASTER, HEALTH, LOCAL, False),  # other programs on the same port
         ([OWN], BACKUP, ROLE, OWN, None),
+        ([OWN], BACKUP, HEALTH._replace(client_port=80), LOCAL, False),
+        ([OWN, VIP], BACKUP, HEALTH._replace(client_port=80), OWN, None),
         ([OWN, VIP], MASTER, HEALTH, OWN, None),
         ([VIP], MASTER, HEALTH, VIP, None),
         ([VIP], BACKUP, HEALTH, LOCAL, True),
@@ -31,19 +33,24 @@ PASSED, ERROR, REFUSED = Outcome(True, "200"), Outcome(False, "503"), Outcome(Fa
 )
 def test_after_a_refusal(bound, addresses, places, address, passes):
     """passes None: the refusal does not count, and the check is repeated at the new address."""
-    binding, outcome = follow(Binding(), REFUSED, places, Host(bound, addresses), 0.0)
+    binding, outcome = follow(Binding(), REFUSED, places, Host(80, bound, addresses), 0.0)
     assert binding.address == address
     assert (outcome and outcome.ok) is passes
 
 
 def test_a_failure_at_the_vip_counts_for_a_while_after_the_vip_has_left():
-    binding, outcome = follow(Binding(VIP), ERROR, HEALTH, Host([VIP], MASTER), 0.0)
+    binding, outcome = follow(Binding(VIP), ERROR, HEALTH, Host(80, [VIP], MASTER), 0.0)
     assert outcome == ERROR
-    binding, outcome = follow(binding, PASSED, HEALTH, Host([VIP], BACKUP), 1.0)  # the new master has responded
+    binding, outcome = follow(binding, PASSED, HEALTH, Host(80, [VIP], BACKUP), 1.0)  # the new master has responded
     assert not outcome.ok
-    assert follow(binding, REFUSED, HEALTH, Host([VIP], BACKUP), FAILURE_MEMORY)[1].ok
+    assert follow(binding, REFUSED, HEALTH, Host(80, [VIP], BACKUP), FIRST_MEMORY)[1].ok
+
+
+def test_a_repeated_failure_at_the_vip_counts_twice_as_long():
+    binding, _outcome = follow(Binding(VIP, 0.0, FIRST_MEMORY), ERROR, HEALTH, Host(80, [VIP], BACKUP), 1.0)
+    assert binding.memory == 2 * FIRST_MEMORY
 
 
 def test_a_restart_of_the_application_ends_that_failure():
-    stopped, _outcome = follow(Binding(failed_at=0.0), REFUSED, HEALTH, Host([], BACKUP), 1.0)
-    assert follow(stopped, REFUSED, HEALTH, Host([VIP], BACKUP), 2.0)[1].ok
+    stopped, _outcome = follow(Binding(failed_at=0.0, memory=FIRST_MEMORY), REFUSED, HEALTH, Host(80, [], BACKUP), 1.0)
+    assert follow(stopped, REFUSED, HEALTH, Host(80, [VIP], BACKUP), 2.0)[1].ok

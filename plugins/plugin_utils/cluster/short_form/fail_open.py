@@ -26,7 +26,12 @@ _PLAIN_PORTS = frozenset((*_WEB_PORTS, *_MAIL_DNS_AND_LDAP_PORTS, *KUBERNETES_PO
 _PLAIN_PAGE = re.compile(
     r"/?((api(/v\d+)?|actuator|-)/)?(health([-_]?check)?|healthy|healthz|readyz|livez|alive|ping|up|index)?(\.\w+)?/?"
 )
-_ROLE_WORD = re.compile(r"primary|master|leader|active|replica|standby|slave|writ|role", re.IGNORECASE)
+_ROLE_WORD = re.compile(
+    r"primary|master|leader|active|replica|standby|slave|writ|role|promot|\b(rw|db)\b"
+    r"|postgres|pgsql|patroni|mysql|maria|redis|valkey|mongo|drbd|vault",
+    re.IGNORECASE,
+)
+"""The names of roles, and of programs that have one active host."""
 _TIMING_KEYS = ("interval", "timeout", "rise", "fall", "init_fail", "yield_after")
 _PLAIN_KEYS = frozenset(("type", "unit", "port", "path", "status_code", "query", "name", "client_port", *_TIMING_KEYS))
 
