@@ -5,6 +5,7 @@
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 PACKAGES = -p lvs_agent -p testrun -p ansible_collections.lvs.cluster.plugins
 SCRIPTS = tools/build-deb tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
+PYTHON_VERSION = $$(python -c 'import sysconfig; print(sysconfig.get_python_version())')
 KERNEL_TESTS = $(patsubst %,tests/lab/%.py,ipvs/test_ipvs_kernel ipvs/test_ipvs_sync vrrp/test_vrrp_features vrrp/test_vrrp_vmac vrrp/test_vrrp_devices)
 
 .PHONY: help demo probe test test-all unit coverage lint mypy collect sanity conformance parity differential interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs deb setup lab-up lab-down lab-shell clean build/lvs-agent
@@ -56,11 +57,14 @@ collect:               # all test files can be imported by one pytest, which too
 	@tools/setup venv
 	@pytest --collect-only -qq >.cache/collect.log 2>&1 || { tail -n 60 .cache/collect.log; exit 1; }
 
+# The test `import` loads each file of module_utils anew. That is done once, with the Python on which it can fail first.
 sanity:                # ansible-test with the newest and the oldest Python; release-check also takes those between
 	@tools/setup venv
 	@command -v shellcheck >/dev/null || tools/setup sanity
-	tools/ansible-test.sh sanity --python $$(python -c 'import sysconfig; print(sysconfig.get_python_version())')
-	if tools/probe python3.9; then tools/ansible-test.sh sanity --python 3.9 --test compile --test import; fi
+	tools/ansible-test.sh sanity --python $(PYTHON_VERSION) --skip-test import
+	if tools/probe python3.9; then \
+	  tools/ansible-test.sh sanity --python 3.9 --test compile --test import || exit; on_hosts="--exclude plugins/module_utils/"; \
+	fi; tools/ansible-test.sh sanity --python $(PYTHON_VERSION) --test import $$on_hosts
 
 ## Comparisons and measurements
 
