@@ -143,22 +143,39 @@ parts:
     prints_measurements: true
   versions: {title: an older nft and a newer BIRD, paths: [tests/lab/versions], lane: timed, setup: [programs]}
 
-# After `tools/setup newkernel`, guests boot that kernel in the tiers ci and all. The tier quick stays on Debian's, as do these.
-debian_kernel:
-  # A sample, because users run that kernel.
-  - tests/lab/environment
-  - tests/lab/ipvs/test_ipvs_kernel.py
-  - tests/lab/ipvs/test_ipvs_sync.py
-  - tests/lab/plays/test_lasting.py
-  - tests/lab/plays/test_network_manager.py
-  - tests/lab/site
-  # They test the agent's rules for iptables, or expect a kernel without the nftables families inet and netdev.
-  - tests/lab/chaos
-  - tests/lab/downloads
-  - tests/lab/ipvs/test_connections_kept.py
-  - tests/lab/ipvs/test_paused_master.py
-  - tests/lab/ipvs/test_sharing_connections.py
-  - tests/lab/modules/test_uploads.py
+# Where `tools/setup newkernel` has built that kernel, the guests of these paths boot it in the tiers ci and all. The longest path
+# decides. All others keep Debian's, which users run. With it, the agent and the modules write rules for iptables, not nftables.
+fast_kernel:
+  tests/lab/agent/test_agent_life.py: true
+  tests/lab/agent/test_agent_restart.py: true
+  tests/lab/agent/test_earlier_status.py: true
+  tests/lab/agent/test_one_engine.py: true
+  tests/lab/checks/test_checker_starts.py: true
+  tests/lab/checks/test_checker_tables.py: true
+  tests/lab/checks/test_data_path_kernel.py: true
+  tests/lab/checks/test_drain_kernel.py: true
+  tests/lab/checks/test_served_tunnels.py: true
+  tests/lab/drills: true
+  tests/lab/firewalls: true
+  tests/lab/floating: true
+  tests/lab/ipvs/test_checker_kernel.py: true
+  tests/lab/ipvs/test_fault_matrix.py: true
+  tests/lab/ipvs/test_forwarding_paths.py: true
+  tests/lab/ipvs/test_local_nodes.py: true
+  tests/lab/ipvs/test_sharing_rules.py: true
+  tests/lab/ipvs/test_stranded_clients.py: true
+  tests/lab/ipvs/test_unloaded_module.py: true
+  tests/lab/ipvs/test_weights_and_backups.py: true
+  tests/lab/packages: true
+  tests/lab/plays: true
+  tests/lab/plays/test_lasting.py: false  # these two compare Debian 12 and 13
+  tests/lab/plays/test_network_manager.py: false
+  tests/lab/plays/test_readme.py: false  # as a new user
+  tests/lab/safe: true
+  tests/lab/transaction: true
+  tests/lab/verdict/test_harmful_changes.py: true
+  tests/lab/verdict/test_sabotage.py: true
+  tests/lab/verdict/test_what_ran.py: true
 
 # The first tier that runs a test:
 #

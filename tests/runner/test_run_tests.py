@@ -153,7 +153,7 @@ def test_guests_after_the_quick_tier_boot_a_built_kernel_except_the_sample(check
         test = f"import os\ndef test_it(): assert os.environ['LVS_LAB_GUEST_KERNEL'] == {kernel!r}"
         checkout.write(f"tests/lab/test_{name}.py", test)
     tiers = {"tests/lab": "ci", "tests/lab/test_good.py": "quick"}
-    checkout.declare_tiers(tiers, debian_kernel=["tests/lab/test_sample.py"])
+    checkout.declare_tiers(tiers, fast_kernel={"tests/lab": True, "tests/lab/test_sample.py": False})
     (checkout.root / ".cache/built-kernel").mkdir(parents=True)
     assert checkout.run("lab") == (0, "3 passed, 0 failed, 0 skipped")
 

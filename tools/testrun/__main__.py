@@ -5,7 +5,7 @@
 Tests that this machine cannot run are left out and listed, with the reason. With LVS_TESTS_STRICT=1 they fail the run.
 A run also fails if no test could run, if a test is skipped for another reason, or if one leaves the machine changed.
 A lab file with a failed test runs once more, alone. A test that passes then is reported as flaky, and the run is green.
-After `tools/setup newkernel`, most guests of the later tiers boot that kernel. LVS_LAB_GUEST_KERNEL= turns this off.
+After `tools/setup newkernel`, the slowest tests in guests boot that kernel. LVS_LAB_GUEST_KERNEL= turns this off.
 """
 
 from __future__ import annotations
@@ -83,8 +83,8 @@ def run_tests(suite: Suite, jobs: Sequence[Job], *, resume: bool) -> bool:
     remaining = [job for job in jobs if job not in finished]
     set_up(remaining)
     print(f"=== running {len(remaining)} jobs; their logs are in {OUTPUT.relative_to(ROOT)}")
-    for kernel in {job.kernel for job in remaining if job.kernel}:
-        print(f"=== guests boot the kernel `{kernel}`, except a sample on Debian's")
+    if kernels := [job.kernel for job in remaining if job.kernel]:
+        print(f"=== {len(kernels)} of them boot the kernel `{kernels[0]}`")
     started = time.monotonic()
     run_jobs(remaining, record)
     reruns = [job for job in remaining if job.is_lab and deserves_rerun(finished[job])]

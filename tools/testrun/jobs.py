@@ -115,12 +115,11 @@ def plan_jobs(suite: Suite, files: Sequence[str], tier: str, names: Sequence[str
 
 
 def assign_kernel(suite: Suite, jobs: Sequence[Job], kernel: str) -> list[Job]:
-    """Let the guests boot this kernel. The quick tier and a sample of the others stay on Debian's, which users run."""
-
-    def keeps_debian(job: Job) -> bool:
-        return job.tiers == TIERS[:1] or any(is_within(job.path, path) for path in suite.debian_kernel)
-
-    return [replace(job, kernel=kernel) if job.is_lab and not keeps_debian(job) else job for job in jobs]
+    """Let the guests boot this kernel where tests/tiers.yml allows it. The quick tier is the same on every machine."""
+    return [
+        replace(job, kernel=kernel) if job.tiers != TIERS[:1] and suite.allows_fast_kernel(job.path) else job
+        for job in jobs
+    ]
 
 
 def _find_owner(suite: Suite, file: str) -> str:

@@ -40,8 +40,13 @@ class Suite:
     parts: Mapping[str, Part]
     tiers: Mapping[str, Mapping[str, str]]
     """By directory or file, and by pattern of a test's name: the tier."""
-    debian_kernel: Sequence[str] = ()
-    """The directories and files whose guests boot Debian's kernel, also where a faster one is built."""
+    fast_kernel: Mapping[str, bool] = field(default_factory=dict)
+    """By directory or file: whether its guests may boot a faster kernel than Debian's."""
+
+    def allows_fast_kernel(self, path: str) -> bool:
+        """True if the longest entry that contains the path says so."""
+        entries = [other for other in self.fast_kernel if is_within(path, other)]
+        return bool(entries) and self.fast_kernel[max(entries, key=len)]
 
     def list_patterns(self, path: str) -> list[tuple[str, str]]:
         """Return the patterns for the tests in `path`, with their tiers. The last one that matches decides."""
@@ -95,12 +100,12 @@ def read_suite() -> Suite:
         tiers[path] = {"*": value} if isinstance(value, str) else value
         if not set(tiers[path].values()) <= set(TIERS):
             raise ValueError(f"{FILE}: {path} has an unknown tier; use one of {', '.join(TIERS)}")
-    debian_kernel = document.get("debian_kernel", ())
-    for path in [*tiers, *debian_kernel, *(path for part in parts.values() for path in part.paths)]:
+    fast_kernel = document.get("fast_kernel", {})
+    for path in [*tiers, *fast_kernel, *(path for part in parts.values() for path in part.paths)]:
         if not (ROOT / path).exists():
             raise ValueError(f"{FILE}: {path} does not exist; rename or remove the entry")
     for part in parts.values():
         for name in part.alone:
             if not any((ROOT / path / name).exists() for path in part.paths):
                 raise ValueError(f"{FILE}: {part.paths[0]}/{name} does not exist; rename or remove the entry")
-    return Suite(parts, tiers, debian_kernel)
+    return Suite(parts, tiers, fast_kernel)

@@ -108,7 +108,7 @@ def test_a_scheduler_that_nobody_knows_is_used_if_its_module_is_there(directors,
     """keepalived takes wlc in its place. The module is the kernel's rr under another name; without it the file is
     refused, and what runs goes on.
     """
-    folder = f"/usr/lib/uml/modules/{os.uname().release}/kernel/net/netfilter/ipvs"
+    folder = f"/lib/modules/{os.uname().release}/kernel/net/netfilter/ipvs"
     code = Path(folder, "ip_vs_rr.ko").read_bytes()
     renamed = code.replace(b"ip_vs_rr\0", b"ip_vs_zz\0").replace(b"\0rr\0", b"\0zz\0")
     (tmp_path / "ip_vs_zz.ko").write_bytes(renamed)
