@@ -21,6 +21,7 @@ class ServerReason(enum.Enum):
     LOAD = "load"
     LOAD_DRAIN = "load-drain"
     LOAD_LIMIT = "load-limit"
+    SCALED = "scaled"
     SLOW_START = "slow-start"
     LEFT_DNS = "left-dns"
     DRAINED = "drained"
@@ -37,6 +38,7 @@ EXPLANATIONS = {
     ServerReason.CHECK_WEIGHT: "a check sets its weight",
     ServerReason.LOAD_DRAIN: "drained by its load agent",
     ServerReason.LOAD_LIMIT: "its load agent limits its connections",
+    ServerReason.SCALED: "all weights are multiplied during a slow start",
     ServerReason.SLOW_START: "slow start",
     ServerReason.LEFT_DNS: "no longer listed in DNS",
     ServerReason.CUT_OFF: "the deadline of its drain has passed",

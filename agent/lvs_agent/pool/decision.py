@@ -8,13 +8,15 @@ are both made from the result. A new reason needs a member of `ServerReason` and
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Callable, NamedTuple, Union
 
 from ..server_reason import ServerReason
 from .drain import DrainState
-from .weights import slow_start_share
+from .state import MAX_WEIGHT
+from .weights import SLOW_START_STEPS, slow_start_share
 
 if TYPE_CHECKING:
     from .state import Pool, Server, State
@@ -86,6 +88,8 @@ class _Limit(NamedTuple):
 _Changes = Iterator[tuple[Hashable, Union[int, _Limit, None]]]
 """The servers to which a rule applies, each with its new weight, or with that and a limit."""
 _ABSENT, _ORDINARY = Decision(None), Circumstances()
+_FINE_WEIGHT = 10
+"""From this weight on, a slow start has enough steps."""
 _UNUSED = frozenset((ServerReason.DOWN, ServerReason.NO_QUORUM, ServerReason.WAITS))
 
 
@@ -174,12 +178,23 @@ def _follow_load_limit(case: _Case) -> _Changes:
             yield key, _Limit(weight, connections)
 
 
+def _list_starting(case: _Case) -> Iterator[tuple[Hashable, int]]:
+    ends = {key: since + case.pool.slow_start for key, since in case.state.slow_starts.items()}
+    return case.list_chosen(key for key, end in ends.items() if case.now < end)
+
+
+def _scale_for_slow_start(case: _Case) -> _Changes:
+    """Weights are whole numbers, so one of 1 has no smaller part. Multiplying all of them leaves their shares alone."""
+    smallest = min((weight for _key, weight in _list_starting(case) if weight), default=_FINE_WEIGHT)
+    if smallest < _FINE_WEIGHT and case.pool.has_relative_weights:
+        weights = {key: weight for key, weight in case.list_chosen(case.pool.by_key) if weight}
+        factor = min(math.ceil(SLOW_START_STEPS / smallest), MAX_WEIGHT // max(weights.values()))
+        yield from ((key, weight * factor) for key, weight in weights.items())
+
+
 def _start_slowly(case: _Case) -> _Changes:
-    duration = case.pool.slow_start
-    for key, weight in case.list_chosen(case.state.slow_starts):
-        since = case.state.slow_starts[key]
-        if case.now < since + duration:
-            yield key, slow_start_share(duration, weight, since, case.now)
+    for key, weight in _list_starting(case):
+        yield key, slow_start_share(case.pool.slow_start, weight, case.state.slow_starts[key], case.now)
 
 
 def _let_dns_members_finish(case: _Case) -> _Changes:
@@ -245,6 +260,7 @@ RULES: tuple[tuple[ServerReason, Callable[[_Case], _Changes]], ...] = (
     (ServerReason.LOAD, _follow_load),
     (ServerReason.LOAD_DRAIN, _follow_load_drain),
     (ServerReason.LOAD_LIMIT, _follow_load_limit),
+    (ServerReason.SCALED, _scale_for_slow_start),
     (ServerReason.SLOW_START, _start_slowly),
     # The circumstances
     (ServerReason.LEFT_DNS, _let_dns_members_finish),

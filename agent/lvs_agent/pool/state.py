@@ -102,6 +102,8 @@ class Pool:
     floor_percent: int = 0
     classify_failure: Callable[[Any], fail_open.Failure] | None = None
     """Only with fail_open: takes the key of a failed check."""
+    has_relative_weights: bool = False
+    """Whether the scheduler goes only by the ratios of the weights."""
 
     @property
     def has_fallback(self) -> bool:

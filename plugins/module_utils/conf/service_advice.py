@@ -43,6 +43,7 @@ def collect_advice(
     positions: dict[Advice, list[int]] = {}
     for position, service in enumerate(document.virtual_servers):
         found = [*_check_coverage(service), *_check_timers(service, is_agent=is_agent), *_check_primary(service)]
+        found += _check_slow_start(service)
         if not is_shared and not effective.is_udp(service):  # directors that share a VIP need the hash
             found += _check_scheduler(service, is_agent=is_agent)
             if has_backup and document.vrrp_instances and not keeps_connections:
@@ -58,6 +59,12 @@ def name_services(document: model.Document, positions: list[int]) -> str:
     """Name the first of these virtual servers, and count the others."""
     first = f"virtual_server {lvs.name(document.virtual_servers[positions[0]])}"
     return f"{first} and {len(positions) - 1} more" if positions[1:] else first
+
+
+def _check_slow_start(service: model.VirtualServer) -> Iterator[Advice]:
+    if service.slow_start and service.lvs_sched in ("rr", "lc", "dh"):
+        harm = f"{service.lvs_sched} ignores weights, so a returning server gets its full share in spite of slow_start"
+        yield Advice("slow-start-ignored", harm, "write lvs_sched wlc or wrr", WARNING)
 
 
 def _check_coverage(service: model.VirtualServer) -> Iterator[Advice]:

@@ -88,9 +88,11 @@ def test_the_agent_is_asked_and_keeps_it_out(conf):
     assert json.loads(Path("/var/lib/lvs-agent/drains.json").read_text())
     assert state(server="10.1.0.1", state="serving")["changed"]
     # it starts slowly, as the file has it
-    seen = [weights()["10.1.0.1:80"]]
-    assert wait(lambda: seen.append(weights()["10.1.0.1:80"]) or seen[-1] == 3, 20, 0.1) is not None
-    assert list(dict.fromkeys(weight for weight in seen if weight)) == [1, 2, 3]
+    seen = [weights()]
+    assert wait(lambda: seen.append(weights()) or seen[-1] == {"10.1.0.1:80": 3, "10.1.0.2:80": 1}, 20, 0.1) is not None
+    ratios = list(dict.fromkeys(each["10.1.0.1:80"] / each["10.1.0.2:80"] for each in seen))
+    assert ratios == sorted(ratios)
+    assert len(ratios) >= 3
     assert not state(server="10.1.0.1", state="serving")["changed"]
     stop(running)
 

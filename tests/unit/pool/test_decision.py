@@ -17,6 +17,7 @@ from lvs_agent.server_reason import ServerReason
 
 A, B, C = (Server(name, 100, checks=frozenset({"check"})) for name in "abc")
 POOL, INHIBITING = Pool((A, B, C)), Pool((replace(A, inhibit=True), B, C))
+LIGHT = Pool((replace(A, weight=1), replace(B, weight=3)), slow_start=60, has_relative_weights=True)
 DRAINED, CUT_OFF = ({"a": state} for state in (DrainState.DRAINING, DrainState.CUT_OFF))
 
 
@@ -44,6 +45,8 @@ def decide_first(pool=POOL, failed="", load=None, check_weight=None, **circumsta
         ({"load": LoadEffect(drain=True)}, 0, None, "load-drain"),
         ({"load": LoadEffect(max_connections=9)}, 100, 9, "load-limit"),
         ({"pool": replace(POOL, slow_start=60)}, 25, None, "slow-start"),
+        ({"pool": LIGHT}, 5, None, "scaled slow-start"),
+        ({"pool": replace(LIGHT, has_relative_weights=False)}, 1, None, "slow-start"),
         ({"failed": "a", "left_dns": "a"}, 0, None, "down left-dns"),
         ({"drains": DRAINED}, 0, None, "drained"),
         ({"drains": DRAINED, "failed": "a"}, None, None, "down drained"),
@@ -61,6 +64,12 @@ def decide_first(pool=POOL, failed="", load=None, check_weight=None, **circumsta
 )
 def test_a_situation_gives_its_weight_limit_and_reasons(situation, weight, limit, reasons):
     assert decide_first(**situation) == (weight, limit, reasons)
+
+
+@pytest.mark.parametrize(("now", "weights"), [(0, [1, 60]), (30, [10, 60]), (60, [1, 3])])
+def test_a_weight_of_1_starts_slowly_and_ends_with_the_weights_of_the_file(now, weights):
+    state = begin_slow_start(initial_state(LIGHT, {})[0], "a", now=0.0)
+    assert [decision.weight for decision in decide(LIGHT, state, now).values()] == weights
 
 
 def test_every_reason_has_a_rule():

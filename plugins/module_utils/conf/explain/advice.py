@@ -86,6 +86,31 @@ connections. With the agent, fail_open also keeps such a service up.
 +     }
 + }
 
+@ slow-start-ignored
+slow_start raises the weight of a returning server step by step. rr, lc and dh only ask whether a weight is 0.
+- virtual_server 10.0.0.1 80 {
+-     lvs_sched rr
+-     lvs_method DR
+-     protocol TCP
+-     delay_loop 1
+-     @lvs_agent slow_start 60
+-     real_server 10.0.0.2 80 {
+-         TCP_CHECK {
+-         }
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     lvs_sched wrr
++     lvs_method DR
++     protocol TCP
++     delay_loop 1
++     @lvs_agent slow_start 60
++     real_server 10.0.0.2 80 {
++         TCP_CHECK {
++         }
++     }
++ }
+
 @ hash-ignores-hang
 A server that hangs collects open connections, so wlc soon avoids it. A hashing scheduler keeps sending it clients
 until its check has timed out and been retried. With mh and sloppy_tcp, the agent avoids a server whose check is

@@ -247,6 +247,11 @@ def is_udp(virtual_server: model.VirtualServer) -> bool:
     return (protocol(virtual_server) or virtual_server.ports_protocol or virtual_server.protocol) == "UDP"
 
 
+def has_relative_weights(virtual_server: model.VirtualServer) -> bool:
+    """Whether the scheduler shares out clients by the ratios of the weights, and by nothing else of them."""
+    return (virtual_server.lvs_sched or "wlc") in ("wlc", "wrr", "sed", "nq", "mh", "twos")
+
+
 def has_udp_flows(virtual_server: model.VirtualServer) -> bool:
     """Whether IPVS binds a UDP client that keeps its port to one server, for as long as the client sends."""
     return is_udp(virtual_server) and not virtual_server.ops
