@@ -36,11 +36,12 @@ from .dns_pools import DnsPools
 from .drains import Drains, IsRestored
 from .inheritance import Inheritance
 from .kernel_settings import KernelSettings
-from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
+from .kernel_table_io import RECONCILE_INTERVAL, RETRY_DELAY, KernelTable
 from .method_changes_io import MethodChanges
 from .notices import default_user
 from .packets_io import count_packets
 from .pools import Pools
+from .repairs import Repairs
 from .route_watch_io import RouteWatch
 from .table_writer import TableWriter, list_keys
 from .verdicts import Verdicts
@@ -117,6 +118,7 @@ class Checker:
             on_verdicts=observers.on_verdicts,
         )
         self.methods = MethodChanges(lambda: self.document.net_namespace_ipvs)
+        self.repairs = Repairs()
         self._route_watch = RouteWatch(loop, self._repair_routes)
         self.announcements: Announcements | None = None
         """Only with announce_table."""
@@ -374,12 +376,16 @@ class Checker:
         if self.host.scripts.pending:
             self.host.scripts.flush()
         self.verdicts.apply_certain(now)
+        added, had_failed = self.table.counters["added"], bool(self.table.failures or self.table.access_error)
         change_count = self.writer.write_all() + self.settings.reconcile()
+        if self.table.counters["added"] > added and not had_failed:
+            self.repairs.note_repair(now)
         self._repair_routes()
         if change_count:
             self.table.counters["repaired"] += change_count
             log.warning(events.TABLE_REPAIRED, change_count)
-        self.loop.wake("reconcile", now + self.table.find_reconcile_delay(), self._reconcile)
+        delay = RETRY_DELAY if self.repairs.is_contested(now) else self.table.find_reconcile_delay()
+        self.loop.wake("reconcile", now + delay, self._reconcile)
         self.settings.update_local_node()
 
     # These serve parts that are made before the part which does the work.

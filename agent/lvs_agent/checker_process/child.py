@@ -166,6 +166,7 @@ def run(
             *list_lost_settings(checker.document, services=checker.plan.services.values()),
             *list_stuck_clients(checker.document, checker.plan.services, checker.states),
             *checker.pools.notices.notifier.list_problems(),
+            *checker.repairs.list_problems(loop.now()),
             *resets.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),

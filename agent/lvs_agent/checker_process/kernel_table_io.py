@@ -43,7 +43,7 @@ class KernelTable:
         """namespace: returns the name of the table's network namespace, None for that of the process."""
         self._namespace, self._open_ipvs = namespace, open_ipvs
         self.ipvs: Ipvs | None = None
-        self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0}
+        self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0, "added": 0}
         self.failures: dict[ServiceKey, list[Failure]] = {}
         """What the kernel refused at the last update of each service."""
         self.access_error = ""
@@ -154,6 +154,7 @@ class KernelTable:
         }
         self.counters["changes"] += len(changes) - len(failures)
         self.counters["refused"] += len(failures)
+        self.counters["added"] += _count_additions(changes) - _count_additions(failure.change for failure in failures)
         return len(changes) - len(failures)
 
     def dump(self, keys: list[ServiceKey] | None = None) -> Table | None:
@@ -197,3 +198,7 @@ class KernelTable:
                 RECONCILE_INTERVAL,
             )
             self.access_error = text
+
+
+def _count_additions(changes: Iterable[Change]) -> int:
+    return sum(change.verb in (Verb.NEW_SERVICE, Verb.NEW_DEST) for change in changes)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, FOREVER, IN_LINES, OBSERVED, WARNING, Code, Source
+from .declaration import ERROR, FOREVER, IN_LINES, OBSERVED, OUTSIDE_REVISION, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -184,6 +184,16 @@ CODES = (
         "load the module of the scheduler, or remove what this kernel does not support",
         no_outage=OBSERVED,
         patience=2.0,
+    ),
+    Code(
+        "table-contested",
+        ERROR,
+        Source.AGENT,
+        "Another program keeps deleting services or servers from the IPVS table, and clients fail until each repair. "
+        "This is only a warning after 45 s without a deletion.",
+        "give kube-proxy the VIPs in --ipvs-exclude-cidrs, or stop the other program",
+        no_outage=OBSERVED,
+        no_revert=OUTSIDE_REVISION,
     ),
     Code(
         "address-missing",
