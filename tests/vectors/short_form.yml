@@ -38,6 +38,7 @@
         inhibit_on_failure: true
         redispatch: true
         fail_open: true
+        bad_response_grace: 4
         TCP_CHECK: {connect_timeout: 1}
         HTTP_GET:
           url:
@@ -54,6 +55,7 @@
         inhibit_on_failure: true
         redispatch: true
         fail_open: true
+        bad_response_grace: 4
         TCP_CHECK: {connect_timeout: 1}
         SSL_GET:
           enable_sni: true

@@ -39,6 +39,8 @@ class Schedule:
     connects: int = 0
     always_retry: bool = False
     rise: int = 1
+    grace: float = 0.0
+    """How long bad responses have to go on after the last retry before they take the server down."""
 
 
 class State(NamedTuple):
@@ -148,6 +150,22 @@ def _after_good_url(schedule: Schedule, state: State, now: float) -> State:
     return _make_state((up, has_run, failures, step, None, now if immediate else now + schedule.delay_loop, 0))
 
 
+def extend_retries(schedule: Schedule, before: State, now: float) -> State | None:
+    """Return the state after a bad response that would take the server down; None if its grace time is over.
+
+    The further runs come at the usual interval, because the server may be overloaded.
+    """
+    pause = min(schedule.delay_loop, schedule.grace)
+    if not before.has_run or (before.failures - schedule.retry) * pause >= schedule.grace:
+        return None
+    return before._replace(failures=before.failures + 1, due=now + pause)
+
+
+def is_in_grace(schedule: Schedule, state: State) -> bool:
+    """Whether a check counts as passed only because of its grace time."""
+    return state.up and state.failures > schedule.retry
+
+
 def may_run_early(schedule: Schedule, state: State) -> bool:
     """Whether the next run may come before it is due. Retries and `rise` may not: they stand for a length of time."""
     if not state.has_run:
@@ -166,6 +184,8 @@ def carry_over(schedule: Schedule, old: State, now: float) -> State:
         failures = min(old.failures, schedule.retry) if schedule.always_retry else schedule.retry
     elif schedule.urls and not old.up:
         failures = schedule.retry + 1
+    elif schedule.grace and old.up:
+        failures = old.failures
     else:
         failures = min(old.failures, schedule.retry)
     return old._replace(failures=failures, due=min(old.due, now + max(schedule.delay_loop, schedule.warmup)))

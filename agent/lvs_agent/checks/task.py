@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 from ..failure_kind import FailureKind, classify_errno
 from .outcome import Outcome
 from .protocols.tcp import CONNECTED
-from .scheduler import Schedule, State, may_run_early, next_state, postpone
+from .scheduler import Schedule, State, extend_retries, may_run_early, next_state, postpone
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
@@ -127,7 +127,10 @@ class Task(Generic[CheckT_co]):
     def _evaluate(self, last: LastAttempt) -> None:
         outcome, now, duration = self.last = last
         context, before = self.context, self.state
-        after = self.state = next_state(self.schedule, before, outcome.ok, now - duration, now)
+        after = next_state(self.schedule, before, outcome.ok, now - duration, now)
+        if before.up and not after.up and self.schedule.grace and outcome.kind is FailureKind.BAD_RESPONSE:
+            after = extend_retries(self.schedule, before, now) or after
+        self.state = after
         if context.failing:
             for key in self.keys:
                 context.failing.pop(key, None)

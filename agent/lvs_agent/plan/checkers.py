@@ -131,6 +131,7 @@ def _schedule(real: Real, declared: model.Check) -> Schedule:
         declared.connects or 0 if isinstance(declared, model.StreamCheck) else 0,
         isinstance(declared, model.SmtpCheck),
         timing.rise,
+        0.0 if isinstance(declared, model.MiscCheck) else real.block.bad_response_grace or 0.0,
     )
 
 

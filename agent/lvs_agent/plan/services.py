@@ -132,6 +132,11 @@ def hashes_idle_servers(block: model.VirtualServer) -> bool:
     return block.lvs_sched == "mh" and _has_fallback(block)
 
 
+def avoids_limited_servers(block: model.VirtualServer) -> bool:
+    """Whether new clients go to another server while one is at its limit. A hash without fallback refuses them."""
+    return _has_fallback(block) if block.lvs_sched in ("sh", "mh") else block.lvs_sched != "dh"
+
+
 def hashes_by_fixed_weight(block: model.VirtualServer, server: model.RealServer) -> bool:
     """Whether a server needs a Destination.hash_weight. A weight that a script sets has to stay the last one."""
     return hashes_idle_servers(block) and not any(getattr(check, "misc_dynamic", False) for check in server.checks)

@@ -167,6 +167,13 @@ class VirtualServer(Declared):
     reset_connections: bool | None = key(
         Flag(), "end the open TCP connections of a server that fails or is removed, as a database needs", agent=True
     )
+    bad_response_grace: float | None = key(
+        Seconds(0, 3600),
+        "time for which a server whose check gets bad responses stays up after its retries; meanwhile it keeps its "
+        "sticky clients, and gets no new ones",
+        default=0.0,
+        agent=True,
+    )
     sloppy_tcp: bool | None = key(
         Flag(),
         "a new master continues connections that it does not know; the director role sets the sysctl, for both engines",

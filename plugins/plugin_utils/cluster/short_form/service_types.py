@@ -47,6 +47,7 @@ _CONNECTIONS: Keywords = {
     "fail_open": True,
     **_HOST_CHECK,
 }
+_PAGES: Keywords = {**_CONNECTIONS, "bad_response_grace": 4}
 _FLOWS: Keywords = {**_HASH, **_TIMERS, "connect_timeout": 2, "fail_open": True}
 _QUERY_TIMERS: Keywords = {"connect_timeout": 2, "retry": 1}
 _QUERIES: Keywords = {"lvs_sched": "rr", "ops": True, **_TIMERS, **_QUERY_TIMERS, "fail_open": True}
@@ -63,8 +64,8 @@ _PAGE = ("path", "status_code")
 _ACCOUNT = ("login", "password", "database")
 
 TYPES = {
-    "http": ServiceType(80, {"TCP": _CONNECTIONS}, "HTTP_GET", _PAGE),
-    "https": ServiceType(443, {"TCP": _CONNECTIONS}, "SSL_GET", _PAGE),
+    "http": ServiceType(80, {"TCP": _PAGES}, "HTTP_GET", _PAGE),
+    "https": ServiceType(443, {"TCP": _PAGES}, "SSL_GET", _PAGE),
     "tcp": ServiceType(None, {"TCP": _CONNECTIONS}, has_idle_clients=True),
     "udp": ServiceType(None, {"UDP": _FLOWS}, "UDP_CHECK"),
     "dns": ServiceType(53, {"UDP": _QUERIES, "TCP": {**_CONNECTIONS, **_QUERY_TIMERS}}, "DNS_CHECK", ("query",)),

@@ -150,7 +150,7 @@ def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) ->
     if str(chosen.get("lvs_method", defaults["lvs_method"])).upper() == "NAT":
         unfit.append("ops")  # the response needs the entry of its query
     if has_keepalived:
-        unfit += ["fail_open", "sloppy_tcp"]
+        unfit += ["fail_open", "sloppy_tcp", "bad_response_grace"]
     scheduler = chosen.get("lvs_sched", defaults["lvs_sched"])
     if scheduler != "mh":
         unfit += _OF_HASH
@@ -161,7 +161,7 @@ def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) ->
     if "persistence_timeout" in chosen:
         unfit.append("mh_port")
     if "reset_connections" in chosen:
-        unfit.append("inhibit_on_failure")
+        unfit += ["inhibit_on_failure", "bad_response_grace"]
     if "sorry_server" in chosen:
         unfit.append("fail_open")
     for word in unfit:
