@@ -19,7 +19,7 @@ from ..checks.scheduler import may_run_early
 from ..checks.script_io import ScriptTask
 from ..ipc import messages
 from ..ipvs.table import Forward
-from ..peers.ability import WORKING, Health
+from ..peers.ability import WORKING, Health, Reach
 from ..plan import units
 from ..plan.checks import destination_in
 from . import dns_doubt, health
@@ -38,6 +38,8 @@ IDLE_FACTOR = 50
 """An assessment that took t seconds is followed by a pause of at least this factor times t."""
 RULES_INTERVAL = 5.0
 """Seconds between two searches for lost rules. Each examination also searches."""
+REACH_MARGIN = 6.0
+"""Seconds beyond the checks' interval after which every director has seen a server fail or recover."""
 POLL_INTERVAL = 0.02
 EXAMINATION_TIMEOUT = 30.0
 
@@ -64,6 +66,9 @@ class Examiner:
         self._is_on = False
         self._health: dict[str, Health] = {}
         self._recoveries: dict[str, Recoveries] = {}
+        self._reach: dict[str, Reach] = {}
+        self._measured: dict[str, tuple[Reach, float]] = {}
+        """By service: its present reach, and from when that counts."""
         self._nat_servers: frozenset[str] = frozenset()
         self._blocked: frozenset[str] = frozenset()
         self._without_rules: frozenset[str] = frozenset()
@@ -88,13 +93,14 @@ class Examiner:
     def update_all(self, _now: float = 0.0) -> None:
         """Assess every service, and report if anything has changed."""
         if not self._is_on:
-            self._publish({})
+            self._publish({}, {})
             return
         started = self._loop.now()
         self._blocked = self._find_blocked(self._nat_servers)
         if started - self._rules_read_at >= RULES_INTERVAL:
             self._read_rules()
-        self._publish({name: self._assess(name) for name in self._checker.plan.services})
+        assessed = {name: self._assess(name) for name in self._checker.plan.services}
+        self._publish(assessed, self._follow_reach(assessed, started))
         now = self._loop.now()
         self._loop.wake("health", now + max(UPDATE_INTERVAL, IDLE_FACTOR * (now - started)), self.update_all)
 
@@ -102,7 +108,7 @@ class Examiner:
         """Assess these services, and report if any has changed."""
         assessed = {name: self._assess(name) for name in names if self._is_assessed(name)}
         if not assessed.items() <= self._health.items():
-            self._publish({**self._health, **assessed})
+            self._publish({**self._health, **assessed}, self._reach)
 
     def answer_settled(self, question: messages.AskSettled) -> None:
         """Say whether every check has a result. The health goes first, because a return compares it next."""
@@ -142,10 +148,41 @@ class Examiner:
     def _is_assessed(self, name: str) -> bool:
         return name in self._health and name in self._checker.plan.services
 
-    def _publish(self, assessed: dict[str, Health]) -> None:
-        if assessed != self._health:
-            self._health = assessed
-            self._send(messages.ServiceHealth(assessed))
+    def _publish(self, assessed: dict[str, Health], reach: dict[str, Reach]) -> None:
+        if assessed != self._health or reach != self._reach:
+            self._health, self._reach = assessed, reach
+            self._send(messages.ServiceHealth(assessed, reach))
+
+    def _follow_reach(self, assessed: dict[str, Health], now: float) -> dict[str, Reach]:
+        """Return the reach of each service for which it has lasted.
+
+        Directors check at different moments, so their reach differs for a while whenever servers fail or recover.
+        Only a difference that outlasts a round of checks is a fault of one director.
+        """
+        before, self._measured = self._measured, {}
+        for name, service in self._checker.plan.services.items():
+            reach = self._measure_reach(service) if assessed[name] in WORKING else None
+            if name in before and before[name][0] is reach:
+                self._measured[name] = before[name]
+            elif reach is not None:
+                schedules = (task.schedule for _key, task in self._list_checks([name]))
+                interval = max((each.delay_loop * max(1, each.urls) for each in schedules), default=0.0)
+                self._measured[name] = reach, now + interval + REACH_MARGIN
+        return {name: reach for name, (reach, counts_at) in self._measured.items() if now >= counts_at}
+
+    def _measure_reach(self, service: Service) -> Reach | None:
+        """A service with one primary needs no second server, and each director has its own list from DNS."""
+        block = service.block
+        has_primary = block.lvs_sched == "fo" or block.no_row_is_standby or block.standby_status
+        if has_primary or block.dns_pool or service.suspend_addresses or len(service.pool.servers) < 2:
+            return None
+        drained = self._checker.drains.find_drained(service)
+        return health.measure_reach(
+            service.pool,
+            self._checker.states[service.name],
+            lambda server: min(map(self._read_check, server.checks), default=Sign.UNCHECKED),
+            lambda server: server.key in drained,
+        )
 
     def _assess(self, name: str) -> Health:
         service = self._checker.plan.services[name]

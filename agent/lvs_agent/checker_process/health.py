@@ -12,7 +12,7 @@ import math
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..peers.ability import FAILED, Health
+from ..peers.ability import FAILED, Health, Reach
 from ..pool.state import has_weight
 
 if TYPE_CHECKING:
@@ -87,6 +87,24 @@ def _classify_shortage(pool: Pool, signs: list[tuple[Server, Sign]]) -> Health:
     if worst is Sign.BLOCKED and not has_enough(Sign.DOWN):
         return Health.BLOCKED
     return Health.DOWN
+
+
+def measure_reach(
+    pool: Pool, state: State, read: Callable[[Server], Sign], is_drained: Callable[[Server], bool]
+) -> Reach | None:
+    """Return how much of the primary servers' weight works. A server in doubt counts for neither result."""
+    total = working = failed = 0
+    for server in pool.servers:
+        if weight := 0 if server.backup else _weigh(pool, state, server, is_drained):
+            sign = read(server)
+            total += weight
+            working += weight if sign is Sign.UP else 0
+            failed += weight if sign <= Sign.DOWN else 0
+    if not working or state.backup_in:
+        return None
+    if 2 * failed >= total:
+        return Reach.THIN
+    return Reach.FULL if 3 * working >= 2 * total else None
 
 
 def mark_flapping(health: Health, recoveries: Recoveries, now: float) -> tuple[Health, Recoveries]:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Key, Ledger
 
     from ..control.recent import Entry
-    from ..peers.ability import Health, Masters
+    from ..peers.ability import Health, Masters, Reach
     from ..problem import Finding
     from ..vrrp.fitness import Fitness
     from ..vrrp.reasons import Reason
@@ -287,6 +287,7 @@ class ServiceHealth(Fact):
     """By virtual server, whether this director can serve it. Empty if it does not compare that with others."""
 
     services: Mapping[str, Health]
+    reach: Mapping[str, Reach] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -48,6 +48,15 @@ WORKING = frozenset((Health.SERVES, Health.FLAPPING, Health.UNCHECKED))
 FAILED = frozenset((Health.DOWN, Health.BLOCKED, Health.REFUSED))
 
 
+class Reach(enum.Enum):
+    """How much of a working service's weight has passed its checks, steadily. The values go over the link."""
+
+    THIN = "t"
+    """At most half."""
+    FULL = "f"
+    """At least two thirds."""
+
+
 class Role(enum.IntFlag):
     """The part of a director in a virtual router. The values go over the link."""
 
@@ -103,6 +112,8 @@ class Ability:
     """Those of its units."""
     failing: frozenset[str] = frozenset()
     """The tracked objects that lower its priorities."""
+    reach: Mapping[str, Reach] = field(default_factory=dict)
+    """By service, where it is known. Agents up to version 1.3 send none."""
 
     @property
     def takes_leases(self) -> bool:
@@ -113,6 +124,11 @@ class Ability:
     def failed(self) -> frozenset[str]:
         """The services that this director cannot serve."""
         return frozenset(service for service, health in self.services.items() if health in FAILED)
+
+    @cached_property
+    def thin(self) -> frozenset[str]:
+        """The services that this director serves with too few of their servers."""
+        return frozenset(service for service, reach in self.reach.items() if reach is Reach.THIN)
 
 
 @dataclass(frozen=True)
@@ -193,10 +209,30 @@ def find_lacking(unit: Unit, director: Ability, other: Ability) -> frozenset[str
     return frozenset(service for service in director.failed & unit.services if other.services.get(service) in WORKING)
 
 
+def find_shortfall(unit: Unit, director: Ability, other: Ability) -> frozenset[str]:
+    """Return the lacking services, and those that `director` funnels into a few servers while `other` reaches most.
+
+    A funnel still serves, so it counts only if `other` has no weakness of any kind that `director` is free of.
+    """
+    shortfall = find_lacking(unit, director, other)
+    funnels = {service for service in director.thin & unit.services if other.reach.get(service) is Reach.FULL}
+    if funnels and not any(_is_weaker(other, director, service) for service in unit.services):
+        shortfall |= {service for service in funnels if other.services.get(service) in WORKING}
+    return shortfall
+
+
+def _is_weaker(director: Ability, other: Ability, service: str) -> bool:
+    """Return whether `director` may serve a service worse than `other`. A reach that has just changed is not known."""
+    if service in other.failed:
+        return False
+    ours, theirs = director.reach.get(service), other.reach.get(service)
+    return service in director.failed or (ours is not theirs and (ours is Reach.THIN or theirs is Reach.FULL))
+
+
 def find_gains(unit: Unit, director: Ability, other: Ability) -> frozenset[str]:
-    """Return the lacking services that are worth a move: `other` serves them steadily, by like evidence."""
+    """Return the part of the shortfall that is worth a move: `other` serves them steadily, by like evidence."""
     gains = set()
-    for service in find_lacking(unit, director, other):
+    for service in find_shortfall(unit, director, other):
         theirs = other.services[service]
         if theirs is Health.SERVES or (theirs is Health.UNCHECKED and director.services[service] is not Health.DOWN):
             gains.add(service)

@@ -80,7 +80,7 @@ def step(state: State, reports: Reports, lender: str, now: float) -> tuple[State
     """Compare the present reports. lender: the director that would be master without the comparison, if another."""
     unit, here, grant, trials = reports.unit, reports.here, state.grant, state.trials
     is_idle = grant is None and not (lender or trials.running or state.history.moved_for)
-    if is_idle and here.failed.isdisjoint(unit.services):
+    if is_idle and here.failed.isdisjoint(unit.services) and here.thin.isdisjoint(unit.services):
         return state, []
     is_serving = ability.is_serving(unit, here)
     is_back = is_serving and not state.was_serving
@@ -120,7 +120,7 @@ def _find_rivals(reports: Reports, lender: str, paused: frozenset[str]) -> dict[
     for name, other in reports.others.items():
         gains = ability.find_gains(unit, here, other)
         # A lender would serve without the comparison, so it need not serve steadily. Each lease has only one return.
-        lacking = ability.find_lacking(unit, here, other) if name == lender else gains
+        lacking = ability.find_shortfall(unit, here, other) if name == lender else gains
         is_owed = name == lender and ability.is_serving(unit, here) and ability.may_lose_application(unit, here, other)
         if not (lacking or is_owed) or _would_split(reports, name):
             continue
@@ -296,7 +296,7 @@ def _detect_futile_move(history: History, reports: Reports, now: float, *, is_ba
         has_fault = any(_reports_fault(reports, other) for other in reports.others.values())
         return replace(history, futile=followed, paused_until=now + history.hold_down) if has_fault else history
     for master in reports.masters.values():
-        followed |= history.moved_for & ability.find_lacking(reports.unit, master, reports.here)
+        followed |= history.moved_for & ability.find_shortfall(reports.unit, master, reports.here)
     if not followed:
         return history
     count, futile = 1, followed

@@ -54,7 +54,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
         probes.on_states(message.states)
 
     def on_health(message: messages.ServiceHealth) -> None:
-        directors.comparison.on_health(message.services)
+        directors.comparison.on_health(message.services, message.reach)
         probes.on_health(message.services)
 
     def configure(document: model.Document, plan: plan_peers.Plan) -> None:

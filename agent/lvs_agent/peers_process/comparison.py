@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 
 from ..ipc import messages
 from ..peers import ability, lease, trial, yielding
-from ..peers.ability import Ability, Health, Rank, Reports, Role, Unit
+from ..peers.ability import Ability, Health, Rank, Reach, Reports, Role, Unit
 from ..plan.units import Units, identify_tracked
 from ..problem import Finding, make_finding
 from ..vrrp.reasons import MAX_LEASE
@@ -73,6 +73,8 @@ class Comparison:
         """By name, as the checker reported it."""
         self._services: Mapping[str, Health] = {}
         """The same by id."""
+        self._reach: Mapping[str, Reach] = {}
+        self._reach_by_id: Mapping[str, Reach] = {}
         self._states: dict[str, UnitState] = {}
         """By the first virtual router of each unit."""
         self._refused: set[str] = set()
@@ -104,13 +106,14 @@ class Comparison:
             *plan.units,
             *(Unit((router,), frozenset()) for router in plan.routers if router not in compared),
         )
-        self.on_health(self._health)
+        self.on_health(self._health, self._reach)
         self._decide(self._list_reports())
 
-    def on_health(self, health: Mapping[str, Health]) -> None:
+    def on_health(self, health: Mapping[str, Health], reach: Mapping[str, Reach]) -> None:
         """Take the checker's report."""
-        self._health = health
+        self._health, self._reach = health, reach
         self._services = {service: health.get(name, Health.UNKNOWN) for service, name in self._plan.services.items()}
+        self._reach_by_id = {service: reach[name] for service, name in self._plan.services.items() if name in reach}
         self.request_update()
 
     def on_standings(self, standings: messages.Standings) -> None:
@@ -206,7 +209,7 @@ class Comparison:
                     if state.granted.grant is not None:
                         roles[router] |= Role.YIELDING
         shapes = frozenset(unit.shape for unit in self._plan.units)
-        report = Ability(self._list_health(), roles, ranks, shapes, self._failing)
+        report = Ability(self._list_health(), roles, ranks, shapes, self._failing, self._reach_by_id)
         return self.report if self.report is not None and self.report == report else report
 
     def _list_health(self) -> Mapping[str, Health]:
@@ -315,7 +318,7 @@ class Comparison:
             decision.serves_less.update(dict.fromkeys(names, text))
             if grant.yields:
                 decision.yields.update(dict.fromkeys(names, text))
-        elif reports.here.failed and ability.is_serving(unit, reports.here):
+        elif (reports.here.failed or reports.here.thin) and ability.is_serving(unit, reports.here):
             text = texts.describe_obstacles(self._plan, reports, yielding.find_paused(state.granted.history, now))
             if text:
                 decision.obstacles.update(dict.fromkeys(names, text))

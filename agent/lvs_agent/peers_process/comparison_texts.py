@@ -64,7 +64,7 @@ def describe_obstacles(plan: Units, reports: Reports, paused: frozenset[str]) ->
     """Say why a master keeps a unit although another director serves what fails here; '' if none does."""
     texts = []
     for name, other in sorted(reports.others.items()):
-        lacking = ability.find_lacking(reports.unit, reports.here, other)
+        lacking = ability.find_shortfall(reports.unit, reports.here, other)
         if not lacking:
             continue
         obstacle = ability.find_obstacle(reports, name)

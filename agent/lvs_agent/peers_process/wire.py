@@ -20,7 +20,7 @@ import voluptuous as vol
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 
 from ..measure import messages as probing
-from ..peers.ability import ID_LENGTH, MAX_IDS, Ability, Health, Rank, Role
+from ..peers.ability import ID_LENGTH, MAX_IDS, Ability, Health, Rank, Reach, Role
 from ..peers.lease import Terms
 from ..peers.returning import PeerState
 from ..shares.agreement import MOST_WEIGHT, ShareState
@@ -232,6 +232,7 @@ _ABILITY = {
     vol.Required("services"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[a-z])*\Z")),
     vol.Required("roles"): vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}}[0-9a-v])*\Z")),
     "standby": vol.All(str, vol.Length(max=MAX_IDS), vol.Match(r"[01]*\Z")),
+    "reach": vol.All(str, vol.Length(max=MAX_IDS), vol.Match(r"[a-z-]*\Z")),
     "ranks": vol.All(str, _MOST_ENTRIES, vol.Match(r"([0-9a-f]{6})*\Z")),
     "shapes": vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}})*\Z")),
     "failing": vol.All(str, _MOST_ENTRIES, vol.Match(rf"([0-9a-f]{{{ID_LENGTH}}})*\Z")),
@@ -239,12 +240,14 @@ _ABILITY = {
 }
 """Each entry is an id and one character, so that thousands of services fit into a message. `standby` has one
 digit for each entry of `roles`, whose character has no room for that flag. `ranks` has three bytes for each: the
-later flags, the priority and the penalty. An entry of `grants` is an id, the priority, and 1 for a return."""
+later flags, the priority and the penalty. An entry of `grants` is an id, the priority, and 1 for a return.
+`reach` has one character for each entry of `services`."""
 _LATER_FLAGS = 6
 """The position of the first flag after STANDBY."""
 _TRIAL = {vol.Required("unit"): _TEXT, vol.Required("number"): _COUNT, vol.Required("services"): [_TEXT]}
 _DIGITS = "0123456789abcdefghijklmnopqrstuv"
 _HEALTH = {health.value: health for health in Health}
+_REACH = {reach.value: reach for reach in Reach}
 _SCHEMA = vol.Schema(
     {
         "said": _STATE,
@@ -346,7 +349,7 @@ def _decode_grants(text: str) -> dict[str, Terms]:
 
 @functools.lru_cache(maxsize=8)  # a director repeats its report
 def _decode_ability(
-    services: str, roles: str, standby: str = "", ranks: str = "", shapes: str = "", failing: str = ""
+    services: str, roles: str, standby: str = "", ranks: str = "", shapes: str = "", failing: str = "", reach: str = ""
 ) -> Ability:
     decoded = {router: Role(int(digit, 32)) for router, digit in _split_entries(roles).items()}
     decoded.update(
@@ -365,6 +368,7 @@ def _decode_ability(
         decoded_ranks,
         frozenset(_split_text(shapes, ID_LENGTH)),
         frozenset(_split_text(failing, ID_LENGTH)),
+        {service: _REACH[letter] for service, letter in zip(_split_entries(services), reach) if letter in _REACH},
     )
 
 
@@ -373,7 +377,9 @@ def _encode_ability(ability: Ability, grants: Mapping[str, Terms]) -> dict[str, 
     if ability.takes_leases:
         for router, role in ability.roles.items():
             ranks.extend((role >> _LATER_FLAGS, *ability.ranks[router]))
+    reach = (ability.reach[service].value if service in ability.reach else "-" for service in ability.services)
     return {
+        "reach": "".join(reach).rstrip("-"),
         "ranks": ranks.hex(),
         "shapes": "".join(sorted(ability.shapes)),
         "failing": "".join(sorted(ability.failing)),
