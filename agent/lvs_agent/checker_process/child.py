@@ -42,6 +42,7 @@ from .local_node_io import KERNEL
 from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
+from .pile_watch import PileWatch
 from .problems import list_problems
 from .quorums import report_quorums
 from .resets_io import Resets
@@ -137,6 +138,7 @@ def run(
     keeper = LedgerKeeper(checker, channel.send)
     commands = Commands(checker, keeper, channel.send)
     examiner, resets = Examiner(checker, channel.send, find_blocked_servers), Resets(checker)
+    piles = PileWatch(checker)
     left_out = list_left_out(document, checker.document)
 
     def reload(document: model.Document) -> None:
@@ -167,6 +169,7 @@ def run(
             *list_stuck_clients(checker.document, checker.plan.services, checker.states),
             *checker.pools.notices.notifier.list_problems(),
             *checker.repairs.list_problems(loop.now()),
+            *piles.list_problems(),
             *resets.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),

@@ -130,6 +130,13 @@ CODES = (
         "to end such connections at once, write reset_connections in the virtual server, without inhibit_on_failure",
     ),
     Code(
+        "connections-pile-up",
+        WARNING,
+        Source.AGENT,
+        "A server passes its checks, but its new connections stay open ten times as long as those of the others.",
+        "look whether its application hangs, and give the service a check that waits for a response",
+    ),
+    Code(
         "backup-pool-down",
         WARNING,
         Source.AGENT,
