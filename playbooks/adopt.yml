@@ -18,10 +18,21 @@
         quiet: true
       run_once: true
 
+    # The next task hides its result, and with it the reason of a failure.
+    - name: Check that each host can be reached
+      ansible.builtin.ping:
+
     - name: Read the settings of each host
       lvs.cluster.cluster_host_info:
       register: lvs_adopt_found
       no_log: true # the configuration of health checks may contain passwords
+      ignore_errors: true
+
+    - name: Check that they could be read
+      ansible.builtin.assert:
+        that: lvs_adopt_found.host is defined
+        fail_msg: "{{ lvs_adopt_found.msg | default('') }}"
+        quiet: true
 
     - name: Describe the cluster
       lvs.cluster.cluster_adopt:

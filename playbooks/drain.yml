@@ -5,11 +5,13 @@
 # ansible-playbook lvs.cluster.drain -e drain_server=192.0.2.11 -e drain_state=serving
 # Removes a real server from the services of all directors at once and waits until its connections have ended; with
 # drain_state=maintenance it does not wait. drain_state=serving returns the server to service. drain_server is an address,
-# a name in the agent's status, or the name of a host in the inventory whose addresses are in lvs_address or ansible_host.
+# a name in the agent's status, or the name of a host in the inventory.
 # Directors of other clusters, which do not have the server, are not changed. Nothing is changed if no director has the
 # server, or if one of the directors refuses. A director that is dead or broken fails alone.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
+  vars:
+    lvs_recalls_addresses: "{{ drain_server | default('') in groups['all'] }}"
 
 - name: Drain a real server, or return it to service
   hosts: "{{ lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors') }}"
@@ -19,7 +21,7 @@
     lvs_drain_known: "{{ hostvars[drain_server] | default({}) }}"
     lvs_drain_addresses: >-
       {{ lvs_variables.imported[drain_server].lvs_address | default(lvs_drain_known.lvs_address)
-      | default(lvs_drain_known.ansible_host) | default(drain_server) }}
+      | default(lvs_drain_known.lvs_found.addresses) | default(lvs_drain_known.ansible_host) | default(drain_server) }}
     lvs_drain_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'lvs_drain_seen') | list }}"
   tasks:
     - name: Find the directors that use the server, and check that it may be drained

@@ -4,6 +4,8 @@
 # they differ, otherwise the one before. It is the same transaction as `site`, and reads no cluster configuration.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
+  vars:
+    lvs_recalls_addresses: true
 
 - name: Begin the rollback
   hosts: all

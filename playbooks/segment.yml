@@ -9,6 +9,8 @@
 # for the addresses. The files are in reports/captures on the controller, or in segment_dest.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
+  vars:
+    lvs_recalls_addresses: true
 
 - name: Check the network segment
   hosts: "{{ ([lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors')]

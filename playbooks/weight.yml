@@ -3,11 +3,13 @@
 # ansible-playbook lvs.cluster.weight -e weight_server=192.0.2.11 -e weight_value=5 [-e weight_port=80]
 # ansible-playbook lvs.cluster.weight -e weight_server=192.0.2.11 -e weight_reset=true
 # Gives a real server another weight than the description does, on all directors, until it is reset. weight_server is an
-# address, a name in the agent's status, or a host in the inventory whose addresses are in lvs_address or ansible_host.
+# address, a name in the agent's status, or a host in the inventory.
 # Directors of other clusters, which do not have the server, are not changed. Nothing is changed if no director has the
 # server, or if one of the directors refuses, as one that runs keepalived does. A director that is dead or broken fails alone.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
+  vars:
+    lvs_recalls_addresses: "{{ weight_server | default('') in groups['all'] }}"
 
 - name: Set the weight of a real server, or reset it
   hosts: "{{ lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors') }}"
@@ -17,7 +19,7 @@
     lvs_weight_known: "{{ hostvars[weight_server] | default({}) }}"
     lvs_weight_addresses: >-
       {{ lvs_variables.imported[weight_server].lvs_address | default(lvs_weight_known.lvs_address)
-      | default(lvs_weight_known.ansible_host) | default(weight_server) }}
+      | default(lvs_weight_known.lvs_found.addresses) | default(lvs_weight_known.ansible_host) | default(weight_server) }}
     lvs_weight_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'lvs_weight_seen') | list }}"
   tasks:
     - name: Check the variables

@@ -284,6 +284,7 @@ tiers:
     test_a_new_server_that_is_dead_gets_no_clients: ci
   tests/playbooks/test_delegation.py: {"*[oldest]": all}
   tests/playbooks/test_group_vars_schema.py: {test_any_document_is_accepted: ci}
+  tests/playbooks/test_hosts_by_name.py: {"*": all, "test_dead_hosts_*[newest]": ci}
   tests/playbooks/test_maintain.py: {"*": all, "test_failing_tasks_*[newest]": ci}
   tests/playbooks/test_peer_key.py: {"*[oldest]": all}
   tests/playbooks/test_repositories.py: {"*[oldest*": all}

@@ -8,5 +8,6 @@
   lvs.cluster.cluster_check:
     partial: true
     without_facts: "{{ lvs_variables.lacking }}"
+    failures: "{{ lvs_variables.failures }}"
   register: lvs_checked
   run_once: true

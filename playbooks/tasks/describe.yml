@@ -6,7 +6,8 @@
   loop: "{{ groups[lvs_directors_group | default('directors')] | select('in', ansible_play_hosts) | list }}"
   delegate_to: "{{ item }}"
   register: lvs_running
-  no_log: true # one unreachable host would make Ansible print the results of all
+  vars:
+    lvs_query: warn
   ignore_errors: true # it is described like another director, and examined next
   ignore_unreachable: true
   run_once: true

@@ -1,35 +1,36 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The tasks are delegated, because a configuration also needs the facts of hosts that --limit leaves out.
-- name: Gather the facts
+# A host that fails here is skipped. The last task keeps its reason for the check.
+- name: Gather the facts of the play's hosts
   lvs.cluster.delegated:
     builtin: setup
     options:
       gather_subset: "{{ lvs_variables.subsets }}"
-  loop: "{{ lvs_variables.facts_of }}"
+  when: inventory_hostname in lvs_variables.facts_of
+  register: lvs_own_facts
+  vars:
+    lvs_query: silent
+  ignore_errors: true
+  ignore_unreachable: true
+
+- name: Gather the facts of the other hosts that the configuration needs
+  lvs.cluster.delegated:
+    builtin: setup
+    options:
+      gather_subset: "{{ lvs_variables.subsets }}"
+  loop: "{{ lvs_variables.facts_of | reject('in', ansible_play_batch) | list }}"
   delegate_to: "{{ item }}"
   delegate_facts: true
   register: lvs_gathered
-  no_log: true # one unreachable host would make Ansible print the results of all
-  ignore_errors: true # the host is skipped and named
-  ignore_unreachable: true
-  run_once: true
-
-# Ansible keeps no facts of a loop in which one item has failed.
-- name: Gather the facts of the hosts that respond
-  lvs.cluster.delegated:
-    builtin: setup
-    options:
-      gather_subset: "{{ lvs_variables.subsets }}"
-  loop: "{{ lvs_facts_responding if lvs_facts_responding != lvs_variables.facts_of else [] }}"
   vars:
-    lvs_facts_responding: "{{ lvs_gathered.results | rejectattr('msg', 'defined') | map(attribute='item') | list }}"
-  delegate_to: "{{ item }}"
-  delegate_facts: true
+    lvs_query: silent
+  ignore_errors: true
+  ignore_unreachable: true
   run_once: true
 
 - name: Read the variables with the facts
   lvs.cluster.cluster_variables_info:
     ignore: "{{ lvs_variables_ignored | default([]) }}"
+    recall: "{{ lvs_recalls_addresses | default(false) }}"
   register: lvs_variables
   run_once: true

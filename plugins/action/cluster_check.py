@@ -46,11 +46,11 @@ _SPEC = {
     "await_facts": {"type": "bool", "default": False},
     "partial": {"type": "bool", "default": False},
     "without_facts": {"type": "list", "elements": "str", "default": []},
+    "failures": {"type": "dict", "default": {}},
     "offline": {"type": "bool", "default": False},
     "dest": {"type": "path"},
     "peers": {"type": "bool", "default": False},
 }
-_NO_FACTS = "{}: its configuration uses facts, and they could not be gathered"
 _MESSAGES = ("msg", "warnings", "warned", "findings", "refused", "left_out")
 """The parts of the result that a play may print."""
 
@@ -99,7 +99,8 @@ class ActionModule(ScopedAction):
             if facts_of or args["facts"]:
                 return {**result, "changed": False, "facts_of": facts_of}
         if args["directors"] is None:
-            checked = self._check_inventory(known, variables, args["without_facts"], is_partial=args["partial"])
+            reasons = {host: args["failures"].get(host, "no reason is known") for host in args["without_facts"]}
+            checked = self._check_inventory(known, variables, reasons, is_partial=args["partial"])
             return {**result, **self._mask_secrets(known, checked)}
         rendered = {
             host: render.render_description(inventory.plain(config), "director_config")
@@ -127,14 +128,15 @@ class ActionModule(ScopedAction):
         use = facts.find_use(self.scope, known)
         unread = project_findings.list_warnings(self.scope, known, use, variables)
         stated = inventory.plain(variables.get(facts.STATED, {}))
+        made_up = offline.note_assumed_addresses(facts.assume_addresses(self.scope, known, use))
         assumed = facts.assume_facts(self.scope, known, stated)
         assumptions = facts.warn_of_assumed_facts([host for host in assumed if host not in use.network_hosts])
-        checked: dict[str, Any] = self._check_inventory(known, variables, [], is_partial=False)
+        checked: dict[str, Any] = self._check_inventory(known, variables, {}, is_partial=False)
         if checked.get("failed") or checked["left_out"]:
             errors = [checked["msg"]] if checked.get("failed") else checked["left_out"].values()
-            return {"failed": True, "msg": "\n".join([*errors, *unread, *assumptions])}
+            return {"failed": True, "msg": "\n".join([*errors, *unread, *assumptions, *made_up])}
         lines = offline.summarize(checked["expected"])
-        lines += offline.note_assumed_networks(known, assumed)
+        lines += [*offline.note_assumed_networks(known, assumed), *made_up]
         changed = False
         if dest:
             try:
@@ -149,13 +151,21 @@ class ActionModule(ScopedAction):
         return {"changed": changed, "lines": lines, "warnings": [*assumptions, *warnings, *notes], "warned": warnings}
 
     def _check_inventory(
-        self, known: inventory.Inventory, variables: dict[str, Any], without_facts: list[str], *, is_partial: bool
+        self,
+        known: inventory.Inventory,
+        variables: dict[str, Any],
+        failures: Mapping[str, str],
+        *,
+        is_partial: bool,
     ) -> dict[str, object]:
+        """failures: why a host has no facts, by host."""
         try:
             known.all_directors()
         except ValueError as error:
             return {"failed": True, "msg": str(error)}
-        skipped = {host: _NO_FACTS.format(host) for host in known.list_members() if host in without_facts}
+        skipped = {
+            host: f"{host} could not be examined: {failures[host]}" for host in known.list_members() if host in failures
+        }
         clusters = {
             name: self._check_cluster(known, hosts, skipped, variables) for name, hosts in known.clusters().items()
         }
@@ -179,7 +189,8 @@ class ActionModule(ScopedAction):
         total.cluster_warnings.extend(yaml_numbers_io.find_in_inventory(known))
         total.cluster_warnings.extend(self._warn_of_misspelt_names(known))
         if total.errors:
-            total.errors.extend(skipped.values())
+            told = "\n".join(total.errors)
+            total.errors.extend(text for text in skipped.values() if text.partition("\n")[0] not in told)
             return _summarize(total, known)
         return {
             **_summarize(total, known),
@@ -199,8 +210,8 @@ class ActionModule(ScopedAction):
         return list(settings.warn_of_misspelt_names(sorted(names - facts.find_use(self.scope, known).words)))
 
     def _check_server(self, known: inventory.Inventory, host: str) -> list[str]:
-        if check.is_derived(host, known) and not known.addresses(host):
-            return self._find_undefined(host, ["lvs_address"]) or [check.describe_unknown_address(host)]
+        if known.is_derived(host) and not known.addresses(host):
+            return self._find_undefined(host, ["lvs_address"]) or [check.describe_unknown_address(host, known)]
         try:
             return list(settings.find_invalid_choices(host, "real_server", known.variables(host)))
         except AnsibleError as error:
@@ -240,7 +251,8 @@ class ActionModule(ScopedAction):
                 return checked
             memberships, errors = check.all_memberships(out.documents, known)
             checked.memberships.update(memberships)
-            out.errors.extend(_select_own_errors(known, out, errors))
+            dead = {check.describe_unknown_address(host, known) for host in skipped if known.read_found(host)}
+            out.errors.extend(_select_own_errors(known, out, [error for error in errors if error not in dead]))
             checked.directors.update(_directors(out, known))
             revision = naming.name_revision(self, variables, {host: out.texts[host] for host in checked.directors})
         except AnsibleError as error:
@@ -277,7 +289,7 @@ def _select_own_errors(known: inventory.Inventory, out: check.Outcome, errors: l
     used = set().union(*(real_server_plan.addresses_of(document) for document in out.documents.values()))
     if used - {address for host in known.groups["all"] for address in known.addresses(host)}:
         return errors
-    others = {check.describe_unknown_address(host) for host in known.groups["all"]}
+    others = {check.describe_unknown_address(host, known) for host in known.groups["all"]}
     return [error for error in errors if error not in others]
 
 

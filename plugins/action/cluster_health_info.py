@@ -15,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.steps import probe_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, real_server_options, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import inspection
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
-from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction
+from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction, skip_failed_query
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import witnesses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import estimate_election_time, plan_targets
 
@@ -30,6 +30,7 @@ WATCH_INTERVAL = 1.0
 class ActionModule(DelegatedAction):
     """Adds the host's name and the targets of its requests, and explains the error if the host's Python is too old."""
 
+    @skip_failed_query
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
         result: dict[str, Any] = super().run(tmp, task_vars)

@@ -5,17 +5,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from contextlib import suppress
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, facts, project_findings
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import tags
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import found_addresses, inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import members
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
-_SPEC = {"ignore": {"type": "list", "elements": "str", "default": []}}
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fact_use import FactUse
+
+_SPEC = {
+    "ignore": {"type": "list", "elements": "str", "default": []},
+    "recall": {"type": "bool", "default": False},
+    "recorded": {"type": "list", "elements": "str"},
+}
 
 
 class ActionModule(ScopedAction):
@@ -25,22 +33,66 @@ class ActionModule(ScopedAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, object] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(_SPEC)  # type: ignore[no-untyped-call]
         variables = task_vars or {}
         known = inventory.of_task(variables)
         result.update(changed=False, facts_of=[], lacking=[], imported=self.scope.read_imported(known.list_members()))
-        result["servers"] = []
+        result.update(servers=[], failures={}, found={}, recall_from=[])
         if tags.select_tags(ansible_private.list_play_tags(self), variables["ansible_run_tags"], ()):
             use = facts.find_use(self.scope, known, args["ignore"])
+            failures = self._read_failures(use, variables)
             result.update(
                 warnings=project_findings.list_warnings(self.scope, known, use, variables),
                 facts_of=facts.list_hosts_to_ask(use, variables["ansible_play_hosts_all"]),
                 lacking=facts.list_lacking_hosts(use),
+                failures=failures,
                 subsets=use.list_subsets(),
                 servers=_list_ungrouped_servers(known),
+                **_find_addresses(known, use, failures, args["recorded"], recalls_all=args["recall"]),
             )
+            # The other hosts fail in a task of their own, or in the check.
+            members = [] if args["ignore"] else [*known.list_members(), *result["servers"]]
+            examined = set(members) & set(variables["ansible_play_hosts_all"])
+            result["warnings"] += [
+                f"the facts of {host} could not be gathered: {reason}"
+                for host, reason in failures.items()
+                if host not in examined
+            ]
         return result
+
+    def _read_failures(self, use: FactUse, variables: dict[str, Any]) -> dict[str, str]:
+        """Return the reasons that playbooks/tasks/facts.yml has registered, by host."""
+        results = {host: self.scope.read_raw(host).get("lvs_own_facts") or {} for host in sorted(use.hosts)}
+        results.update({one["item"]: one for one in (variables.get("lvs_gathered") or {}).get("results", ())})
+        return {str(host): str(one["msg"]) for host, one in results.items() if host in use.hosts and "msg" in one}
+
+
+def _find_addresses(
+    known: inventory.Inventory,
+    use: FactUse,
+    failures: Mapping[str, str],
+    recorded: list[str] | None,
+    *,
+    recalls_all: bool,
+) -> dict[str, object]:
+    """Return the keys `found` and `recall_from`. recalls_all: the playbook reads no configuration, and no facts."""
+    found = facts.find_addresses(use, known)
+    missing = [host for host in use.unaddressed if host not in found]
+    if recalls_all and not all(map(known.states_address, known.groups["all"])):
+        missing = list(known.groups["all"])
+    earlier = found_addresses.parse_records(recorded or ())
+    for host in missing:
+        if host in earlier and not known.states_address(host):
+            found[host] = earlier[host]
+        elif host in failures:
+            remedy = f"repair that, or {found_addresses.advise(host)}"
+            found[host] = found_addresses.Found((), f"{host} could not be examined: {failures[host]}", remedy)
+    responding = [host for host in known.every_director() if host not in failures]
+    return {
+        "found": inventory.plain({host: one._asdict() for host, one in found.items()}),
+        "recall_from": responding if missing and recorded is None else [],
+    }
 
 
 def _list_ungrouped_servers(known: inventory.Inventory) -> list[str]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
-from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction
+from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction, skip_failed_query
 
 _SPEC = {
     "builtin": {"type": "str", "choices": ["command", "fetch", "file", "setup"], "required": True},
@@ -19,6 +19,7 @@ _SPEC = {
 class ActionModule(DelegatedAction):
     """Runs the module, with `delegate_to` on the right host."""
 
+    @skip_failed_query
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
         result = super().run(tmp, task_vars)

@@ -9,12 +9,13 @@ import secrets
 from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
-from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction
+from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction, skip_failed_query
 
 
 class ActionModule(DelegatedAction):
     """Runs the module, and explains the error if the host's Python is too old."""
 
+    @skip_failed_query
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
         result: dict[str, object] = super().run(tmp, task_vars)

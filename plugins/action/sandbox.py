@@ -64,7 +64,8 @@ class ActionModule(DelegatedAction):
 
     def _write_blueprint(self, path: str, variables: dict[str, Any]) -> None:
         known = inventory.of_task(variables)
-        network_hosts = facts.find_use(self.scope, known).network_hosts
+        use = facts.find_use(self.scope, known)
+        made_up = facts.assume_addresses(self.scope, known, use)
         assumed = facts.assume_facts(self.scope, known, inventory.plain(variables[facts.STATED]))
         for host in (*known.every_director(), *known.groups.get(known.real_servers_group, ())):
             for name in _OWN_VARIABLES:
@@ -74,7 +75,8 @@ class ActionModule(DelegatedAction):
                         " the import of lvs.cluster.sandbox, or pass it with -e"
                     )
         sources, warnings = variables["ansible_inventory_sources"], variables["lvs_check_result"]["warned"]
-        described = blueprint.describe_inventory(known, sources, warnings, assumed, network_hosts)
+        described = blueprint.describe_inventory(known, sources, warnings, assumed, use.network_hosts)
+        described["made_up"] = {host: list(addresses) for host, addresses in made_up.items()}
         Path(path).write_text(json.dumps(inventory.plain(described)), encoding="utf-8")
 
     def _make_request(self, args: dict[str, Any], variables: dict[str, Any]) -> blueprint.Request:

@@ -77,6 +77,11 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  failures:
+    description: Why the facts of a host of O(without_facts) could not be gathered, by host.
+    type: dict
+    default: {}
+    version_added: 1.4.0
 """
 
 EXAMPLES = r"""

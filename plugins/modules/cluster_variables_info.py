@@ -26,6 +26,16 @@ options:
     type: list
     elements: str
     default: []
+  recall:
+    description: Take the addresses that the inventory leaves out from the directors' files, and not from facts.
+    type: bool
+    default: false
+    version_added: 1.4.0
+  recorded:
+    description: The comments with addresses in the files of the directors of RV(recall_from).
+    type: list
+    elements: str
+    version_added: 1.4.0
 """
 
 EXAMPLES = r"""
@@ -46,6 +56,22 @@ lacking:
   type: list
   elements: str
   returned: success
+failures:
+  description: Why the facts of a host could not be gathered, by host.
+  type: dict
+  returned: success
+  version_added: 1.4.0
+found:
+  description: The addresses of the hosts of which the inventory has only the name, or why they are not known, by host.
+  type: dict
+  returned: success
+  version_added: 1.4.0
+recall_from:
+  description: The directors whose files may have the address of a host without facts.
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.4.0
 subsets:
   description: The subsets of facts to gather.
   type: list

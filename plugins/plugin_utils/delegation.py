@@ -9,15 +9,57 @@ host, and so every other connection variable. A master would then be its own wit
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, Callable
 
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 _INTERPRETER = "ansible_python_interpreter"
 _PLUGIN_CHOICES = ("ansible_connection", "ansible_become", "ansible_become_method")
+QUERY = "lvs_query"
+"""In `vars` of a task that the play can do without on some hosts. `silent`: a later task gives the reason."""
+_REASON_LENGTH = 600
+Run = Callable[..., dict[str, Any]]
+
+
+def skip_failed_query(run: Run) -> Run:
+    """Let an action's `run` skip a host that is dead or broken, if its task is a query.
+
+    If one item of a loop is unreachable, Ansible prints the results of all items, and it keeps no facts of a loop in
+    which one has failed. The skipped result has `msg`, and `lost` or `broken`.
+    """
+
+    @functools.wraps(run)
+    def run_query(action: DelegatedAction, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        variables = task_vars or {}
+        if QUERY not in variables:
+            return run(action, tmp, task_vars)
+        try:
+            result = run(action, tmp, task_vars)
+        except AnsibleError as error:
+            kind = "unreachable" if isinstance(error, AnsibleConnectionFailure) else "failed"
+            result = {kind: True, "msg": str(error)}
+        if not result.get("failed") and not result.get("unreachable"):
+            return result
+        host, reason = action.get_target(variables), describe_failure(result)
+        skipped = {"skipped": True, "lost" if result.get("unreachable") else "broken": True, "msg": reason}
+        first = variables["hostvars"].raw_get(host).get("lvs_health_first") or {}
+        if variables[QUERY] == "silent" or first.get("failed") or first.get("unreachable"):
+            return skipped
+        return {**skipped, "warnings": [f"{host} is left out, because it could not be asked: {reason}"]}
+
+    return run_query
+
+
+def describe_failure(result: dict[str, Any]) -> str:
+    """Return the reason of ssh, sudo or Python in one line. Ansible's `msg` may only point to the module's output."""
+    result = old_python.explain_failure(result)
+    output = str(result.get("module_stderr") or result.get("module_stdout") or "")[-_REASON_LENGTH:]
+    return " ".join(f"{result.get('msg', '')} {output}".split())
 
 
 class DelegatedAction(ScopedAction):
@@ -35,6 +77,10 @@ class DelegatedAction(ScopedAction):
             has_new_plugins = self._correct_plugins(own)
             self._correct_options(own, has_new_plugins=has_new_plugins)
         return result
+
+    def get_target(self, variables: Mapping[str, Any]) -> str:
+        """Return the host to which the task connects."""
+        return str(self._task.delegate_to or variables["inventory_hostname"])
 
     def _correct_plugins(self, own: Mapping[str, object]) -> bool:
         """Return whether the plugins were chosen anew. They then have no options yet."""
@@ -59,6 +105,7 @@ class DelegatedAction(ScopedAction):
 class DelegatedModule(DelegatedAction):
     """The action of a module that needs nothing else of the controller."""
 
+    @skip_failed_query
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the module."""
         self._supports_async = True

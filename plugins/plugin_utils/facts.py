@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.plugin_utils import project
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, found_addresses, inventory, networks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fact_use import FactUse
 
 if TYPE_CHECKING:
@@ -36,10 +36,14 @@ def find_use(scope: Scope, known: inventory.Inventory, ignored: Collection[str] 
         except AnsibleError:
             use.hosts.update(known.list_members())
     if "lvs_cluster" not in ignored:
-        for host in set(known.every_director()) - use.hosts:
+        for host in known.every_director():
             with suppress(AnsibleError):  # cluster_check reports it
-                if derive.needs_facts(host, known):
-                    use.network_hosts.add(host)
+                use.configs[host] = derive.expand(known.description(host), host, known).config
+        staying = {host for hosts in known.clusters().values() for host in hosts}
+        configs = {host: config for host, config in use.configs.items() if host in staying}
+        use.unaddressed = found_addresses.select_unaddressed(configs, known)
+        with_auto = [host for host, config in use.configs.items() if networks.needs_facts(config)]
+        use.network_hosts.update({*with_auto, *use.unaddressed} - use.hosts)
         use.hosts.update(use.network_hosts)
     return use
 
@@ -54,6 +58,26 @@ def list_hosts_to_ask(use: FactUse, played: Collection[str]) -> list[str]:
     read_setting = constants.config.get_config_value
     is_renewed = read_setting("DEFAULT_GATHERING") == "implicit" and not read_setting("CACHE_PLUGIN").endswith("memory")
     return sorted(host for host in use.hosts if use.lacks_facts(host) or (is_renewed and host in played))
+
+
+def find_addresses(use: FactUse, known: inventory.Inventory) -> dict[str, found_addresses.Found]:
+    """Return what the facts tell of the hosts whose address the inventory does not state."""
+    vips = set(found_addresses.list_vips(use.configs.values())) if use.unaddressed else set()
+    found = {}
+    for host, configs in use.unaddressed.items():
+        if networks.has_facts(own := known.read_facts(host)):
+            found[host] = found_addresses.find_in_facts(host, own, configs, vips, is_director=known.is_director(host))
+    return found
+
+
+def assume_addresses(scope: Scope, known: inventory.Inventory, use: FactUse) -> dict[str, Sequence[str]]:
+    """Give an address to each host that needs one, from cached facts or made up. Return those that are made up."""
+    found = find_addresses(use, known)
+    scope.add_variable(inventory.FOUND, {host: one._asdict() for host, one in found.items()})
+    unknown = {host: configs for host, configs in use.unaddressed.items() if host not in found}
+    assumed = found_addresses.assume(unknown, known) if unknown else {}
+    scope.add_variable(inventory.FOUND, {host: one._asdict() for host, one in assumed.items()})
+    return {host: one.addresses for host, one in assumed.items()}
 
 
 def assume_facts(

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -49,6 +49,16 @@ def note_assumed_networks(known: Inventory, assumed: Collection[str]) -> list[st
         " you install yourself, write `interface: NAME` and `vip: ADDRESS/LENGTH`"
     )
     return [note] if hosts else []
+
+
+def note_assumed_addresses(assumed: Mapping[str, Sequence[str]]) -> list[str]:
+    """Return a line if the addresses of some hosts are made up."""
+    hosts = ", ".join(f"{host} ({' and '.join(addresses)})" for host, addresses in assumed.items())
+    note = (
+        f"these addresses are made up here, and a play reads them from the hosts: {hosts}. For files that you install"
+        " yourself, write `lvs_address: ADDRESS` for each host"
+    )
+    return [note] if assumed else []
 
 
 def _format_long_form(action: ScopedAction, known: Inventory, host: str) -> str:

@@ -110,6 +110,12 @@ class Scope:
                 variables["vars"] = {**variables, **variables["vars"]}
             hostvars[host] = self.read(host)
 
+    def add_variable(self, name: str, values: Mapping[str, object]) -> None:
+        """Give hosts a variable for this task only. values: by host."""
+        for host, value in values.items():
+            self.read_raw(host)[name] = value
+            self._by_host.pop(host, None)
+
     def agree_with_directors(self) -> None:
         """If another play sets up a director, take from the inventory who each host is, as that play does."""
         names = [name for name in _IDENTITY if name in self._task_vars]

@@ -12,7 +12,8 @@
   loop: "{{ lvs_maintain_examined }}"
   delegate_to: "{{ item }}"
   register: lvs_maintain_probed
-  no_log: true # one unreachable host would make Ansible print the results of all
+  vars:
+    lvs_query: warn
   ignore_errors: true # a dead or broken director is no successor
   ignore_unreachable: true
 

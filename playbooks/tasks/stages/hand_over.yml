@@ -11,7 +11,8 @@
   loop: "{{ lvs_upgrade_cluster }}"
   delegate_to: "{{ item }}"
   register: lvs_upgrade_probed
-  no_log: true # one unreachable host would make Ansible print the results of all
+  vars:
+    lvs_query: warn
   ignore_errors: true # a broken director is no successor
 
 - name: Find a director that can serve the VIPs

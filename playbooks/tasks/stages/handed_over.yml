@@ -11,7 +11,8 @@
   loop: "{{ lvs_upgrade_cluster | union(lvs_upgrade_witnesses | list) }}"
   delegate_to: "{{ item }}"
   register: lvs_upgrade_probed
-  no_log: true # one unreachable host would make Ansible print the results of all
+  vars:
+    lvs_query: warn
   ignore_errors: true # the others decide
 
 - name: Compare the services before and after the handover

@@ -12,7 +12,8 @@
   loop: "{{ lvs_change_request.hosts | list }}"
   delegate_to: "{{ item }}"
   register: lvs_health_again
-  no_log: true # one unreachable host would make Ansible print the results of all
+  vars:
+    lvs_query: warn
   ignore_errors: true # a dead host is no witness
 
 - name: Record which services work

@@ -5,7 +5,8 @@
   loop: "{{ lvs_change_request.hosts | list }}"
   delegate_to: "{{ item }}"
   register: lvs_ledgers
-  no_log: true # one unreachable host would make Ansible print the results of all
+  vars:
+    lvs_query: warn
   ignore_errors: true # a dead director stops no other
 
 - name: Merge the drains and weights

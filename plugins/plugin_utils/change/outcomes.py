@@ -25,7 +25,7 @@ def dump_outcomes(result: Variables, stage: str, host: str) -> list[dict[str, An
     entry["is_lost"] = bool(result.get("unreachable") or result.get("lost"))
     if result.get("failed") and "rejection" in (result.get("diff") or ()):  # see ending.defer_rejection
         entry["rejection"] = str(result["diff"]["rejection"])
-    elif result.get("failed") or entry["is_lost"]:
+    elif result.get("failed") or result.get("broken") or entry["is_lost"]:
         entry["error"] = str(result.get("msg") or "the task has failed").strip()
     return [{"host": host, "stage": stage, "outcome": entry}]
 

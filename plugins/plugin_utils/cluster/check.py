@@ -188,19 +188,15 @@ def all_memberships(
         try:
             by_host[host] = _memberships(host, clusters, inventory)
         except ValueError as error:  # a director without a known address is rarely also a real server
-            if host in servers and is_derived(host, inventory):
+            if host in servers and inventory.is_derived(host):
                 unknown.append(str(error))
     return by_host, unknown
 
 
-def is_derived(host: str, inventory: Inventory) -> bool:
-    """Return whether a real server gets its settings from the cluster configurations."""
-    variables = inventory.variables(host)
-    return not variables.get("real_server_virtual_ipaddress") and variables.get("real_server_state") != "absent"
-
-
-def describe_unknown_address(host: str) -> str:
+def describe_unknown_address(host: str, inventory: Inventory) -> str:
     """Return the error for a real server without an address."""
+    if inventory.read_found(host):
+        return "\n  help: ".join(inventory.explain_missing_address(host))
     return f"the address of {host} is not known: set lvs_address (or ansible_host) in the inventory"
 
 
@@ -209,7 +205,7 @@ def _memberships(
 ) -> list[Membership]:
     addresses = inventory.addresses(host)
     if not addresses:
-        raise ValueError(describe_unknown_address(host))
+        raise ValueError(describe_unknown_address(host, inventory))
     result: list[Membership] = []
     for name, directors, document in clusters:
         served = real_server_plan.without_dns_pools(document) if host in directors else document
@@ -282,7 +278,7 @@ def warn_of_unused_hosts(documents: Mapping[str, model.Document], inventory: Inv
     """Warnings about hosts in the real servers' group that no service uses."""
     used = set().union(*(real_server_plan.addresses_of(document) for document in documents.values()))
     for host in inventory.groups.get(inventory.real_servers_group, ()):
-        addresses = inventory.addresses(host) if is_derived(host, inventory) else None
+        addresses = inventory.addresses(host) if inventory.is_derived(host) else None
         if addresses is None or used.intersection(addresses):
             continue
         if not any(real_server_plan.uses_of(document, addresses) for document in documents.values()):

@@ -76,12 +76,14 @@ down keeps its place in the list of mh, and only its own clients go elsewhere.""
 class Derivation(NamedTuple):
     """config: a mapping with keywords of keepalived only, or None if there are errors in the short form.
     findings: errors in the description. lacks_facts: its interfaces are guesses, so no director may get it.
+    servers: the hosts that its services name.
     """
 
     config: Any
     findings: list[mapping.PathFinding]
     places: Places = ()
     lacks_facts: bool = False
+    servers: Sequence[str] = ()
 
 
 def derive(description: object, host: str, inventory: Inventory, path: str, engine: str | None = None) -> Derivation:
@@ -103,7 +105,7 @@ def derive(description: object, host: str, inventory: Inventory, path: str, engi
     config = deriving.derive_config(expanded.config, path)
     places = [expanded.places, moved_paths]
     findings += [placed(finding, places) for finding in deriving.findings]
-    return Derivation(config, findings, [deriving.places, *places], deriving.lacks_facts)
+    return Derivation(config, findings, [deriving.places, *places], deriving.lacks_facts, deriving.servers)
 
 
 def expand(description: object, host: str, inventory: Inventory) -> expansion.Expansion:
@@ -151,6 +153,7 @@ class _Deriving:
         self.groups: dict[str, Block] = {}
         self.networks: dict[str, networks.Network] = {}
         self.lacks_facts = False
+        self.servers: list[str] = []
 
     def derive_config(self, description: Block, path: str) -> Block:
         description = drop_empty_keys(description, model.Document, path, self.findings)
@@ -251,6 +254,8 @@ class _Deriving:
         if network is None:
             return self._address(host, _router_family(router), path)
         address = networks.select_address(self.inventory.addresses(host), network)
+        if address is None and self.inventory.read_found(host).get("reason"):
+            return self._address(host, network.version, path)
         if address is None:
             message = f"the inventory has no address of {host} in {network}, where the adverts are sent"
             self._report_error("no-address", message, f"add it to lvs_address of {host}, which can be a list", path)
@@ -322,6 +327,7 @@ class _Deriving:
             help_text = "the name of a group or host of the inventory, or a real server with its address"
             self._report_error("unknown-host", f"the inventory has no {format_name(item[word])!r}", help_text, path)
             return []
+        self.servers += hosts
         servers = []
         service = {**self.groups.get(str(service.get("group")), {}), **service}
         for host in hosts:
@@ -360,8 +366,7 @@ class _Deriving:
     def _address(self, host: str, family: int, path: str) -> str | None:
         address = self.inventory.address(host, family)
         if address is None:
-            help_text = f"set lvs_address (or ansible_host) of {host} in the inventory"
-            self._report_error("no-address", f"the address of {host} is not known", help_text, path)
+            self._report_error("no-address", *self.inventory.explain_missing_address(host), path)
         return address
 
     def _report_empty(self, path: str) -> None:

@@ -51,7 +51,11 @@ class FactUse:
         self.hosts: set[str] = set()
         """Those whose facts are used."""
         self.network_hosts: set[str] = set()
-        """Those of them whose facts only tell the networks of the VIPs."""
+        """Those of them whose facts only tell the networks of the VIPs, or their own address."""
+        self.unaddressed: dict[str, list[dict[str, Any]]] = {}
+        """Those of them whose facts tell their address, with the long forms that need it."""
+        self.configs: dict[str, dict[str, Any]] = {}
+        """The long form of each director, as far as it can be read."""
         self.words: set[str] = set()
         """All names in the templates."""
         servers = list(known.groups.get(known.real_servers_group, ()))

@@ -4,9 +4,10 @@
 """Reads the hosts of LVS clusters from the inventory: groups, addresses, and the description of each director; pure.
 
 The addresses of a host are its variable lvs_address (one address, or a list with one address of each family). Without
-it, they are ansible_host, or else the host's name, if that is an address. The directors are the hosts of the group
-`directors`, or of the group that lvs_directors_group names. Directors with the same lvs_cluster_name form one cluster,
-in the order of the group. lvs_real_servers_group replaces the group `real_servers` in the same way.
+it, they are ansible_host, or else the host's name, if that is an address, or else what the play has found
+(found_addresses.py). The directors are the hosts of the group `directors`, or of the group that lvs_directors_group
+names. Directors with the same lvs_cluster_name form one cluster, in the order of the group. lvs_real_servers_group
+replaces the group `real_servers` in the same way.
 """
 
 from __future__ import annotations
@@ -25,6 +26,8 @@ DIRECTORS, REAL_SERVERS = "directors", "real_servers"
 DIRECTORS_GROUP, REAL_SERVERS_GROUP = "lvs_directors_group", "lvs_real_servers_group"
 """The variables that select other groups."""
 DEFAULT_NAME = "default"
+FOUND = "lvs_found"
+"""The host variable with what the play has found for a host without an address: a `Found` as a mapping."""
 SCOPE = "_lvs_scope"
 """Where plugin_utils/scope.py puts its reader among the variables of a task."""
 
@@ -70,11 +73,34 @@ class Inventory(NamedTuple):
         except _list_template_errors():
             return []
         if configured is None:
-            return self.list_login_address(host)
+            return self.list_login_address(host) or list(self.read_found(host).get("addresses", ()))
         if "{{" in str(configured):  # before 2.19, Ansible leaves an undefined variable in the text
             return []
         result = [format_name(one).split("/", 1)[0] for one in habits.as_list(configured)]
         return [one for one in result if one]
+
+    def states_address(self, host: str) -> bool:
+        """Return whether the inventory says which address a host has, even by a template that fails."""
+        try:
+            return self.variables(host).get("lvs_address") is not None or bool(self.list_login_address(host))
+        except _list_template_errors():
+            return True
+
+    def read_found(self, host: str) -> Mapping[str, Any]:
+        """Return what the play has found for a host whose address the inventory does not state."""
+        found = self.variables(host).get(FOUND)
+        return plain(found) if found and not self.states_address(host) else {}
+
+    def explain_missing_address(self, host: str) -> tuple[str, str]:
+        """Return the reason and the remedy for a host without an address."""
+        found = self.read_found(host)
+        reason = found.get("reason") or f"the address of {host} is not known"
+        return reason, found.get("remedy") or f"set lvs_address (or ansible_host) of {host} in the inventory"
+
+    def is_derived(self, host: str) -> bool:
+        """Return whether a real server gets its settings from the cluster configurations."""
+        variables = self.variables(host)
+        return not variables.get("real_server_virtual_ipaddress") and variables.get("real_server_state") != "absent"
 
     def list_login_address(self, host: str) -> list[str]:
         """Return ansible_host or the host's name, if that is an address."""

@@ -107,12 +107,13 @@ def _outside(document: model.Document, inventory: Inventory) -> Iterator[str]:
         methods = {one["lvs_method"] for one in real_server_plan.services(document, inventory.addresses(host))}
         if "DR" not in methods:
             continue
+        source = "" if inventory.read_found(host) else " (ansible_host)"
         for text in inventory.addresses(host):
             address = ipaddress.ip_address(text)
             near = [network for network in networks if network.version == address.version]
             if near and not address.is_loopback and not any(address in network for network in near):
                 yield (
-                    f"{host}: warning[other-network]: its address {text} (ansible_host) is in no network of the virtual"
+                    f"{host}: warning[other-network]: its address {text}{source} is in no network of the virtual"
                     f" addresses ({', '.join(map(str, near))}): DR does not reach it there\n"
                     f"  help: if that is its management address, set lvs_address of {host}"
                 )

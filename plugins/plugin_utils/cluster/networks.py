@@ -40,7 +40,7 @@ def needs_facts(config: Block) -> bool:
 def has_auto_interface(config: Block, vips: Collection[str]) -> bool:
     """Return whether only the director knows the interface of these VIPs."""
     instances = [instance for instance in _list_instances(config) if instance.get("interface") == AUTO]
-    return any(str(vip) in vips for instance in instances for vip in _list_vips(instance))
+    return any(str(vip) in vips for instance in instances for vip in list_vips(instance))
 
 
 def has_facts(facts: Mapping[str, Any]) -> bool:
@@ -61,11 +61,11 @@ class Resolver:
         self._assumed: list[Link] = []
         self.networks: dict[str, Network] = {}
         """That of each instance's first VIP, by its name, unless it is assumed."""
-        vips = {vip for instance in _list_instances(config) for vip in _list_vips(instance)}
+        vips = {vip for instance in _list_instances(config) for vip in list_vips(instance)}
         self._links: list[Link] = []
         self._has_facts = has_facts(facts)
         self._is_complete = "lo" in facts  # the facts that `check` assumes lack it
-        for interface, own in _list_own_addresses(facts):
+        for interface, own in list_own_addresses(facts):
             if own.ip not in vips:
                 self._links.append(Link(interface, own.network))
 
@@ -94,7 +94,7 @@ class Resolver:
         stated = "" if interface in (None, AUTO) else str(interface)
         addresses = habits.as_list(instance.get("virtual_ipaddress"))
         for number, item in enumerate(addresses):
-            vip, place = _parse_vip(item), f"{path}.virtual_ipaddress[{number}]"
+            vip, place = parse_vip(item), f"{path}.virtual_ipaddress[{number}]"
             if vip is None:
                 continue
             link = self._find_link(vip, stated, place) or Link(stated or AUTO, ipaddress.ip_network(vip))
@@ -130,7 +130,7 @@ class Resolver:
 
     def _assume_link(self, vip: Address, stated: str) -> Link:
         """The first network of each family is on eth0, the second on eth1."""
-        network = ipaddress.ip_network((vip, _USUAL_PREFIX[vip.version]), strict=False)
+        network = assume_network(vip)
         earlier = [link.network for link in self._assumed if link.network.version == vip.version]
         position = list(dict.fromkeys([*earlier, network])).index(network)
         link = Link(stated or f"eth{position}", network)
@@ -148,10 +148,21 @@ class Resolver:
         self.findings.append(PathFinding(ERROR, "unknown-network", message, remedy, path))
 
 
+def assume_network(vip: Address) -> Network:
+    """Return the network of the usual size around an address."""
+    return ipaddress.ip_network((vip, _USUAL_PREFIX[vip.version]), strict=False)
+
+
+def list_secondaries(facts: Mapping[str, Any]) -> set[str]:
+    """Return the IPv4 addresses that are not the first of their interface. Other programs may move them."""
+    devices = [facts.get(name.replace("-", "_")) or {} for name in facts.get("interfaces", ())]
+    return {str(entry["address"]) for device in devices for entry in device.get("ipv4_secondaries", ())}
+
+
 def select_address(addresses: Sequence[str], network: Network) -> str | None:
     """Return the first of a host's addresses that is in the network."""
     for text in addresses:
-        address = _parse_vip(text)
+        address = parse_vip(text)
         if address is not None and address in network:
             return text
     return None
@@ -175,12 +186,13 @@ def _has_auto(instance: Block) -> bool:
     return instance.get("interface") == AUTO or _AUTO_PREFIX in str(instance.get("virtual_ipaddress"))
 
 
-def _list_vips(instance: Block) -> Iterator[Address | None]:
+def list_vips(instance: Block) -> Iterator[Address | None]:
+    """Yield the addresses of a virtual router, as `parse_vip` reads them."""
     for key in ("virtual_ipaddress", "virtual_ipaddress_excluded"):
-        yield from map(_parse_vip, habits.as_list(instance.get(key)))
+        yield from map(parse_vip, habits.as_list(instance.get(key)))
 
 
-def _parse_vip(item: object) -> Address | None:
+def parse_vip(item: object) -> Address | None:
     """Return None for a link-local IPv6 address, which fits every interface, and for what the reader will refuse."""
     text = str(item.get("address") if isinstance(item, dict) else item)
     try:
@@ -190,12 +202,13 @@ def _parse_vip(item: object) -> Address | None:
     return None if address.version == 6 and address.is_link_local else address
 
 
-def _list_own_addresses(
+def list_own_addresses(
     facts: Mapping[str, Any],
 ) -> Iterator[tuple[str, ipaddress.IPv4Interface | ipaddress.IPv6Interface]]:
+    """Yield a host's addresses with their interfaces, except those of lo and link-local ones."""
     for name in facts.get("interfaces", ()):
         device = facts.get(name.replace("-", "_")) or {}
         interface = str(device.get("device") or name.rpartition("_")[0])  # the label eth0:1 appears as eth0_1
         for entry in (device.get("ipv4"), *device.get("ipv4_secondaries", ()), *device.get("ipv6", ())):
-            if interface not in ("", "lo") and entry and entry.get("prefix") and _parse_vip(entry["address"]):
+            if interface not in ("", "lo") and entry and entry.get("prefix") and parse_vip(entry["address"]):
                 yield interface, ipaddress.ip_interface(f"{entry['address']}/{entry['prefix']}")

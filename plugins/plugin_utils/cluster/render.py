@@ -13,7 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import list_secrets, mask_quoted
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, includes
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, found_addresses, includes
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
@@ -64,7 +64,12 @@ def of_host(description: object, host: str, inventory: Inventory, path: str, eng
     """
     if isinstance(description, dict) and includes.has_includes(description):
         return _join_parts(description, host.split(".", 1)[0], path)
-    return _mask_secrets(_render_derived(derive.derive(description, host, inventory, path, engine), path), description)
+    derived = derive.derive(description, host, inventory, path, engine)
+    rendered = _mask_secrets(_render_derived(derived, path), description)
+    if rendered.text is None or isinstance(description, str):
+        return rendered
+    records = found_addresses.format_records(rendered.text, derived.servers, host, inventory)
+    return rendered._replace(text=rendered.text + records)
 
 
 def _mask_secrets(rendered: Rendering, description: object) -> Rendering:

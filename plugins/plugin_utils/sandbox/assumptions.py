@@ -57,6 +57,8 @@ class Assumptions:
                 self._assume(node, "this gateway or ping node responds")
             else:
                 self._guess(node, "that this gateway or ping node responds: it is in no network of the directors")
+        for host in blueprint["made_up"]:
+            self._guess(host, "that it has one address in the VIP's network: the sandbox made it up. Set lvs_address")
         for host in blueprint["facts"]:
             if self._list_stated(host):
                 self._assume(host, f"the facts are as the inventory and {HOSTS} say")

@@ -66,6 +66,10 @@ class Blueprint(TypedDict):
     """Those of directors and real servers."""
     with_lvs_address: list[str]
     """The directors whose address is not merely the one at which Ansible logs in."""
+    found: dict[str, object]
+    """The variable lvs_found, for the hosts of which the inventory has only the name."""
+    made_up: dict[str, list[str]]
+    """The addresses of those of them that have no cached facts."""
     unrouted: list[str]
     """The real servers whose route to the director the user sets."""
     accounts: list[str]
@@ -115,6 +119,8 @@ def describe_inventory(
         "clusters": clusters,
         "addresses": {host: known.addresses(host) for host in (*known.every_director(), *servers)},
         "with_lvs_address": [host for host in known.every_director() if known.variables(host).get("lvs_address")],
+        "found": {host: known.read_found(host) for host in known.groups["all"] if known.read_found(host)},
+        "made_up": {},
         "unrouted": [host for host in servers if known.variables(host).get("real_server_route") == "none"],
         "accounts": accounts,
         "inventories": sources,

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Callable
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.layout import OLDEST_PYTHON, SYSTEM_PYTHON
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils import project, steps
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import FOUND
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.blueprint import SandboxError
 
 if TYPE_CHECKING:
@@ -130,6 +131,7 @@ class Controller:
                     hosts[name]["lvs_address"] = network.layout.servers[name]
             groups[f"lvs_sandbox_{group}"] = {"hosts": hosts, "vars": {"real_server_only": list(blueprint["clusters"])}}
         self._limit = [f"--limit={','.join(groups)},localhost"]
+        groups["all"] = {"hosts": {name: {FOUND: found} for name, found in blueprint["found"].items()}}
         self._facts = blueprint["facts"]
         path = DIRECTORY / "inventory" / "hosts.yml"
 

@@ -11,7 +11,8 @@
   loop: "{{ lvs_director_cluster.peers }}"
   delegate_to: "{{ item }}"
   register: lvs_director_keys
-  no_log: true # one unreachable host would make Ansible print the results of all
+  vars:
+    lvs_query: warn
   ignore_errors: true # a dead director must not keep the others from serving
   ignore_unreachable: true
 

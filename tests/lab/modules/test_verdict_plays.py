@@ -72,7 +72,7 @@ def test_check_mode_stops_at_an_interface_that_the_host_lacks(director, tmp_path
     assert status == 2
     assert "d1: error[no-such-interface]: this host has no interface ens3" in output, output
     assert "Inspect the directors" not in output
-    assert "TASK [Gather the facts]" not in output
+    assert "TASK [Gather the facts" not in output
 
 
 def test_facts_are_gathered_for_a_description_that_uses_them(director, tmp_path):

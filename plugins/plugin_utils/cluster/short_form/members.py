@@ -7,9 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import SERVER_LISTS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, found_addresses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import is_on
 
 if TYPE_CHECKING:
@@ -22,11 +20,7 @@ def list_named_servers(director: str, known: Inventory) -> list[str]:
         return []
     config = derive.expand(known.description(director), director, known).config
     hosts: list[str] = []
-    for service in (*habits.as_list(config.get("virtual_server")), *habits.as_list(config.get("virtual_servers"))):
-        if not isinstance(service, dict) or is_on(service.get("snat")):
-            continue
-        for key in SERVER_LISTS:
-            for item in habits.as_list(service.get(key)):
-                name = str(item.get("host") or item.get("group") if isinstance(item, dict) else item)
-                hosts += known.hosts(name) or known.hosts(habits.split_endpoint(name)[0]) or ()
+    for service in found_addresses.list_blocks(config, "virtual_server"):
+        if not is_on(service.get("snat")):
+            hosts += found_addresses.list_named_hosts(service, known)
     return list(dict.fromkeys(hosts))
