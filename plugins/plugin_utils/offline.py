@@ -64,8 +64,8 @@ def note_assumed_addresses(assumed: Mapping[str, Sequence[str]]) -> list[str]:
 def _format_long_form(action: ScopedAction, known: Inventory, host: str) -> str:
     name, description = known.name_description(host), known.description(host)
     switches = {switch: known.is_on(host, switch) for switch in keys.SWITCHES}
-    variables = {name: derive.expand(description, host, known).config, **switches}
-    return export.format_variables(variables, action.scope.read_raw(host)[name], description)
+    with_templates = export.restore_templates(action.scope.read_raw(host)[name], description)
+    return export.format_variables({name: derive.expand(with_templates, host, known).config, **switches})
 
 
 def list_files(action: ScopedAction, known: Inventory) -> dict[str, str]:
@@ -73,9 +73,11 @@ def list_files(action: ScopedAction, known: Inventory) -> dict[str, str]:
     outcome = check.check_all(known)
     files = {}
     for host, document in outcome.documents.items():
-        variables, needs = known.variables(host), director_needs.needs(document)
+        variables, needs = known.variables(host), director_needs.find_kernel_needs(document, host, known)
         modules = variables.get("director_kernel_modules", needs.modules)
-        kernel = director.kernel(modules, {**needs.sysctls, **(variables.get("director_sysctls") or {})})
+        bits = str(variables.get("director_conn_tab_bits"))  # by default the director chooses by its memory
+        sysctls = {**needs.sysctls, **(variables.get("director_sysctls") or {})}
+        kernel = director.kernel(modules, sysctls, int(bits) if bits.isdecimal() and "ip_vs" in modules else 0)
         own = {setting.name: text for setting, text in kernel.items() if setting.kind is Kind.FILE}
         own[CONFIG_FILE] = output.masked(outcome.texts[host])
         if known.is_short(host):

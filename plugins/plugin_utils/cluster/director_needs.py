@@ -113,8 +113,7 @@ def check(
 
 def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict[str, object]:
     """Everything that a director needs for its file, in the format of the modules, and the file's virtual addresses."""
-    engine = str(inventory.variables(host).get("director_engine", "agent"))
-    kernel = needs(document, engine, list_udp_marks(host, inventory))
+    kernel = find_kernel_needs(document, host, inventory)
     bird = bird_config.of_host(document, host, inventory)
     return {
         "modules": kernel.modules,
@@ -124,6 +123,12 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
         "announce": None if bird is None else digest(bird.encode()),
         "peer_key": effective.global_defs(document).peer_key == peer_link.MANAGED_KEY,
     }
+
+
+def find_kernel_needs(document: model.Document, host: str, inventory: Inventory) -> Needs:
+    """Return the kernel modules and sysctls for a director's file, with its engine and its firewall marks."""
+    engine = str(inventory.variables(host).get("director_engine", "agent"))
+    return needs(document, engine, list_udp_marks(host, inventory))
 
 
 def list_udp_marks(host: str, inventory: Inventory) -> set[int]:

@@ -311,10 +311,12 @@ def test_the_servers_that_need_settings(service, hosts):
 @pytest.mark.parametrize(("written", "shown"), [("{{ vault_db }}", '"{{ vault_db }}"'), ("hunter2", '"{{ undef(')])
 def test_the_written_long_form_has_no_secret(written, shown):
     raw, short = (cluster(f"type: mysql, login: lvs, password: '{text}'") for text in (written, "hunter2"))
-    text = export.format_variables(derive.expand(short, "d1", with_networks(short)).config, raw, short)
+    text = export.format_variables(
+        derive.expand(export.restore_templates(raw, short), "d1", with_networks(short)).config
+    )
     assert f"passwd: {shown}" in text
     assert "hunter2" not in text
 
 
 def test_a_text_with_braces_is_not_written_as_a_template():
-    assert export.format_variables({"path": "/{{ x }}"}, None, None) == "path: !unsafe '/{{ x }}'\n"
+    assert export.format_variables({"path": "/{{ x }}"}) == "path: !unsafe '/{{ x }}'\n"

@@ -36,41 +36,39 @@ class _Dumper(yaml.SafeDumper):
         return super().represent_data(data)
 
 
-def format_variables(variables: Mapping[str, object], written: object, evaluated: object) -> str:
-    """Return the variables as YAML. A secret appears as the template that it came from, and never as its value.
+def restore_templates(written: object, evaluated: object, *, is_secret: bool = False) -> object:
+    """Return the short form with the template of each secret in place of its value, so that the expansion carries it.
 
     written, evaluated: the short form with its templates, and with their values.
     """
-    hidden = _hide_secrets(dict(variables), _pair_templates(written, evaluated), is_secret=False)
+    if isinstance(written, dict) and isinstance(evaluated, dict):
+        return {
+            key: restore_templates(written.get(key), part, is_secret=is_secret or _has_secret(key))
+            for key, part in evaluated.items()
+        }
+    if isinstance(written, list) and isinstance(evaluated, list) and len(written) == len(evaluated):
+        return [restore_templates(*pair, is_secret=is_secret) for pair in zip(written, evaluated)]
+    if is_secret and isinstance(written, str) and _is_template(written) and str(evaluated) not in written:
+        return _Template("".join(written))
+    return evaluated
+
+
+def format_variables(variables: Mapping[str, object]) -> str:
+    """Return the variables as YAML. A secret appears as the template from `restore_templates`, never as its value."""
+    hidden = _hide_secrets(dict(variables), is_secret=False)
     return yaml.dump(hidden, Dumper=_Dumper, sort_keys=False, width=120, allow_unicode=True)
 
 
-def _pair_templates(written: object, evaluated: object) -> dict[str, str]:
-    """Return the templates by their values."""
-    templates = {}
-    if isinstance(written, dict) and isinstance(evaluated, dict):
-        for key, value in written.items():
-            templates.update(_pair_templates(value, evaluated.get(key)))
-    elif isinstance(written, list) and isinstance(evaluated, list):
-        for pair in zip(written, evaluated):
-            templates.update(_pair_templates(*pair))
-    elif isinstance(written, str) and _is_template(written) and str(evaluated) not in written:
-        templates[str(evaluated)] = written
-    return templates
-
-
-def _hide_secrets(value: object, templates: Mapping[str, str], *, is_secret: bool) -> object:
-    if is_secret and str(value) in templates:
-        return _Template(templates[str(value)])
+def _hide_secrets(value: object, *, is_secret: bool) -> object:
     if isinstance(value, dict):
-        hidden = {}
-        for key, part in value.items():
-            has_secret = not masking.keys().isdisjoint((key, f"{key}s", key.removesuffix("s")))
-            hidden[key] = _hide_secrets(part, templates, is_secret=is_secret or has_secret)
-        return hidden
+        return {key: _hide_secrets(part, is_secret=is_secret or _has_secret(key)) for key, part in value.items()}
     if isinstance(value, list):
-        return [_hide_secrets(item, templates, is_secret=is_secret) for item in value]
-    return _Template(_HIDDEN) if is_secret else value
+        return [_hide_secrets(item, is_secret=is_secret) for item in value]
+    return _Template(_HIDDEN) if is_secret and not isinstance(value, _Template) else value
+
+
+def _has_secret(key: str) -> bool:
+    return not masking.keys().isdisjoint((key, f"{key}s", key.removesuffix("s")))
 
 
 def _is_template(text: str) -> bool:

@@ -1,0 +1,47 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `check` writes for a review is what a play would install."""
+
+from __future__ import annotations
+
+import re
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.plugin_utils import offline
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs
+
+from .inventories import with_networks
+
+UDP = {"vip": "192.0.2.80", "services": [{"type": "udp", "port": 514, "real_servers": "real_servers"}]}
+
+
+def list_files(known, written):
+    return offline.list_files(
+        SimpleNamespace(scope=SimpleNamespace(read_raw=lambda _host: {"lvs_cluster": written})), known
+    )
+
+
+@pytest.mark.parametrize("engine", ["agent", "keepalived"])
+def test_the_sysctls_are_those_of_a_play(engine):
+    known = with_networks(UDP, director_engine=engine)
+    (text,) = (text for name, text in list_files(known, UDP).items() if re.match("d1/+etc/sysctl", name))
+    of_play = director_needs.all_needs(check.check_all(known).documents["d1"], "d1", known)["sysctls"]
+    assert dict(re.findall(r"^-?(net\S+) = (.*)", text, re.MULTILINE)) == of_play
+
+
+def test_a_stated_size_of_the_connection_table_is_written():
+    assert "conn_tab_bits=18" in str(list_files(with_networks(UDP, director_conn_tab_bits=18), UDP))
+
+
+def test_equal_passwords_keep_their_own_variables():
+    def describe(*passwords):
+        services = [
+            {"type": kind, "real_servers": "r1", "login": "monitor", "password": password}
+            for kind, password in zip(("postgresql", "mysql"), passwords)
+        ]
+        return {"vip": "192.0.2.80", "services": services}
+
+    files = list_files(with_networks(describe("same", "same")), describe("{{ orders }}", "{{ stock }}"))
+    assert re.findall(r'passwd: "(.*)"', files["d1/long-form.yml"]) == ["{{ orders }}", "{{ stock }}"]
