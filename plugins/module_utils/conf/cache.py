@@ -42,7 +42,7 @@ _CROSSES_PIECES = re.compile(
 _NAMES_LINE = re.compile(r"\blines? \d")
 _LARGE_BLOCK_SIZE = 1 << 15
 _PIECE_BLOCKS, _PIECE_SIZE = 16, 2048  # on average, at most: a change parses and plans its whole piece again
-_MAX_TEXT_SIZE = 32 << 20
+MAX_TEXT_SIZE = 32 << 20
 
 
 class NotCacheable(Exception):  # noqa: N818 - the text is read as a whole instead
@@ -73,7 +73,7 @@ class Cache:
 
     def read(self, text: str, file: str, exists: Callable[[str], bool] | None) -> Reading | None:
         """Parse the text in pieces. None if it has to be parsed as a whole."""
-        if len(text) > _MAX_TEXT_SIZE:
+        if len(text) > MAX_TEXT_SIZE:
             return None
         try:
             return _Pieces(self._pieces, self._line_cache, file, self).read(text, exists)

@@ -58,7 +58,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     server_names,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import expansion, keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import expansion, keys, size_limit
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -126,6 +126,8 @@ def _expand_selected(
     engines = [engine]
     if keys.is_short(selected):
         engines += [inventory.variables(director).get("director_engine") for director in inventory.directors(host)]
+    if error := size_limit.find_error(selected, path, inventory):
+        return expansion.Expansion({}, [error], {}, [])
     return expansion.expand(selected, path, has_keepalived="keepalived" in engines)
 
 
@@ -267,10 +269,8 @@ class _Deriving:
         names = [str(one) if one in self.order else format_name(one) for one in habits.as_list(order)]
         for name in names:
             if name not in self.order:
-                director_list = ", ".join(self.order)
-                self._report_error(
-                    "unknown-director", f"{name} is not a director of this cluster", f"one of {director_list}", path
-                )
+                help_text = habits.advise_on_several(name) or f"one of {', '.join(self.order)}"
+                self._report_error("unknown-director", f"{name} is not a director of this cluster", help_text, path)
         return [name for name in names if name in self.order]
 
     def _service(self, service: Block, path: str) -> Block:
@@ -324,7 +324,9 @@ class _Deriving:
         word = "host" if "host" in item else "group"
         hosts = self.inventory.hosts(str(item[word]))
         if hosts is None:
-            help_text = "the name of a group or host of the inventory, or a real server with its address"
+            help_text = habits.advise_on_several(item[word]) or (
+                "the name of a group or host of the inventory, or a real server with its address"
+            )
             self._report_error("unknown-host", f"the inventory has no {format_name(item[word])!r}", help_text, path)
             return []
         self.servers += hosts

@@ -94,8 +94,8 @@ def check(
         findings += [replace(note, level=conf.WARNING) for note in notes]  # a play shows no notes
     by_level: dict[str, list[str]] = {"error": [], "warning": [], "note": []}
     for finding in conf.fold(findings):
-        rendered = show(finding) if show else finding.render()
-        by_level[finding.level].append(output.masked_as_in(rendered, text))
+        if rendered := show(finding) if show else finding.render():
+            by_level[finding.level].append(output.masked_as_in(rendered, text))
     if engine == "keepalived" and not by_level["error"]:
         replaced = keepalived_only.find_replacements(text, file, config_id)
         by_level["error"] += track_scripts.list_refusals(reading.document, replaced.instances, file)

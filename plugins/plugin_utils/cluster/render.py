@@ -37,8 +37,15 @@ class Rendering(NamedTuple):
 
     def render_finding(self, finding: Finding, host: str = "") -> str:
         """A finding about the text, reported at the place in the YAML where the user wrote the value. host: its
-        director."""
-        return mask_quoted(self._place_finding(finding, host), self.secrets)
+        director. Returns '' if `notes` has the finding already."""
+        return "" if self._repeats_note(finding) else mask_quoted(self._place_finding(finding, host), self.secrets)
+
+    def _repeats_note(self, finding: Finding) -> bool:
+        """The file's help for the same mistake is in a syntax that the user has not written."""
+        if self.origins is None or not finding.column or not self.notes:
+            return False
+        path = self.origins.path(finding.line, finding.column, finding.source_line)
+        return any(note.startswith(f"{path}: {finding.level}[{finding.code}]") for note in self.notes)
 
     def _place_finding(self, finding: Finding, host: str) -> str:
         if finding.column and 0 < finding.line <= len(self.lines):

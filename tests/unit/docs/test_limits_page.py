@@ -31,7 +31,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
 @pytest.mark.parametrize(
     ("row", "values"),
     [
-        ("all files together", [expand._MAX_TEXT_SIZE >> 20]),
+        ("all files together", [expand.MAX_TEXT_SIZE >> 20]),
         ("included files", [expand._MAX_FILES, expand._MAX_DEPTH]),
         ("lines produced by variables and sequences", [expand._MAX_LINES]),
         ("a line", [tree.MAX_LINE_LENGTH]),

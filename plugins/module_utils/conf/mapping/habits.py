@@ -126,6 +126,14 @@ def misleading(kind: scalars.Kind, item: object, accepts: Callable[[object], boo
     return None
 
 
+def advise_on_several(item: object) -> str:
+    """Return the help for a text with several words where a list is taken, or ''."""
+    parts = re.split(r"[\s,;]+", item.strip(" [],;\n")) if isinstance(item, str) else []
+    if len(parts) < 2 or not all(re.fullmatch(r"[\w.:/-]+", part) for part in parts) or format_name(item) != item:
+        return ""
+    return f"write several values as a list: [{', '.join(parts)}]"
+
+
 def _is_valid(kind: scalars.Kind, word: str) -> bool:
     try:
         return not isinstance(kind, (scalars.Flag, scalars.OnOff, scalars.Choice)) and kind.read([word]) is not None

@@ -117,7 +117,9 @@ def home(word: str, block: type) -> str:
     for name, entry in spec(block).words.items():
         if entry.mode == BLOCK and entry.kind.block is not model.DnsPool and word in spec(entry.kind.block).words:
             return f"in {name}"
-    names = homes()[word]
+    names = tuple(dict.fromkeys(homes()[word]))
+    if names == ("url",):
+        return "in url, inside HTTP_GET or SSL_GET"
     return " or ".join(f"in {name}" if name else "at the top of the file" for name in names[:2])
 
 

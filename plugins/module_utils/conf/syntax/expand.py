@@ -34,7 +34,7 @@ AGENT = "lvs_agent"
 _MAX_LINES = 500_000
 _MAX_FILES = 5_000
 _MAX_DEPTH = 50
-_MAX_TEXT_SIZE = 32 << 20
+MAX_TEXT_SIZE = 32 << 20
 _INCLUDE = re.compile(r"include([rmwba]?)(?=[ \t]|\Z)[ \t]*(.*)")
 _BRACES = re.compile(r'"[^"]*"?|[{}]')
 _BEFORE_SEQUENCE = re.compile(r'(?:[^"]|"[^"]*")*?\{(?=[ \t]*~(?:SEQ|LST))')
@@ -98,11 +98,9 @@ class Expander:
         self._size += len(text)
         self._read += 1
         lines, start = [""], 0
-        if self._size > _MAX_TEXT_SIZE:
+        if self._size > MAX_TEXT_SIZE:
             start = self.places.add_file(name, lines)
-            self.places.error(
-                start + 1, "too-large", f"more than {_MAX_TEXT_SIZE >> 20} MiB of configuration", column=0
-            )
+            self.places.error(start + 1, "too-large", f"more than {MAX_TEXT_SIZE >> 20} MiB of configuration", column=0)
             return
         if text.count("\0", 0, 400) > min(len(text), 400) // 4:
             start = self.places.add_file(name, [""])

@@ -12,8 +12,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WAR
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.keys import find_keys
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import mask_key
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import homes
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import GONE, homes
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import hints
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
@@ -43,7 +44,12 @@ class Reading:
             if key in own:
                 if value is None or habits.is_blank(value):
                     self.refuse("empty-value", f"{path}.{key}", "it has no value", "write one, or remove the key")
-            elif key not in others and key not in homes():
+            elif key in others or key in GONE:
+                continue
+            elif remedy := hints.advise_on_key(key, written, own):
+                code = "misplaced-keyword" if key in homes() else "unknown-keyword"
+                self.refuse(code, f"{path}.{key}", f"there is no '{key}' here", remedy)
+            elif key not in homes():
                 # In {password: a,b}, YAML takes the end of the secret for a key.
                 shown = "..." if value is None and "password" in written else mask_key(key)
                 meant = nearest(key, (*own, *others))

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested, shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, connections, keys
@@ -42,6 +43,10 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
         remedy = "write a mapping such as {type: http, real_servers: web}"
         reading.refuse("bad-value", path, f"{shape_of(written)} does not belong here", remedy)
         return
+    if _is_by_name(written):
+        remedy = "write a list, in which each service begins with `- type: ...`. Its name can be `snmp_name`"
+        reading.refuse("bad-value", path, "a list is expected here, not a mapping with names as keys", remedy)
+        return
     if isinstance(written.get("port"), list) and written["port"] and not any(map(is_nested, written["port"])):
         for port in written["port"]:
             add_service(reading, config, {**written, "port": port}, path, vips, method)
@@ -69,7 +74,14 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
             checks.note_places(reading, written, path, long_path)
 
 
+def _is_by_name(written: Block) -> bool:
+    return bool(written) and all(isinstance(part, dict) and "type" in part for part in written.values())
+
+
 def _require_values(reading: Reading, kind: ServiceType, written: Block, path: str) -> None:
+    for key in ("port", "vip"):
+        if remedy := habits.advise_on_several(written.get(key)):
+            reading.refuse("bad-value", f"{path}.{key}", "this is a single string, not a list", remedy)
     if kind.port is None and written.keys().isdisjoint(("port", "ports", "fwmark", "group")):
         remedy = "add the port that clients connect to"
         reading.refuse("missing-keyword", f"{path}.port", "this type has no default port", remedy)

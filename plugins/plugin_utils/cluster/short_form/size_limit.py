@@ -1,0 +1,45 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Refuses a short form whose file would be too large, before the expansion spends minutes on it; pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.expand import MAX_TEXT_SIZE
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import SERVER_LISTS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import list_items
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+
+_SERVICE_SIZE, _SERVER_SIZE = 150, 90
+"""Bytes in the file, fewer than any type writes."""
+
+
+def find_error(description: Block, path: str, known: Inventory) -> PathFinding | None:
+    """Return the error at the service that has the largest share, or None if the file may fit."""
+    sizes = {}
+    for service, place in list_items(description.get("services"), f"{path}.services"):
+        if isinstance(service, dict):
+            vips = habits.as_list(service.get("address") or service.get("vip") or description.get("vip"))
+            count = len(vips) * max(1, len(habits.as_list(service.get("port"))))
+            sizes[place] = count * (_SERVICE_SIZE + _SERVER_SIZE * _count_servers(service, known))
+    if sum(sizes.values()) <= MAX_TEXT_SIZE:
+        return None
+    message = f"each port gets a virtual server, so keepalived.conf would pass its limit of {MAX_TEXT_SIZE >> 20} MiB"
+    remedy = "write `ports` in place of `port`, as in `ports: [1-65535]`, which makes one service for all of them"
+    return PathFinding(ERROR, "too-large", message, remedy, max(sizes, key=sizes.__getitem__))
+
+
+def _count_servers(service: Block, known: Inventory) -> int:
+    count = 0
+    for key in SERVER_LISTS:
+        for item in habits.as_list(service.get(key)):
+            hosts = known.hosts(str(item.get("group") if isinstance(item, dict) else item))
+            count += 1 if hosts is None else len(hosts)
+    return count
