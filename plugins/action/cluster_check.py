@@ -12,6 +12,7 @@ from typing import Any, NamedTuple, TypedDict
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.module_utils import quoting
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, standing
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.global_defs import scripts as list_scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import (
@@ -24,11 +25,13 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import (
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming, tags
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     advice,
     check,
     collisions,
     director_needs,
+    director_scripts,
     inventory,
     real_server_plan,
     render,
@@ -230,6 +233,16 @@ class ActionModule(ScopedAction):
         host = next((host for host in directors if error.startswith(f"{host}: ")), directors[0])
         return source_lines.add_line(error, self.scope.read_raw(host))
 
+    def _check_scripts(self, known: inventory.Inventory, out: check.Outcome) -> None:
+        """Add the findings about the content of director_scripts. Raises AnsibleError."""
+        for host, document in out.documents.items():
+            variables = known.variables(host)
+            scripts = with_content(self, inventory.plain(variables.get("director_scripts")), variables)
+            programs = [one.argv[0] for _block, _keyword, one in list_scripts(document) if one and one.argv]
+            errors, warnings = director_scripts.find_crlf(scripts, programs)
+            out.errors.extend(error for error in errors if error not in out.errors)
+            out.warnings[host] += warnings
+
     def _check_cluster(
         self, known: inventory.Inventory, hosts: list[str], skipped: Mapping[str, str], variables: dict[str, Any]
     ) -> _Checked:
@@ -253,6 +266,7 @@ class ActionModule(ScopedAction):
             checked.memberships.update(memberships)
             dead = {check.describe_unknown_address(host, known) for host in skipped if known.read_found(host)}
             out.errors.extend(_select_own_errors(known, out, [error for error in errors if error not in dead]))
+            self._check_scripts(known, out)
             checked.directors.update(_directors(out, known))
             revision = naming.name_revision(self, variables, {host: out.texts[host] for host in checked.directors})
         except AnsibleError as error:

@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING
+import re
+from collections.abc import Collection, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import InvalidValue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 
 _OMITTED = "__omit_place_holder__"
 """How a value of `omit` begins in a host's variables, before ansible-core 2.19."""
+_BROKEN_START = re.compile(r"#![ \t]*(\S+|\S*/env +\S+|\S*/(ba|da)?sh +-\S+)\r\n")
 _MODE_HELP = 'octal digits in quotes, such as "0755"'
 _MODES_BY_DIGITS = (500, 510)
 """Inventories have these as modes. They are also 0764 and 0776, which then get fewer rights and never more."""
@@ -34,6 +36,23 @@ def list_destinations(scripts: object) -> list[str]:
     """Return the paths on the director. There are none if the scripts have errors."""
     valid = schema.validate(_SCRIPTS, scripts or [], "director_scripts")[0]
     return [_target(script)[0] for script in valid or ()]
+
+
+def find_crlf(scripts: Sequence[Mapping[str, Any]], programs: Collection[str]) -> tuple[list[str], list[str]]:
+    """Return errors and warnings about scripts that cannot start, because a CR ends the name of their interpreter.
+
+    scripts: with their content. programs: the paths that the configuration runs; other scripts get only a warning.
+    """
+    errors: list[str] = []
+    warnings: list[str] = []
+    for number, script in enumerate(scripts):
+        if _BROKEN_START.match(str(script.get("content"))):
+            level, texts = ("error", errors) if script.get("dest") in programs else ("warning", warnings)
+            texts.append(
+                f"director_scripts[{number}]: {level}[unusable-script]: {script.get('dest')} has Windows line ends"
+                " (CRLF), so it cannot start\n  help: save it with LF, for example by `sed -i 's/\\r$//' FILE`"
+            )
+    return errors, warnings
 
 
 def _text(help_text: str) -> object:

@@ -27,6 +27,7 @@ def folder(tmp_path, monkeypatch):
         ("mine", "#!/bin/sh\n", 0o700),
         ("bare", "exit 0\n", 0o755),
         ("lost", "#!/no/such/shell\n", 0o755),
+        ("dos", "#!/bin/sh\r\n", 0o755),
         ("open", "#!/bin/sh\n", 0o777),
     ):
         (tmp_path / name).write_text(text)
@@ -48,6 +49,7 @@ def asked(path, owner=ROOT, *, secure=False):
         ("modeless", "user root may not run {}"),
         ("folder", "{} is not a regular file"),
         ("bare", "{} has no #! line"),
+        ("dos", "{} has Windows line ends (CRLF), so its interpreter is not found"),
         ("lost", "{} needs the interpreter /no/such/shell, which does not exist"),
     ],
 )

@@ -8,7 +8,7 @@ import itertools
 
 import pytest
 import yaml
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.director_scripts import list_errors
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.director_scripts import find_crlf, list_errors
 
 
 @pytest.mark.parametrize(
@@ -94,3 +94,20 @@ def test_two_scripts_for_one_file(other, differs) -> None:
     assert error.path == "director_scripts[2]"
     assert error.message == f"the scripts [0] and [2] both go to /etc/keepalived/a, and differ in {differs}"
     assert "dest" in error.help
+
+
+@pytest.mark.parametrize(
+    ("start", "is_broken"),
+    [
+        ("#!/bin/sh\r\n", True),
+        ("#!/usr/bin/env python3\r\n", True),
+        ("#!/bin/bash -e\r\n", True),
+        ("#!/usr/bin/perl -w\r\n", False),
+        ("#!/bin/sh\necho '\r'\r\n", False),
+    ],
+)
+def test_a_script_with_crlf_is_an_error_only_if_the_configuration_runs_it(start, is_broken):
+    scripts = [{"dest": "/etc/used", "content": start}, {"dest": "/etc/other", "content": start}]
+    errors, warnings = find_crlf(scripts, ["/etc/used"])
+    assert ["/etc/used has Windows line ends" in error for error in errors] == [True] * is_broken
+    assert ["/etc/other has Windows line ends" in warning for warning in warnings] == [True] * is_broken

@@ -205,7 +205,10 @@ def _no_program(path: str) -> Refusal | None:
     except OSError:
         return None
     if beginning[:2] == b"#!":
-        words = beginning[2:].split(b"\n")[0].split()
+        line = beginning[2:].split(b"\n")[0]
+        words = line.split()
+        if len(words) == 1 and line.endswith(words[0] + b"\r"):  # the kernel takes the CR for a part of the name
+            return Refusal(f"{path} has Windows line ends (CRLF), so its interpreter is not found")
         if words and not os.path.exists(words[0]):
             return Refusal(f"{path} needs the interpreter {os.fsdecode(words[0])}, which does not exist")
         return None

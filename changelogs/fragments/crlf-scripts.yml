@@ -1,0 +1,5 @@
+---
+bugfixes:
+  - >-
+    A script that was saved with Windows line ends cannot start, so the VIP never left a dead service. ``check``, the sandbox, ``site`` and
+    ``lvs-agent check`` now name the line ends.
