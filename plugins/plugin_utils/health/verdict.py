@@ -75,6 +75,8 @@ def judge_cluster(survey: Survey, *, after_change: bool = False, had_services: b
     health, results = _judge_services(survey, held)
     director_problems = list(_list_director_problems(survey, _index_masters(survey, held, health)))
     health.update(_judge_floating_ports(survey, held, health))
+    if after_change:
+        director_problems = [problem for problem in director_problems if not _is_outdated(problem, health)]
     for name, service in health.items():
         health[name] = _add_problems(survey, name, service, director_problems, holdings)
 
@@ -92,6 +94,14 @@ def judge_cluster(survey: Survey, *, after_change: bool = False, had_services: b
     if not health and (had_services or not _tracks_own_service(survey)):
         state = "holds its VIPs, but no service is known on them"
     return Verdict(True, [f"{title} {state}", *lines], problems, unchecked, health)
+
+
+def _is_outdated(problem: Problem, health: Mapping[str, ServiceHealth]) -> bool:
+    """An agent reports a failed probe until its next round. A play that has just repaired the service knows better."""
+    service = health.get(problem.finding.subject)
+    if problem.finding.code != "not-served" or service is None:
+        return False
+    return {service.evidence.grade, *service.evidence.grades.values()} == {measured.ALL_SERVED}
 
 
 def _explain_lack_of_reports(survey: Survey) -> str:

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.director_io import select_running
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.rounds_io import Patience
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset, ruleset_iptables
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import regressions
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import plan_targets
@@ -345,3 +346,13 @@ def test_a_change_is_reverted_for_a_server_that_only_the_master_has_asked():
     after = survey_of(Cluster(), d1={**measurement(5), "server": SERVERS[1]}, d2=measurement(6))
     (regression,) = compare(survey_of(old, d2=measurement(6)), after)
     assert f"no response at the server {SERVERS[1]}" in regression.text
+
+
+@pytest.mark.parametrize(("served", "after_change", "is_shown"), [(6, True, False), (3, True, True), (6, False, True)])
+def test_after_a_change_the_new_requests_replace_an_earlier_probe_of_the_agent(served, after_change, is_shown):
+    cluster = Cluster()
+    cluster.director("d2")["findings"] = [make_finding("not-served", WEB, f"{WEB} is not served: no response")]
+    survey = survey_of(cluster, d2=measurement(served))
+    survey.ignored = ["probe-failed"]  # it would cover the agent's finding
+    codes = [finding.code for _host, finding in judge_cluster(survey, after_change=after_change).problems]
+    assert ("not-served" in codes) == is_shown
