@@ -23,6 +23,10 @@ def main() -> int:
         from .config.prepared_table_io import send  # noqa: PLC0415 - see there
 
         send(sys.argv[1:])
+        if "WATCHDOG_USEC" in os.environ:
+            from .system import systemd_io  # noqa: PLC0415 - only a service needs it
+
+            systemd_io.report_progress()
     if not serves:
         gc.disable()  # a command ends soon
     from .cli.main import main as command  # noqa: PLC0415

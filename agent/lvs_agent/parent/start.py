@@ -28,7 +28,7 @@ from ..paths import find_weights_journal
 from ..plan import parent as life
 from ..plan import process as plan_process
 from ..plan import runnable
-from ..system import namespaces_io, surroundings_io
+from ..system import namespaces_io, surroundings_io, systemd_io
 from ..system.signal_numbers import REQUESTS
 from . import children, directories_io, settings_io
 from . import engines_io as engines
@@ -273,6 +273,7 @@ def _exec_again(home: str, words: list[bytes]) -> int:
     # They are ignored and not blocked, because an earlier version would never unblock them. It reads the file anyway.
     for number in REQUESTS:
         signal.signal(number, signal.SIG_IGN)
+    systemd_io.notify("WATCHDOG=1")  # the new program has the whole period for its first sign of life
     try:
         os.chdir(home)
         os.execv(sys.executable, build_restart_command(words))  # noqa: S606 - our own command line

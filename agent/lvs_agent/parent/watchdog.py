@@ -73,6 +73,7 @@ class Watchdog:
         self._tick(self._loop.now())
         period = systemd_io.watchdog_period()
         if period is not None:
+            systemd_io.end_progress()
             self._notify(period)
 
     def _tick(self, now: float) -> None:

@@ -4,8 +4,16 @@
 
 from __future__ import annotations
 
+import atexit
 import os
+import signal
 import socket
+import time
+
+MAX_START_TIME = 90
+"""Seconds, as a play allows a new agent."""
+_CPU_STEP = 0.02
+"""Seconds of CPU time between two signs of life during a start."""
 
 
 def notify(*lines: str) -> None:
@@ -28,3 +36,28 @@ def watchdog_period() -> float | None:
     except ValueError:
         return None
     return limit / 2e6 if limit > 0 else None
+
+
+def report_progress() -> None:
+    """Keep the watchdog quiet for as long as this process uses CPU time, until `end_progress`.
+
+    A restart replaces the program, and no loop runs until the new one has read its file. On a starved host that takes
+    longer than WatchdogSec. A start that hangs uses no CPU time, so the watchdog still ends it.
+    """
+    if watchdog_period() is None:
+        return
+    deadline = time.monotonic() + MAX_START_TIME
+
+    def report(_number: int, _frame: object) -> None:
+        if time.monotonic() < deadline:
+            notify("WATCHDOG=1")
+
+    atexit.register(end_progress)  # Python drops the handler at its end, and the signal would hide the exit status
+    signal.signal(signal.SIGPROF, report)
+    signal.siginterrupt(signal.SIGPROF, False)
+    signal.setitimer(signal.ITIMER_PROF, _CPU_STEP, _CPU_STEP)
+
+
+def end_progress() -> None:
+    """Stop what `report_progress` has begun. A child does not inherit the timer."""
+    signal.setitimer(signal.ITIMER_PROF, 0)
