@@ -51,7 +51,21 @@
     - name: Change the state of the real server
       lvs.cluster.real_server_state: *drain_asked
       when: lvs_drain_seen.real_servers is not defined
+      register: lvs_drained
 
     - name: Bring directors up to date that have missed a drain or a weight
       ansible.builtin.import_tasks: tasks/ledgers.yml
       when: lvs_drain_seen.real_servers is not defined
+
+    - name: Show the result
+      lvs.cluster.cluster_verdict:
+        step: text
+        expected: {}
+        results: {}
+        show:
+          drain:
+            server: "{{ drain_server }}"
+            state: "{{ drain_state | default('drained') }}"
+            results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'lvs_drained'))) }}"
+            failed: "{{ ansible_play_hosts_all | reject('in', ansible_play_hosts) | list }}"
+      run_once: true

@@ -66,3 +66,8 @@
       loop: "{{ range(lvs_maintain_planned.maintenance.values() | map(attribute='order') | map('length') | max) | list }}"
       loop_control:
         loop_var: lvs_maintain_round
+
+    - name: Show the result
+      ansible.builtin.debug:
+        msg: "{{ ['maintained: ' ~ lvs_maintain_order | join(', then ')] + lvs_maintain_judged.lines }}"
+      when: inventory_hostname == lvs_maintain_order[-1]

@@ -59,11 +59,11 @@
       when: lvs_weight_seen.real_servers is not defined
       register: lvs_weight_set
 
+    - name: Bring directors up to date that have missed a drain or a weight
+      ansible.builtin.import_tasks: tasks/ledgers.yml
+      when: lvs_weight_seen.real_servers is not defined
+
     - name: Show the weights that are set at run time
       ansible.builtin.debug:
         msg: "{{ lvs_weight_set.weights or 'none: all servers have the weights of the cluster configuration' }}"
       when: lvs_weight_set is not skipped
-
-    - name: Bring directors up to date that have missed a drain or a weight
-      ansible.builtin.import_tasks: tasks/ledgers.yml
-      when: lvs_weight_seen.real_servers is not defined

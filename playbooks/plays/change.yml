@@ -5,6 +5,9 @@
 # plugins/plugin_utils/change/stages.py makes the decisions, and follows the tags. A play without work gets no hosts. In the
 # others, lvs_plan names the next stage that has work, and what it asks of each host. A stage records its outcome, also a
 # failure, and then renews lvs_plan. So a failed host does not end the playbook before its cluster is reverted.
+#
+# Ansible prints the names of skipped tasks and of plays without hosts. So words such as "revert" stand only in the tasks that
+# a good run never reaches.
 - name: Prepare the change
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'prepare') }}"
   gather_facts: false
@@ -104,11 +107,11 @@
             - lvs_change_request.method == 'reload'
             - lvs_change_request.change.witnesses | length > 0
 
-        - name: Set up the director, or remove it
+        - name: Bring the director to its configured state
           ansible.builtin.include_tasks: ../tasks/stages/set_up.yml
           when: lvs_change_request.method == 'set_up'
 
-        - name: Roll the director back
+        - name: Load a stored revision, if the playbook asks for one
           ansible.builtin.include_tasks: ../tasks/stages/restore.yml
           when: lvs_change_request.method == 'restore'
       rescue:
@@ -116,7 +119,7 @@
           ansible.builtin.set_fact:
             lvs_outcomes: "{{ lvs_outcomes + lvs_change_failure | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
 
-- name: Settle the directors after a joint or a rejected change
+- name: Settle what is still pending
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'settle') }}"
   gather_facts: false
   strategy: ansible.builtin.linear
@@ -129,11 +132,11 @@
         lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'settle', hosts=ansible_play_batch) }}"
       run_once: true
 
-    - name: Finish or revert what is pending on the first directors
+    - name: Settle the first directors
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
       when: lvs_change_stage == 'settle'
 
-    - name: Finish or revert what is pending on the others
+    - name: Settle the other directors
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
       when: lvs_change_stage == 'settle'
 
@@ -150,7 +153,7 @@
         lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'judge', hosts=ansible_play_batch) }}"
       run_once: true
 
-    - name: Find what the directors run after the rollback
+    - name: Find what the directors run now
       ansible.builtin.include_tasks: ../tasks/stages/describe.yml
       when: lvs_change_stage == 'describe'
 
@@ -171,11 +174,11 @@
       register: lvs_health_compared
       run_once: true
 
-    - name: Prepare the revert if clients fail
+    - name: Act on the comparison
       ansible.builtin.include_tasks: ../tasks/stages/reread.yml
       when: lvs_health_compared.rejections | length > 0
 
-- name: Revert the directors of a cluster that has rejected the change
+- name: Keep each cluster on one revision
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'reverts') }}"
   gather_facts: false
   strategy: ansible.builtin.linear
@@ -207,7 +210,7 @@
         lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'finish', hosts=ansible_play_batch) }}"
       run_once: true
 
-    - name: Finish the revert
+    - name: Settle the directors that have changed again
       ansible.builtin.include_tasks: ../tasks/stages/settle.yml
       when: lvs_change_stage == 'settle_reverts'
 
@@ -219,7 +222,7 @@
       ansible.builtin.include_tasks: ../tasks/stages/ask_directors.yml
       when: lvs_change_stage == 'ask_users'
 
-    - name: Remove the old settings of the real servers
+    - name: Finish the settings of the real servers
       ansible.builtin.include_tasks: ../tasks/stages/remove.yml
       when: lvs_change_stage == 'remove'
 
@@ -244,5 +247,5 @@
         lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'report', hosts=ansible_play_batch) }}"
       run_once: true
 
-    - name: Show whether clients are served, or else only what the play has done
+    - name: Show what the play has done, and whether clients are served
       ansible.builtin.import_tasks: ../tasks/verdict.yml

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Show the verdict
+- name: Show the result
   # After --check, an uninstall or the failure of every cluster there is nothing to judge, and only the texts are shown.
   lvs.cluster.cluster_verdict:
     step: "{{ 'verdict' if lvs_verdict_is_due else 'text' }}"

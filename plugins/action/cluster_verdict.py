@@ -11,7 +11,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.untouched import Untouched
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import ending
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import drain_result, ending
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import PROTECT
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory, of_task, plain
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import (
@@ -56,7 +56,12 @@ class ActionModule(ScopedAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
         if args["step"] == "text":
-            return ending.show_result({}, args["show"] or {}, is_required=False)
+            texts = args["show"] or {}
+            if "drain" in texts:
+                texts["notes"] = drain_result.describe_drain(
+                    **texts["drain"], is_check_mode=bool(self._task.check_mode)
+                )
+            return ending.show_result({}, texts, is_required=False)
         reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
         unprivileged = preflight.check_privileges(reports)
         if unprivileged and (not args["partial"] or len(unprivileged) == len(reports)):

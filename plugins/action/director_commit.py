@@ -36,7 +36,14 @@ from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import configuration, ending, impact, losses, naming
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
+    configuration,
+    edits,
+    ending,
+    impact,
+    losses,
+    naming,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.turn import (
@@ -149,6 +156,8 @@ class ActionModule(ScopedAction):
         if text is not None and not self._is_checked:
             self._check_losses(turn)
         answer["diff"] = turn.list_diffs()
+        if "token" in self._options["change"] and preview.file_differs and turn.wanted:
+            answer["edits"] = edits.list_edits(turn.old, turn.wanted)
         if turn.needs_table(shows_diff=shows_diff):
             answer["diff"] += self._compare_table(turn, target)
         known_warnings = list(self._result["warnings"])
@@ -186,7 +195,9 @@ class ActionModule(ScopedAction):
 
     def _conclude(self, applied: Values, witnessed: list[Values]) -> Values:
         """Confirm a change if its guard and its witnesses have found it good, and otherwise have it reverted."""
-        answer: Values = {name: applied[name] for name in ("revision", "standing", "untouched") if name in applied}
+        answer: Values = {
+            name: applied[name] for name in ("revision", "standing", "untouched", "edits") if name in applied
+        }
         answer.update(changed=False, was_changed=applied.get("changed"))
         pending = applied.get("pending")
         if not pending:

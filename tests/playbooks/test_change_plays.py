@@ -133,6 +133,8 @@ def installed(tmp_path_factory):
     site = Site(tmp_path_factory.mktemp("installed"))
     assert site.play("site") == 0
     assert site.list_vips() == [["80"], ["80", "90"], ["90"]]
+    assert not re.findall(r"(?im)^(?:TASK|PLAY) .*(?:remov|roll.*back|revert|reject).*", site.output)
+    assert site.output.index("Summary of the change:") < site.output.rindex("verdict on")
     return {host: site.read(host) for host in ADDRESSES}
 
 

@@ -52,6 +52,7 @@ def play(folder, name, oldest, *directors):
 def test_a_dead_or_broken_director_stops_no_other(tmp_path, name, oldest):
     output, changed = play(tmp_path, name, oldest, "dead", "broken", "foreign", "willing")
     assert changed == ["willing"], output
+    assert name == "weight" or "is drained on willing, and no connection is left" in output
 
 
 @pytest.mark.parametrize(("name", "oldest"), PLAYBOOKS)

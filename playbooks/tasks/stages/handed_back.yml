@@ -34,7 +34,7 @@
       changed_when: true
       failed_when: false
 
-    - name: Reject the change
+    - name: Record that clients have failed, if they have
       ansible.builtin.set_fact:
         lvs_outcomes: "{{ lvs_outcomes + lvs_change_result | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
       vars:

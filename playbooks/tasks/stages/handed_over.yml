@@ -42,7 +42,7 @@
       changed_when: true
       failed_when: false
 
-    - name: Reject the change
+    - name: Record that clients have failed, if they have
       ansible.builtin.set_fact:
         lvs_committed:
           rejection: >-

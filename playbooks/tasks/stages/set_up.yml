@@ -15,7 +15,7 @@
   when: lvs_change_request.hands_over
 
 # The play ignores a lost connection, so the result is read back.
-- name: Check that a removed director is gone
+- name: Read the result of director_state
   lvs.cluster.director_info:
   register: lvs_left
   when: lvs_change_request.leaves

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Finish or revert what is pending
+- name: Settle what is pending
   lvs.cluster.director_commit:
     state: settled
     change: "{{ lvs_change_settle }}"

@@ -32,7 +32,7 @@ def show_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_requ
     is_required: a cluster that does not serve fails the play.
     """
     dark = verdict.get("dark", ())
-    lines = [*texts.get("failure", "").splitlines(), *verdict.get("lines", ()), *texts.get("notes", ())]
+    lines = [*texts.get("failure", "").splitlines(), *texts.get("notes", ()), *verdict.get("lines", ())]
     lines += [advice for name, advice in texts.get("advice", {}).items() if name in dark]
     warnings = [*verdict.get("warnings", ()), *texts.get("warnings", ())]
     if texts.get("failure"):
@@ -53,4 +53,7 @@ def show_result(verdict: Mapping[str, Any], texts: Mapping[str, Any], *, is_requ
     if config.get_config_value("DEFAULT_STDOUT_CALLBACK") in ("default", "ansible.builtin.default"):
         Display().display(text, color=config.get_config_value("COLOR_ERROR"))
         text = f"{headline}; the reason is shown above"
+    elif not texts.get("failure") and texts.get("notes"):  # some of them show only the first line
+        count = len(texts["notes"])
+        text = "\n".join([*lines[count:], *lines[:count]])
     return {"changed": False, "failed": True, "msg": text, "warnings": warnings}

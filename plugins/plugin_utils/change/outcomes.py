@@ -12,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
 
 Variables = Mapping[str, Any]
-_OUTCOME_KEYS = ("untouched", "rejection", "standing", "outdated", "joined", "unprepared")
+_OUTCOME_KEYS = ("untouched", "rejection", "standing", "outdated", "joined", "unprepared", "edits")
 
 
 def dump_outcomes(result: Variables, stage: str, host: str) -> list[dict[str, Any]]:
@@ -41,6 +41,7 @@ def load_outcome(entry: Variables) -> Outcome:
         outdated=tuple(entry.get("outdated", ())),
         joined=tuple(entry.get("joined", ())),
         unprepared=tuple(entry.get("unprepared", ())),
+        edits=tuple(map(str, entry.get("edits", ()))),
         leaves=bool(entry.get("leaves")),
         untouched=plain(entry.get("untouched", {})),
     )

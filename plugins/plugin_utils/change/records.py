@@ -87,6 +87,7 @@ class Outcome:
     outdated: the clusters for which a real server has settings that their new revisions do not need.
     joined: the clusters for which a real server had no settings before.
     unprepared: the clusters for which a real server that was only asked lacks settings.
+    edits: what the turn of a director has changed in its file, in words.
     leaves: the real server has real_server_state=absent.
     untouched: what the turn of a director cannot have broken, as `Untouched.dump` gives it.
     """
@@ -99,6 +100,7 @@ class Outcome:
     outdated: tuple[str, ...] = ()
     joined: tuple[str, ...] = ()
     unprepared: tuple[str, ...] = ()
+    edits: tuple[str, ...] = ()
     leaves: bool = False
     untouched: Mapping[str, object] = field(default_factory=dict)
 

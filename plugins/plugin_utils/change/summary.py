@@ -38,22 +38,40 @@ _UNCHANGED = "no change"
 
 
 def summarize(change: Change) -> list[str]:
-    """Return a heading, and a line for each group of hosts that fare alike. Other plays have only their verdict."""
-    if not change.is_check_mode and not _is_uninstall(change):
-        return []
-    hosts_by_text: dict[str, list[str]] = {}
+    """Return a heading, and a line for each group of hosts that fare alike, with the edits of their files below it."""
+    edits = _list_edits(change)
+    groups: dict[tuple[str, tuple[str, ...]], list[str]] = {}
     for host, texts in _describe_hosts(change).items():
-        text = "; ".join(texts) or _UNCHANGED
-        hosts_by_text.setdefault(text, []).append(host)
-    if not hosts_by_text:
+        groups.setdefault(("; ".join(texts) or _UNCHANGED, edits.get(host, ())), []).append(host)
+    if not groups:
         return []
-    if not change.is_check_mode:
-        heading = "Summary of the uninstall:"
-    elif list(hosts_by_text) == [_UNCHANGED]:
-        heading = "Check mode: the play would change nothing."
+    is_unchanged = list(groups) == [(_UNCHANGED, ())]
+    if change.is_check_mode and is_unchanged:
+        lines = ["Check mode: the play would change nothing."]
+    elif change.is_check_mode:
+        lines = ["Check mode: nothing was changed. The play would have this result:"]
+    elif _is_uninstall(change):
+        lines = ["Summary of the uninstall:"]
+    elif is_unchanged:
+        return ["No host needed a change."]
+    elif len(report.list_failed_clusters(change)) == len(change.clusters):
+        return []  # the failure says where each host stands
     else:
-        heading = "Check mode: nothing was changed. The play would have this result:"
-    return [heading, *(f"{', '.join(hosts)}: {text}" for text, hosts in hosts_by_text.items())]
+        lines = ["Summary of the change:"]
+    for (text, own_edits), hosts in groups.items():
+        lines += [f"{', '.join(hosts)}: {text}", *(f"  {edit}" for edit in own_edits)]
+    return lines
+
+
+def _list_edits(change: Change) -> dict[str, tuple[str, ...]]:
+    """Return the edits that have stayed, by director."""
+    failed = report.list_failed_clusters(change)
+    return {
+        host: director.outcomes[Stage.TURN].edits
+        for name, cluster in change.clusters.items()
+        for host, director in cluster.directors.items()
+        if name not in failed and director.has_finished
+    }
 
 
 def _is_uninstall(change: Change) -> bool:
@@ -100,6 +118,8 @@ def _describe_turn(director: Director) -> list[str]:
     if not director.revision:  # the inspection did not know its configuration, so only the turn has compared
         return ["new revision"] if director.outcomes[Stage.TURN].is_changed else []
     parts = [text for part, text in _CHANGED_PARTS.items() if part in director.parts]
+    if "file" in director.parts and "service" in director.parts and not director.changes_engine:
+        parts.remove(_CHANGED_PARTS["service"])  # it only loads the file
     if director.lacks_key and "peer_key" not in director.parts:
         parts.append(_CHANGED_PARTS["peer_key"])
     return [f"revision {director.revision} (changes: {', '.join(parts) or 'only the id'})"]

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Remove the director
+- name: Check whether the director is to stay
   ansible.builtin.include_tasks: absent.yml
   when: director_state == 'absent'
 

@@ -15,7 +15,7 @@
   register: lvs_director_witnessed
   ignore_errors: true # the next task warns
 
-- name: Confirm the change, or revert it
+- name: Confirm the change if the requests were served
   lvs.cluster.director_commit:
     state: confirmed
     change:

@@ -15,10 +15,27 @@ def check(play, **fields):
     return summarize(replace(play.change, is_check_mode=True, **fields))
 
 
-def test_an_ordinary_play_has_only_its_verdict():
+def test_an_ordinary_play_says_what_it_has_changed_on_each_host():
     play = Play()
+    for host in ("d1", "d2"):
+        play.set(host, parts=("file",))
     play.finish_turns()
-    assert summarize(play.change) == []
+    for host in ("d1", "d2"):
+        turn = play.change.directors[host].outcomes[Stage.TURN]
+        play.record(host, Stage.TURN, standing=turn.standing, edits=("server r1: weight 1 -> 5",))
+    assert summarize(play.change) == [
+        "Summary of the change:",
+        "d1, d2: revision new (changes: configuration file)",
+        "  server r1: weight 1 -> 5",
+        "r1, r2: no change",
+    ]
+
+
+def test_an_unchanged_play_says_so():
+    play = Play(NEW)
+    play.set("d1", needs_change=False)
+    play.set("d2", needs_change=False)
+    assert summarize(play.change) == ["No host needed a change."]
 
 
 def test_check_mode_names_what_would_change_on_each_host():
