@@ -143,14 +143,15 @@ class ActionModule(ScopedAction):
         changed = False
         if dest:
             try:
-                changed = offline.write_files(dest, offline.list_files(self, known), is_dry=self._task.check_mode)
+                files = offline.list_files(self, known, self._total)
+                changed = offline.write_files(dest, files, is_dry=self._task.check_mode)
             except OSError as error:
                 return {"failed": True, "msg": f"{error.filename}: {error.strerror}; name another directory"}
             lines.append(f"the directors' files are in {dest}")
         elif any(map(known.is_short, known.every_director())):
             lines.append("-e check_dest=DIRECTORY writes the long form and each director's files")
         warnings = [*unread, *checked["warnings"]]
-        notes = [*variable_values.warn_of_invalid_values(known), *advice.list_advice(known)]
+        notes = [*variable_values.warn_of_invalid_values(known), *advice.list_advice(known, self._total)]
         return {"changed": changed, "lines": lines, "warnings": [*assumptions, *warnings, *notes], "warned": warnings}
 
     def _check_inventory(
@@ -179,7 +180,7 @@ class ActionModule(ScopedAction):
         refused = {name: cluster.outcome.errors for name, cluster in clusters.items() if cluster.outcome.errors}
         if is_partial and len(refused) < len(clusters):
             clusters = {name: cluster for name, cluster in clusters.items() if name not in refused}
-        total = check.Outcome([], [], {}, {}, {})
+        self._total = total = check.Outcome([], [], {}, {}, {})
         directors: dict[str, DirectorInput] = {}
         memberships: dict[str, list[check.Membership]] = {}
         for cluster in clusters.values():

@@ -68,9 +68,8 @@ def _format_long_form(action: ScopedAction, known: Inventory, host: str) -> str:
     return export.format_variables({name: derive.expand(with_templates, host, known).config, **switches})
 
 
-def list_files(action: ScopedAction, known: Inventory) -> dict[str, str]:
+def list_files(action: ScopedAction, known: Inventory, outcome: check.Outcome) -> dict[str, str]:
     """Return the texts of a valid inventory by HOST/PATH. The secrets of keepalived.conf and BIRD are masked."""
-    outcome = check.check_all(known)
     files = {}
     for host, document in outcome.documents.items():
         variables, needs = known.variables(host), director_needs.find_kernel_needs(document, host, known)

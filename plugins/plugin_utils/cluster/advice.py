@@ -17,24 +17,20 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-def list_advice(inventory: Inventory) -> list[str]:
-    """Return the advice for a valid inventory. That which several directors get is listed once."""
-    by_host = {}
-    for directors in inventory.clusters().values():
-        for host in directors:
-            by_host[host] = list(_advise_director(host, inventory))
+def list_advice(inventory: Inventory, outcome: check.Outcome) -> list[str]:
+    """Return the advice for the files of a valid inventory. That which several directors get is listed once."""
+    by_host = {host: list(_advise_director(host, inventory, outcome)) for host in outcome.documents}
     return check.fold_warnings(check.Outcome([], [], by_host, {}, {}))
 
 
-def _advise_director(host: str, inventory: Inventory) -> Iterator[str]:
-    rendering = render.of_host(inventory.description(host), host, inventory, inventory.name_description(host))
-    if rendering.text is None:
-        return
-    file, config_id = f"{host}:keepalived.conf", host.split(".", 1)[0]
-    document = conf.read(rendering.text, file, config_id=config_id).document
+def _advise_director(host: str, inventory: Inventory, outcome: check.Outcome) -> Iterator[str]:
+    file, config_id, document = f"{host}:keepalived.conf", host.split(".", 1)[0], outcome.documents[host]
     variables = inventory.variables(host)
     is_agent = variables.get("director_engine") != "keepalived"
     found = service_advice.collect_advice(document, is_agent=is_agent, has_backup=len(inventory.directors(host)) > 1)
+    if not found:
+        return
+    rendering = render.of_host(inventory.description(host), host, inventory, inventory.name_description(host))
     director = cluster.Director(host, document, file, rendering.text, None, config_id)
     places = locate(director, [("virtual_servers", positions[0]) for positions in found.values()])
     for (advice, positions), (_file, line, _column, _source) in zip(found.items(), places):

@@ -34,6 +34,7 @@ The description can also have these entries, for which keepalived has no keyword
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
@@ -156,6 +157,9 @@ class _Deriving:
         self.networks: dict[str, networks.Network] = {}
         self.lacks_facts = False
         self.servers: list[str] = []
+        # A host is in many services, and Ansible templates a variable each time that it is read.
+        self._find_address = functools.cache(inventory.address)
+        self._read_own = functools.cache(lambda server: plain(inventory.variables(server).get(OWN)))
 
     def derive_config(self, description: Block, path: str) -> Block:
         description = drop_empty_keys(description, model.Document, path, self.findings)
@@ -254,7 +258,7 @@ class _Deriving:
         """Return a director's address for unicast adverts. A management address would not get them."""
         network = self.networks.get(str(router.get("name")))
         if network is None:
-            return self._address(host, _router_family(router), path)
+            return self._address(host, networks.find_router_family(router), path)
         address = networks.select_address(self.inventory.addresses(host), network)
         if address is None and self.inventory.read_found(host).get("reason"):
             return self._address(host, network.version, path)
@@ -333,7 +337,7 @@ class _Deriving:
         servers = []
         service = {**self.groups.get(str(service.get("group")), {}), **service}
         for host in hosts:
-            address = self._address(host, _family(service), path)
+            address = self._address(host, networks.find_service_family(service), path)
             own = self._host_keywords(host)
             ports = {"port": service["port"]} if service.get("port") else {}
             more = {**own, **rest} if word == "host" else {**rest, **own}
@@ -358,7 +362,7 @@ class _Deriving:
 
     def _host_keywords(self, host: str) -> Block:
         """The keywords that a host sets for itself in its variable lvs_real_server."""
-        own = plain(self.inventory.variables(host).get(OWN)) or {}
+        own = self._read_own(host) or {}
         if isinstance(own, dict):
             return dict(drop_empty_keys(own, model.RealServer, f"{host}: {OWN}", self.findings))
         message, help_text = f"{shape_of(own)} does not belong here", "a mapping of keywords, such as weight: 2"
@@ -366,7 +370,7 @@ class _Deriving:
         return {}
 
     def _address(self, host: str, family: int, path: str) -> str | None:
-        address = self.inventory.address(host, family)
+        address = self._find_address(host, family)
         if address is None:
             self._report_error("no-address", *self.inventory.explain_missing_address(host), path)
         return address
@@ -392,16 +396,3 @@ def _has_port(item: Any) -> bool:
     """Whether an item of real_servers has a port of its own."""
     text = item.get("address", "") if isinstance(item, dict) else item
     return (isinstance(item, dict) and "port" in item) or habits.split_endpoint(str(text))[1] is not None
-
-
-def _family(service: Block) -> int:
-    """The address family of a service, from its own keywords. It is 4 if they do not say."""
-    return 6 if ":" in str(service.get("address") or "") or service.get("ip_family") == "inet6" else 4
-
-
-def _router_family(router: Block) -> int:
-    """The address family of a virtual router, from its first address. A label can have a colon too."""
-    for item in habits.as_list(router.get("virtual_ipaddress")):
-        address = str(item.get("address") if isinstance(item, dict) else item).strip().partition(" ")[0]
-        return 6 if ":" in address else 4
-    return 4

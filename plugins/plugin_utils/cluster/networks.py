@@ -178,6 +178,19 @@ def _resolve_delays(lines: list[Any], instances: Sequence[Block]) -> list[Any]:
     return [*added, *(line for line, name in zip(lines, names) if name != AUTO)]
 
 
+def find_service_family(service: Block) -> int:
+    """Return the address family of a service, from its own keywords. It is 4 if they do not say."""
+    return 6 if ":" in str(service.get("address") or "") or service.get("ip_family") == "inet6" else 4
+
+
+def find_router_family(router: Block) -> int:
+    """Return the address family of a virtual router, from its first address. A label can have a colon too."""
+    for item in habits.as_list(router.get("virtual_ipaddress")):
+        address = str(item.get("address") if isinstance(item, dict) else item).strip().partition(" ")[0]
+        return 6 if ":" in address else 4
+    return 4
+
+
 def _list_instances(config: Block) -> list[Block]:
     return [item for key in _INSTANCE_KEYS for item in habits.as_list(config.get(key)) if isinstance(item, dict)]
 

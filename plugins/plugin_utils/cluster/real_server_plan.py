@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import functools
 import ipaddress
+import math
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
@@ -49,18 +50,39 @@ def services(document: model.Document, addresses: Collection[str], marks: Sequen
 def uses_of(document: model.Document, addresses: Collection[str]) -> list[Use]:
     """Each place where a virtual server sends to one of these addresses, or would if DNS listed it."""
     own_addresses = {normalise(address) for address in addresses}
-    uses = []
-    for server in document.virtual_servers:
-        for destination in endpoints.destinations(server, with_dns=False):
-            if normalise(destination.address) in own_addresses:
-                uses.append((server, destination))
+    index = _index_destinations(_ByIdentity(document))
+    uses = [use for address in own_addresses for use in index.get(address, ())]
+    for number, server in enumerate(document.virtual_servers):
         pool = server.dns_pool
         if pool is not None:
             port, forwarding = effective.real_server_port(server, pool), effective.forwarding(server, pool)
             for address in sorted(own_addresses):
                 if _is_within(address, pool.networks):
-                    uses.append((server, endpoints.Destination(address, port, forwarding)))
-    return uses
+                    uses.append(((number, math.inf), (server, endpoints.Destination(address, port, forwarding))))
+    return [use for _position, use in sorted(uses, key=lambda item: item[0])]
+
+
+class _ByIdentity:
+    """A document as the key of a cache. Its own hash would visit every server."""
+
+    def __init__(self, document: model.Document) -> None:
+        self.document = document
+
+    def __hash__(self) -> int:
+        return id(self.document)
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, _ByIdentity) and other.document is self.document
+
+
+@functools.lru_cache(maxsize=8)
+def _index_destinations(key: _ByIdentity) -> dict[str, list[tuple[tuple[int, float], Use]]]:
+    """Return the uses of each address with their positions in the file. Each host of the inventory asks for its own."""
+    index: dict[str, list[tuple[tuple[int, float], Use]]] = {}
+    for number, server in enumerate(key.document.virtual_servers):
+        for position, destination in enumerate(endpoints.destinations(server, with_dns=False)):
+            index.setdefault(normalise(destination.address), []).append(((number, position), (server, destination)))
+    return index
 
 
 def _is_within(address: str, networks: Sequence[str]) -> bool:
@@ -72,14 +94,15 @@ def _is_within(address: str, networks: Sequence[str]) -> bool:
 
 def without_dns_pools(document: model.Document) -> model.Document:
     """The document as it concerns a director, whose address in a pool's network does not make it a server."""
+    if not any(server.dns_pool for server in document.virtual_servers):
+        return document
     servers = (replace(server, dns_pool=None) if server.dns_pool else server for server in document.virtual_servers)
     return replace(document, virtual_servers=tuple(servers))
 
 
 def addresses_of(document: model.Document) -> set[str]:
     """The addresses of all real servers and sorry servers in the file."""
-    servers = document.virtual_servers
-    return {normalise(one.address) for server in servers for one in endpoints.destinations(server, with_dns=False)}
+    return set(_index_destinations(_ByIdentity(document)))
 
 
 def virtual_addresses(

@@ -8,6 +8,7 @@ The keyword is keepalived's `snmp_name`. Every version of the agent reads it, so
 
 from __future__ import annotations
 
+import functools
 from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import is_address
@@ -27,6 +28,7 @@ def name_after_host(server: dict[str, Any], host: str, engine: str | None) -> di
     return {**server, "snmp_name": host}
 
 
+@functools.lru_cache(maxsize=65536)
 def _is_usable(host: str) -> bool:
     """Whether the name says more than the address, and the file can hold it. An odd name must not stop a play."""
     try:

@@ -18,9 +18,8 @@ UDP = {"vip": "192.0.2.80", "services": [{"type": "udp", "port": 514, "real_serv
 
 
 def list_files(known, written):
-    return offline.list_files(
-        SimpleNamespace(scope=SimpleNamespace(read_raw=lambda _host: {"lvs_cluster": written})), known
-    )
+    action = SimpleNamespace(scope=SimpleNamespace(read_raw=lambda _host: {"lvs_cluster": written}))
+    return offline.list_files(action, known, check.check_all(known))
 
 
 @pytest.mark.parametrize("engine", ["agent", "keepalived"])

@@ -23,6 +23,10 @@ HASHED = {**GOOD["web"], **MATRIX["hash"]["web"]}
 HASTY = {"delay_loop": 1, "HTTP_GET": {"url": [{"path": "/"}], "connect_timeout": 1}}
 
 
+def list_advice(known):
+    return advice.list_advice(known, check.check_all(known))
+
+
 def describe(keywords):
     protocol = "UDP" if {"DNS_CHECK", "UDP_CHECK"} & set(keywords) else "TCP"
     service = {**SERVICE, "TCP_CHECK": False, "protocol": protocol, **keywords}
@@ -32,7 +36,7 @@ def describe(keywords):
 def list_codes(description, groups=GROUPS, **variables):
     known = inventory(description, groups, d1=variables, d2=variables)
     assert check.check_all(known).errors == []
-    return re.findall(r"(?:note|warning)\[(\S+)\]", "\n".join(advice.list_advice(known)))
+    return re.findall(r"(?:note|warning)\[(\S+)\]", "\n".join(list_advice(known)))
 
 
 @pytest.mark.parametrize("kind", MATRIX["defaults"])
@@ -88,13 +92,13 @@ def test_advice_can_be_ignored():
 def test_advice_stands_once_at_the_first_service_that_it_concerns():
     description = describe(GOOD["dns"])
     description["virtual_servers"] += [SERVICE, {**SERVICE, "port": 81}]
-    (text,) = advice.list_advice(inventory(description))
+    (text,) = list_advice(inventory(description))
     place = "d1, d2: lvs_cluster.virtual_servers[1]"
     assert text.startswith(f"{place}: note[default-interval]: virtual_server 192.0.2.80 80 and 1 more:")
 
 
 def test_a_text_gets_advice_at_its_line():
-    (text,) = advice.list_advice(inventory("# web\n" + explain.explain("no-health-check").bad))
+    (text,) = list_advice(inventory("# web\n" + explain.explain("no-health-check").bad))
     assert text.startswith("d1, d2: keepalived.conf:2:1: warning[no-health-check]")
 
 

@@ -27,7 +27,7 @@ from ..syntax.tree import MAX_LINE_LENGTH
 from ..writer import write
 from .blocks import MappingReader, PathFinding
 from .habits import is_bracketed_name
-from .origins import Origins, origins
+from .origins import Origin, Origins, find_origins
 from .values import key_of, plain
 
 MASK = "********"
@@ -69,17 +69,23 @@ class Described(NamedTuple):
 
 def described(mapping: object, path: str = "") -> Described:
     """Like from_mapping, but also returns the text of the file, and the place in the mapping for each of its lines."""
-    reader = MappingReader()
-    document = reader.block(_DOCUMENT, {} if mapping is None else mapping, path)
+    mapping = {} if mapping is None else mapping
+    reader = MappingReader(origins=False)
+    document = reader.block(_DOCUMENT, mapping, path)
     if reader.failed or document is None:
-        return Described(None, Origins({}), tuple(reader.findings))
+        return Described(None, Origins(), tuple(reader.findings))
     try:
         text = write(document)
     except ValueError:  # a line is too long: find out which
         reader = MappingReader(MAX_LINE_LENGTH - _LINE_OVERHEAD)
         reader.block(_DOCUMENT, mapping, path)
-        return Described(None, Origins({}), tuple(reader.findings))
-    return Described(text, origins(document, text, reader), tuple(reader.findings))
+        return Described(None, Origins(), tuple(reader.findings))
+
+    def find_lines() -> dict[int, Origin]:
+        tracing = MappingReader()
+        return find_origins(tracing.block(_DOCUMENT, mapping, path), text, tracing)
+
+    return Described(text, Origins(find_lines), tuple(reader.findings))
 
 
 def to_mapping(document: model.Document, *, mask: bool = False) -> dict[str, Any]:

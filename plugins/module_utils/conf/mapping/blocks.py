@@ -152,7 +152,7 @@ class MappingReader:
         keyword, check, legacy = key_entry
         attribute = keyword.attribute
         if check is not None:
-            checks = self._check(check, item, path)
+            checks = self._check_once(check, item, path)
             values[attribute] = (*values.get(attribute, ()), *checks)
             keys_used[attribute] = name
             return
@@ -286,6 +286,16 @@ class MappingReader:
             self._report_invalid(unknown_key(str(name), words), join(path, str(name)))
             return []
         return self._check(words[str(name)], inner, join(path, str(name)))
+
+    def _check_once(self, entry: Entry, item: object, path: str) -> Any:
+        """Like `_check`. The servers of a service share the mapping of its check."""
+        key, before = (id(entry), id(item)), len(self.findings)
+        if key in self._values:
+            return self._values[key][1]
+        checks = self._check(entry, item, path)
+        if not self.origins and len(self.findings) == before:
+            self._values[key] = item, checks
+        return checks
 
     def _check(self, entry: Entry, item: object, path: str) -> list[object]:
         """The checks of one kind: a single one, one without options, or a list."""

@@ -13,6 +13,7 @@ those in messages and help texts, are replaced by paths with the keys of the map
 from __future__ import annotations
 
 import re
+from functools import cached_property
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ..kinds.fields import head_names
@@ -40,10 +41,21 @@ class Origin(NamedTuple):
     words: tuple[str, ...] = ()
 
 
-class Origins(NamedTuple):
-    """The origins of all lines of a text, by line number."""
+class Origins:
+    """The origins of all lines of a text. Most texts have no finding, so they are found at the first use.
 
-    lines: dict[int, Origin]
+    translate: gives the path to show for a path in the mapping.
+    """
+
+    def __init__(
+        self, find_lines: Callable[[], dict[int, Origin]] = dict, translate: Callable[[str], str] = str
+    ) -> None:
+        self._find_lines, self._translate = find_lines, translate
+
+    @cached_property
+    def lines(self) -> dict[int, Origin]:
+        """By line number, with the paths in the mapping."""
+        return self._find_lines()
 
     def path(self, line: int, column: int, source_line: str) -> str:
         """The path for a line and column, which both count from 1."""
@@ -52,12 +64,11 @@ class Origins(NamedTuple):
             return ""
         before = split(source_line[: max(0, column - 1)])
         word = len(before) - bool(before and before[0].startswith("@"))  # @lvs_agent is no word of the keyword
-        return origin.words[word] if word < len(origin.words) else origin.path
+        return self._translate(origin.words[word] if word < len(origin.words) else origin.path)
 
     def translated(self, of: Callable[[str], str]) -> Origins:
         """The origins with each path replaced by `of(path)`."""
-        lines = {line: Origin(of(one.path), tuple(map(of, one.words))) for line, one in self.lines.items()}
-        return Origins(lines)
+        return Origins(lambda: self.lines, lambda path: of(self._translate(path)))
 
     def moved(self, finding: Finding) -> PathFinding:
         """The finding with a path in the mapping instead of a line."""
@@ -69,16 +80,16 @@ class Origins(NamedTuple):
         return _LINE.sub(lambda match: self._path_of_line(int(match.group(1))) or match.group(), text)
 
     def _path_of_line(self, line: int) -> str:
-        return self.lines[line].path if line in self.lines else ""
+        return self._translate(self.lines[line].path) if line in self.lines else ""
 
 
-def origins(document: Document, text: str, reader: MappingReader) -> Origins:
+def find_origins(document: Document, text: str, reader: MappingReader) -> dict[int, Origin]:
     """The origins of the lines of `text`. The document comes from a mapping that `reader` has read."""
     builder = Builder(Positions())
     Expander(builder, builder.places, None, None, None).file("", text)
     walk = _Walk(builder.places, reader)
     walk.block(document, builder.top, reader.paths[id(document)])
-    return Origins(walk.lines)
+    return walk.lines
 
 
 class _Walk:
