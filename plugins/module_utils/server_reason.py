@@ -26,6 +26,7 @@ class ServerReason(enum.Enum):
     LEFT_DNS = "left-dns"
     DRAINED = "drained"
     CUT_OFF = "cut-off"
+    BROKEN_PATH = "broken-path"
     STALLED = "stalled"
     FLOWS_MOVED = "flows-moved"
     LOCAL_NODE = "local-node"
@@ -42,6 +43,7 @@ EXPLANATIONS = {
     ServerReason.SLOW_START: "slow start",
     ServerReason.LEFT_DNS: "no longer listed in DNS",
     ServerReason.CUT_OFF: "the deadline of its drain has passed",
+    ServerReason.BROKEN_PATH: "clients cannot connect to it at the VIP",
     ServerReason.STALLED: "no new clients while its check is overdue or retried",
     ServerReason.FLOWS_MOVED: "removed so that its UDP clients move",
     ServerReason.LOCAL_NODE: "this backup serves only what the master sends it",

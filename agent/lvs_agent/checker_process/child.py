@@ -42,6 +42,7 @@ from .local_node_io import KERNEL
 from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
+from .path_watch import PathWatch
 from .pile_watch import PileWatch
 from .problems import list_problems
 from .quorums import report_quorums
@@ -199,6 +200,7 @@ def run(
     resets.resume()
     keeper.start()
     UdpFlows(checker).watch()
+    PathWatch(checker)
     Supervision(loop, scripts, checker.pools.notices.notifier)
     examiner.configure()
     marks.configure(document, checker.plan.services.values())

@@ -122,15 +122,16 @@ class LedgerKeeper:
                 servers = []
                 for server in service.pool.servers:
                     key = Key(DRAIN, *destination_in(service, place.key, str(server.key)).key)
-                    servers.append(self._describe_server(service, server, key))
+                    is_broken = server.key in self._checker.writer.broken_paths.get(place.key, ())
+                    servers.append(self._describe_server(service, server, key, is_broken=is_broken))
                 pools.append(Pool(service.name, servers, pins_clients=place.scheduler == "dh"))
         keys = {server.key for pool in pools for server in pool.servers}
         return pools, {key for key in keys if self._checker.drains.is_drained(key.address, key.port)}
 
-    def _describe_server(self, service: Service, server: Server, key: Key) -> Candidate:
+    def _describe_server(self, service: Service, server: Server, key: Key, *, is_broken: bool) -> Candidate:
         state = self._checker.states[service.name]
         own, load = state.server_states[server.key], state.loads.get(server.key)
-        is_usable = has_weight(server, own, load) and not state.sorry_in
+        is_usable = has_weight(server, own, load) and not (state.sorry_in or is_broken)
         checks = list(map(self._checker.runner.state, list_checks(server)))
         has_passed = all(check is not None and check.has_run and not check.failures for check in checks)
         # At a start, the retries of a check count as used up, so that its first failure decides.

@@ -55,6 +55,8 @@ class TableWriter:
         """The time until which verdicts are collected."""
         self.weights_time = 0.0
         """The time for which slow-start weights were last computed."""
+        self.broken_paths: dict[ServiceKey, frozenset[str]] = {}
+        """By kernel service: the servers that clients cannot connect to (path_watch.py)."""
         self._foreign: set[ServiceKey] = set()
         """Services of ours that another program had set before the agent started: a stop leaves them."""
 
@@ -146,13 +148,16 @@ class TableWriter:
         return names
 
     def decide_servers(self, service: plan_checks.Service, *, as_master: bool = False) -> Decisions:
-        """Return what the servers get. For a group, only the drains count that hold in all of its kernel services.
+        """Return what the servers get. For a group, a drain counts if it holds in all kernel services, and a
+        broken path if it does in any.
 
         as_master: leave out that this director is a backup which pins the service.
         """
         service, circumstances = self._read_circumstances(service)
         pin = None if as_master or not service.services else self._local_node.find_pin(service, service.services[0])
-        return self._decide(service, circumstances._replace(drains=self._drains.find_drained(service), pin=pin))
+        broken = {name for place in service.services for name in self.broken_paths.get(place.key, ())}
+        drains = self._drains.find_drained(service)
+        return self._decide(service, circumstances._replace(drains=drains, broken_paths=broken, pin=pin))
 
     def _has_weight(self, service: plan_checks.Service, circumstances: Circumstances) -> bool:
         return any(decision.weight for decision in self._decide(service, circumstances).values())
@@ -178,7 +183,7 @@ class TableWriter:
         decided: tuple[Circumstances, Decisions] | None = None
         for place in service.services:
             drains, pin = self._drains.find_states(service, place.key), self._local_node.find_pin(service, place)
-            circumstances = shared._replace(drains=drains, pin=pin)
+            circumstances = shared._replace(drains=drains, broken_paths=self.broken_paths.get(place.key, ()), pin=pin)
             if decided is None or decided[0] != circumstances:  # a group may have thousands of equal members
                 decided = circumstances, self._decide(service, circumstances)
             entry = plan_checks.make_entry(service, place, decided[1])

@@ -73,6 +73,11 @@ def judge_server(connections: Iterable[Connection], server: Destination) -> Clie
     return Clients.SERVED if complete > states[STUCK_STATE] else Clients.UNKNOWN
 
 
+def has_stuck_client(connections: Iterable[Connection]) -> bool:
+    """Return whether one of these connections has not completed its handshake."""
+    return any(connection.state == STUCK_STATE for connection in connections)
+
+
 def find_stuck_server(connections: Sequence[Connection], servers: Sequence[Destination], *, is_sticky: bool) -> str:
     """Return the address of a server to which no client can connect while another server works, or ''.
 

@@ -43,6 +43,8 @@ def find_impairment(service: Service, server: Server, reasons: Collection[Server
         return _describe_down(server, reasons)
     if ServerReason.DRAINED in reasons or ServerReason.LOAD_DRAIN in reasons:
         return Impairment("server-drained", "drained")
+    if ServerReason.BROKEN_PATH in reasons:
+        return Impairment("path-broken", "unreachable at the VIP")
     if server.get("standby") or service.get("suspended"):
         return None
     impairment = None

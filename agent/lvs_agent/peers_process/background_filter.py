@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from ..peers.takeover_filter import TakeoverFilter
     from ..peers.takeover_filter_io import Rules
-    from .worker_io import Worker
+    from ..worker_io import Worker
 
 RETRY_INTERVAL = 5.0
 """Seconds after a failed change at which it is tried again."""

@@ -19,6 +19,7 @@ from ..peers import reach, returning, two_masters
 from ..peers.ability import Rank, Role
 from ..peers.returning import Peer
 from ..peers.takeover_filter_io import Rules
+from ..worker_io import Worker
 from . import roles, samples, wire
 from .background_filter import BackgroundFilter
 from .comparison import Comparison, Ports
@@ -31,7 +32,6 @@ from .planned_standby import PlannedStandby
 from .sharing import Link, Sharing
 from .sharing_io import Kernel
 from .streams import Streams
-from .worker_io import Worker
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Ledger

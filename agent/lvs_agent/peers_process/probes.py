@@ -21,9 +21,9 @@ from ..measure.messages import MAX_ROWS, Probing, Row
 from ..measure.passes import Passes
 from ..peers.ability import Health
 from ..problem import Finding, make_finding
+from ..worker_io import Worker
 from . import wire
 from .probe_rounds import ROUND_TIMEOUT, Ports, Rounds
-from .worker_io import Worker
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types

@@ -19,7 +19,7 @@ from ..programs_io import run_program
 from ..shares import beacon, lease_io
 from ..shares.rules import shared_mac
 from ..vrrp import announce
-from .worker_io import Worker
+from ..worker_io import Worker
 
 if TYPE_CHECKING:
     from ..link.state import Address

@@ -55,6 +55,7 @@ class Circumstances(NamedTuple):
     drains: Mapping[str, DrainState] = MappingProxyType({})
     left_dns: Collection[str] = ()
     """They keep their connections for a while. Most of them have left the pool too."""
+    broken_paths: Collection[str] = ()
     stalled: Collection[str] = ()
     with_threshold: Collection[str] = ()
     """The servers whose connections the file limits. Only needed beside stalled ones."""
@@ -210,6 +211,13 @@ def _cut_off(case: _Case) -> _Changes:
     return ((key, None) for key, drain in case.circumstances.drains.items() if drain is DrainState.CUT_OFF)
 
 
+def _avoid_broken_paths(case: _Case) -> _Changes:
+    """The evidence is a comparison, so it never costs the last server that has a weight."""
+    broken = case.circumstances.broken_paths
+    if broken and any(decision.weight for key, decision in case.decisions.items() if key not in broken):
+        yield from ((key, 0) for key, _weight in case.list_chosen(broken))
+
+
 def _limit_stalled(case: _Case) -> _Changes:
     """A server at its limit gets no new clients. Unlike a weight of 0, that moves no persistent client.
 
@@ -266,6 +274,7 @@ RULES: tuple[tuple[ServerReason, Callable[[_Case], _Changes]], ...] = (
     (ServerReason.LEFT_DNS, _let_dns_members_finish),
     (ServerReason.DRAINED, _drain),
     (ServerReason.CUT_OFF, _cut_off),
+    (ServerReason.BROKEN_PATH, _avoid_broken_paths),
     (ServerReason.STALLED, _limit_stalled),
     (ServerReason.FLOWS_MOVED, _move_flows),
     (ServerReason.LOCAL_NODE, _pin_to_local_server),

@@ -24,6 +24,8 @@ class Turnover(NamedTuple):
 
     new: int = 0
     open: int = 0
+    growth: int = 0
+    """By how many the open ones have grown."""
 
 
 def list_outliers(servers: Mapping[str, Turnover]) -> set[str]:
@@ -36,6 +38,13 @@ def list_outliers(servers: Mapping[str, Turnover]) -> set[str]:
         if is_open_for_long and others.new >= MIN_OTHERS and own.open * others.new >= FACTOR * others.open * own.new:
             outliers.add(name)
     return outliers
+
+
+def list_unfinishing(servers: Mapping[str, Turnover]) -> set[str]:
+    """Return the servers that may have ended hardly any connection since the last look, while clients arrive."""
+    if not any(server.new for server in servers.values()):
+        return set()
+    return list_outliers(servers) | {name for name, own in servers.items() if own.open and 2 * own.growth >= own.new}
 
 
 def count_looks(before: Mapping[str, int], servers: Mapping[str, Turnover]) -> dict[str, int]:

@@ -130,6 +130,13 @@ CODES = (
         "to end such connections at once, write reset_connections in the virtual server, without inhibit_on_failure",
     ),
     Code(
+        "path-broken",
+        WARNING,
+        Source.AGENT,
+        "A DR or TUN server passes its checks, but clients cannot connect to it at the VIP, so it gets none.",
+        "give it the VIP with lvs.cluster.site, let its application listen on the VIP, and open its firewall for that",
+    ),
+    Code(
         "connections-pile-up",
         WARNING,
         Source.AGENT,

@@ -30,7 +30,12 @@ def respond_with_503(listener):
 
 @pytest.fixture(scope="module", autouse=True)
 def servers():
-    commands = ("link set lo up", "link add a up type veth peer name b", "link set b up", "addr add 10.9.0.1/24 dev a")
+    commands = (
+        "link set lo up",
+        "link add eth8 up type veth peer name eth9",
+        "link set eth9 up",
+        "addr add 10.9.0.1/24 dev eth8",
+    )
     subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
     with socket.create_server((HERE, HANGING)), socket.create_server((HERE, UNAVAILABLE)) as listener:  # noqa: SIM117
         with socket.socket(type=socket.SOCK_DGRAM) as deaf:

@@ -25,7 +25,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import ro
 from ansible_collections.lvs.cluster.plugins.module_utils.health import forwarding_io, host_io
 
 import lvs_agent
-from lvs_agent import loop, realtime
+from lvs_agent import loop, realtime, worker_io
 from lvs_agent.checker_process import local_node, local_node_io
 from lvs_agent.checker_process.host_settings_io import list_lost_settings, list_stuck_clients
 from lvs_agent.checks import runner_io
@@ -38,7 +38,7 @@ from lvs_agent.link import netlink_io
 from lvs_agent.notify import scripts
 from lvs_agent.parent import child, stop_signals_io
 from lvs_agent.peers import takeover_filter_io
-from lvs_agent.peers_process import exchange, nodes_io, sharing_io, worker_io
+from lvs_agent.peers_process import exchange, nodes_io, sharing_io
 from lvs_agent.shares import lease_io
 from lvs_agent.system import liveness, open_files_io, process_start_io, processes_io, title_io
 from lvs_agent.vrrp import listener_io, socket_io

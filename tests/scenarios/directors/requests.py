@@ -25,8 +25,8 @@ def measure(targets, _open_transport, _patience):
 
 def _send(sender, target):
     cluster, address = sender.cluster, target["address"]
-    if not target["interface"]:  # to a NAT server's own address
-        return _ask_server(sender, address)
+    if not target["interface"]:  # to a NAT server's own address, or a checker's handshake with a DR server
+        return _ask_server(sender, next(iter(target["servers"]), address))
     if sender.holds(address) and target["servers"]:
         return _ask_server(sender, target["servers"][0])
     master = cluster.find_receiver(address)

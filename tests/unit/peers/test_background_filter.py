@@ -11,7 +11,7 @@ import pytest
 from lvs_agent.loop import Loop
 from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import background_filter
-from lvs_agent.peers_process.worker_io import Worker
+from lvs_agent.worker_io import Worker
 
 FIRST, SECOND, THIRD = (TakeoverFilter((f"192.0.2.{last}",)) for last in (1, 2, 3))
 

@@ -20,12 +20,12 @@ from lvs_agent.ipvs.transfer import DEFAULT_TIMEOUTS
 from lvs_agent.loop import Loop
 from lvs_agent.peers_process import copies, directors, exchange, samples, transfer_io
 from lvs_agent.peers_process.status import list_problems, report
-from lvs_agent.peers_process.worker_io import Worker
 from lvs_agent.plan.peers import plan as plan_peers
 from lvs_agent.plan.process import PEER_WAIT
 from lvs_agent.vrrp.router import Settings, State, create
 from lvs_agent.vrrp_process.arbiter import Arbiter, Ports
 from lvs_agent.vrrp_process.returning import Returning
+from lvs_agent.worker_io import Worker
 
 
 @pytest.mark.parametrize("is_remade", [False, True], ids=["same interface", "interface made again"])

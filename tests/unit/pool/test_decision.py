@@ -51,6 +51,8 @@ def decide_first(pool=POOL, failed="", load=None, check_weight=None, **circumsta
         ({"drains": DRAINED}, 0, None, "drained"),
         ({"drains": DRAINED, "failed": "a"}, None, None, "down drained"),
         ({"drains": CUT_OFF}, None, None, "drained cut-off"),
+        ({"broken_paths": "a"}, 0, None, "broken-path"),
+        ({"broken_paths": "a", "failed": "bc"}, 100, None, ""),
         ({"stalled": "a"}, 100, 1, "stalled"),
         ({"stalled": "ab"}, 100, None, ""),
         ({"stalled": "a", "with_threshold": "b"}, 100, None, ""),

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Waits for slow programs in a thread, so that the loop goes on reporting to the other directors."""
+"""Waits for slow programs in a thread, so that the loop goes on with its own work."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
 if TYPE_CHECKING:
-    from ..loop import Loop
+    from .loop import Loop
 
 _T = TypeVar("_T")
 

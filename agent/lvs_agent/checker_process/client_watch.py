@@ -1,0 +1,102 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Looks at how the clients of each server fare, in the TCP services with redispatch.
+
+The kernel's counters are cheap, and say which servers are worth a closer look. Only then is its list of connections
+read. pile_watch.py and path_watch.py judge. A backup schedules no connections, so it finds nothing.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+from collections.abc import Generator, Iterator, Sequence
+from socket import IPPROTO_TCP
+from typing import TYPE_CHECKING, NamedTuple
+
+from .. import slices
+from ..ipvs.connections import MAX_QUICK_LINES
+from ..measure import clients
+from ..plan.checks import destination_in
+from ..pool.piles import Turnover
+
+if TYPE_CHECKING:
+    from ..ipvs.connections import Connection
+    from ..ipvs.stats import ServiceStats
+    from ..ipvs.table import ServiceKey
+    from ..plan.checks import Service
+    from .checker import Checker
+
+REST_FACTOR = 50
+"""After a look, the next waits so many times its duration."""
+
+
+class Counted(NamedTuple):
+    """One kernel service, and by name its servers that get clients."""
+
+    service: Service
+    key: ServiceKey
+    servers: dict[str, Turnover]
+
+    def group_clients(self, connections: Sequence[Connection]) -> dict[str, list[Connection]]:
+        """Return the connections of the service's clients by server."""
+        names = {destination_in(self.service, self.key, name).key: name for name in self.servers}
+        groups: dict[str, list[Connection]] = {name: [] for name in self.servers}
+        for connection in clients.select_clients(connections, self.key.address or "", self.key.port):
+            if name := names.get((connection.destination, connection.destination_port)):
+                groups[name].append(connection)
+        return groups
+
+
+class ClientWatch:
+    """Runs the steps of `look` again and again, at least `interval` seconds apart."""
+
+    interval: float
+
+    def __init__(self, checker: Checker) -> None:
+        self._checker, self._loop = checker, checker.loop
+        self._counters: dict[tuple[ServiceKey, str], tuple[int, int]] = {}
+        """At the last look: the connections that each server had ever had, and its open ones."""
+        self._plan_look(self._loop.now())
+
+    def look(self) -> Iterator[bool]:
+        """Take one look, in steps for `slices.work`."""
+        raise NotImplementedError
+
+    def count_clients(self) -> list[Counted]:
+        """Return what the counters show since the last call."""
+        watched = {}
+        for service in self._checker.plan.services.values():
+            if service.block.redispatch and len(service.real_servers) > 1:
+                watched.update({place.key: service for place in service.services if place.key.protocol == IPPROTO_TCP})
+        before, self._counters = self._counters, {}
+        all_stats = self._checker.table.read_stats(watched) if watched else None
+        return [self._count(watched[stats.service.key], stats, before) for stats in all_stats or ()]
+
+    def take_sample(self) -> Generator[bool, None, clients.Sample]:
+        """Read the beginning of the kernel's list of connections, in steps."""
+        table = []
+        with contextlib.suppress(OSError, ValueError):  # a part of the list is a sample too
+            for connection in itertools.islice(self._checker.table.list_connections(), MAX_QUICK_LINES):
+                table.append(connection)
+                yield False
+        return clients.take_sample(table)
+
+    def _count(
+        self, service: Service, stats: ServiceStats, before: dict[tuple[ServiceKey, str], tuple[int, int]]
+    ) -> Counted:
+        key, servers = stats.service.key, {}
+        rows = {row.destination.key: row for row in stats.destinations if row.destination.weight}
+        for name in service.real_servers:
+            if row := rows.get(destination_in(service, key, name).key):
+                self._counters[key, name] = row.counters.conns, row.active
+                total, active = before.get((key, name), self._counters[key, name])
+                servers[name] = Turnover(max(0, row.counters.conns - total), row.active, row.active - active)
+        return Counted(service, key, servers)
+
+    def _plan_look(self, last_began: float) -> None:
+        now = self._loop.now()
+        self._loop.wake(self, now + max(self.interval, REST_FACTOR * (now - last_began)), self._begin_look)
+
+    def _begin_look(self, now: float) -> None:
+        slices.work(self._loop, self, self.look(), lambda: self._plan_look(now))

@@ -1,0 +1,151 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the DR and TUN servers that pass their checks, and that clients cannot connect to, as after a loss of the VIP.
+
+A stuck client alone may be a scanner, and a handshake of this director that fails may have met an allow-list. So a
+server counts as broken only if both happen, no other client gets through, and another server accepts the same
+handshake. Nothing is sent until a client is stuck. A broken server has no clients, so only handshakes show its repair.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Iterator, Mapping
+from functools import partial
+from typing import TYPE_CHECKING, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients
+
+from ..ipvs.table import Forward
+from ..measure import clients
+from ..plan.checks import destination_in
+from ..pool.piles import list_unfinishing
+from .client_watch import ClientWatch, Counted
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..ipvs.table import Destination, ServiceKey
+    from ..worker_io import Worker
+    from .checker import Checker
+
+log = logging.getLogger("checker")
+
+WITNESSES = 2
+"""The number of other servers that get a handshake for comparison."""
+MAX_ASKED = 30
+"""The most servers in doubt that get one at a time."""
+
+
+class _Trial(NamedTuple):
+    """The handshakes for one kernel service. sample: the connections before them."""
+
+    counted: Counted
+    doubted: frozenset[str]
+    sample: clients.Sample
+
+
+class PathWatch(ClientWatch):
+    """Keeps `Checker.writer.broken_paths` up to date."""
+
+    interval = 1.0
+
+    def __init__(self, checker: Checker) -> None:
+        super().__init__(checker)
+        self._worker: Worker | None = None
+        self._running: set[ServiceKey] = set()
+        self._results: list[tuple[_Trial, Mapping[str, bool]]] = []
+
+    def look(self) -> Iterator[bool]:
+        """Judge the handshakes that have ended, and begin the next ones."""
+        services = [] if self._checker.document.net_namespace_ipvs else self.count_clients()
+        broken = self._checker.writer.broken_paths
+        for key in broken.keys() - {counted.key for counted in services}:
+            self._set_broken(key, frozenset())
+        results, self._results = self._results, []
+        has_failures = any(False in accepted.values() for _trial, accepted in results)
+        suspects = {counted.key: _list_suspects(counted) for counted in services if counted.key not in self._running}
+        sample = (yield from self.take_sample()) if has_failures or any(suspects.values()) else clients.take_sample(())
+        for trial, accepted in results:
+            self._judge(trial, accepted, sample)
+        for counted in services:
+            if counted.key in self._running:
+                continue
+            groups = counted.group_clients(sample.connections) if suspects.get(counted.key) else {}
+            stuck = {name for name in suspects.get(counted.key, ()) if clients.has_stuck_client(groups[name])}
+            doubted = self._select_up(counted, stuck.union(broken.get(counted.key, ())))
+            if doubted:
+                self._begin_trial(_Trial(counted, doubted, sample))
+            else:
+                self._set_broken(counted.key, doubted)
+
+    def _select_up(self, counted: Counted, names: set[str]) -> frozenset[str]:
+        """A server that fails its checks is theirs to judge, and returns as soon as they pass."""
+        state = self._checker.states.get(counted.service.name)
+        states = state.server_states if state is not None else {}
+        return frozenset(name for name in names if name in states and states[name].up)
+
+    def _begin_trial(self, trial: _Trial) -> None:
+        from ..worker_io import Worker  # noqa: PLC0415 - most directors never need a thread
+
+        service, key, servers = trial.counted
+        witnesses = [name for name in servers if name not in trial.doubted and _is_direct(trial.counted, name)]
+        names = [*sorted(trial.doubted)[:MAX_ASKED], *witnesses[:WITNESSES]]
+        asked = {name: destination_in(service, key, name) for name in names}
+        self._worker = self._worker or Worker(self._loop)
+        work = partial(_ask_servers, key, asked, self._checker.document)
+        try:
+            self._worker.run(work, lambda accepted: self._results.append((trial, accepted)))
+        except RuntimeError as error:
+            log.warning("%s: the clients' path to its servers cannot be tested now: %s", service.name, error)
+        else:
+            self._running.add(key)
+
+    def _judge(self, trial: _Trial, accepted: Mapping[str, bool], sample: clients.Sample) -> None:
+        key = trial.counted.key
+        self._running.discard(key)
+        failed = {name for name in trial.doubted if accepted.get(name) is False} if any(accepted.values()) else set()
+        before = self._checker.writer.broken_paths.get(key, frozenset())
+        present = trial.counted.group_clients(sample.connections)
+        new = trial.counted.group_clients(clients.list_new(trial.sample, sample))
+        for name in failed - before:
+            server = destination_in(trial.counted.service, key, name)
+            is_served = clients.judge_server(new[name], server) is Clients.SERVED
+            if is_served or not clients.has_stuck_client(present[name]):
+                failed.remove(name)
+        self._set_broken(key, self._select_up(trial.counted, failed))
+
+    def _set_broken(self, key: ServiceKey, names: frozenset[str]) -> None:
+        writer = self._checker.writer
+        before = writer.broken_paths.pop(key, frozenset())
+        if names:
+            writer.broken_paths[key] = names
+        for name in sorted(names - before):
+            log.warning("%s: clients cannot connect to %s although its checks pass, so it gets none", key, name)
+        for name in sorted(before - names):
+            log.info("%s: the clients' path to %s no longer counts as broken", key, name)
+        if names != before:
+            writer.write_services(
+                [name for name, service in self._checker.plan.services.items() if key in service.keys]
+            )
+
+
+def _ask_servers(key: ServiceKey, servers: Mapping[str, Destination], document: model.Document) -> dict[str, bool]:
+    """Runs in the thread, where the long import holds up no check."""
+    try:
+        from ..measure.handshakes_io import try_handshakes  # noqa: PLC0415
+
+        return try_handshakes(key, servers, document)
+    except Exception as error:  # noqa: BLE001 - the checker must outlive a test that it can do without
+        log.warning("%s: the clients' path to its servers cannot be tested: %s", key, error)
+        return {}
+
+
+def _is_direct(counted: Counted, name: str) -> bool:
+    """With NAT, clients and checks use the same address of the server."""
+    return counted.service.destinations[name].forward is not Forward.MASQ
+
+
+def _list_suspects(counted: Counted) -> set[str]:
+    names = list_unfinishing(counted.servers) if counted.key.port else ()
+    return {name for name in names if _is_direct(counted, name)}
