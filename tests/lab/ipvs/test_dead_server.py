@@ -87,3 +87,19 @@ def test_without_redispatch_the_client_waits_in_vain(site):
         becomes(director.real_servers, [DESTINATIONS["r1"]])
         with pytest.raises(OSError, match=r"timed out|No route"):
             ask(connection)
+
+
+def test_a_client_of_a_server_without_the_vip_reaches_another(site):
+    server = site.servers["r2"]
+    with run_director(site, "agent") as (vip, _director):
+
+        def ask_new_connection():
+            with site.client:
+                connection = connect(vip, 80, 4 * PATIENCE)
+            with connection:
+                return ask(connection)
+
+        server.batch(f"address del {vip}/32 dev lo")
+        assert ask_new_connection() == "r1"
+        server.batch(f"address add {vip}/32 dev lo")
+        becomes(ask_new_connection, "r2", 15)

@@ -51,7 +51,8 @@ def watch_status(sites, alarms):
     while not sites.stopping.is_set():
         for director in DIRECTORS:
             problems = sites.pair.read_status(director)["problems"]
-            alarms.update(f"status: {row['text']}" for row in problems if row["severity"] == "critical")
+            grave = (row for row in problems if row["severity"] == "critical" or row["code"] == "path-broken")
+            alarms.update(f"status: {row['text']}" for row in grave)
         time.sleep(3)
 
 
