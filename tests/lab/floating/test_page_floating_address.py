@@ -44,6 +44,11 @@ def read_instance(cluster, name):
     return read_status(cluster, name)["vrrp"]["instances"]["VIP_10.7.0.100"]
 
 
+def is_ready(cluster, name):
+    instance = read_instance(cluster, name)
+    return instance["state"] == "BACKUP" and not instance["priority_reasons"]
+
+
 def test_a_misspelt_unit_is_refused_in_check_mode(user):
     path = user.folder / "group_vars" / "all.yml"
     text = path.read_text()
@@ -57,6 +62,7 @@ def test_a_misspelt_unit_is_refused_in_check_mode(user):
 
 def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
     output = user.type(typed(PAGE, "-i inventory.yml lvs.cluster.site")[0])
+    assert "handshakes completed, but no response tested, for TCP 10.7.0.100:80" in output
     assert "real_servers" not in "".join(line for line in output.splitlines() if "WARNING" in line)
     assert wait(lambda: len(holders(user.cluster)) == 1, 20, 0.5) is not None
     assert "ip_vs" not in user.cluster.ssh("d1", "cat /proc/modules").stdout
@@ -72,11 +78,11 @@ def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
 def test_a_dead_or_frozen_proxy_loses_the_address(user, signal):
     cluster = user.cluster
     if holders(cluster) != ["d1"]:
-        assert wait(lambda: read_instance(cluster, "d1")["state"] == "BACKUP", 20, 0.5) is not None
+        assert wait(lambda: is_ready(cluster, "d1"), 20, 0.5) is not None
         cluster.ssh("d2", "systemctl stop haproxy")
         assert wait(lambda: holders(cluster) == ["d1"], 20, 0.5) is not None
         cluster.ssh("d2", "systemctl start haproxy")
-    assert wait(lambda: read_instance(cluster, "d2")["state"] == "BACKUP", 20, 0.5) is not None
+    assert wait(lambda: is_ready(cluster, "d2"), 20, 0.5) is not None
     measure(cluster, signal)
 
 
@@ -99,7 +105,7 @@ def test_a_unit_without_a_file_differs_from_a_stopped_one(user):
             return tracked["last"].startswith(f"haproxy.service: {text};") and tracked["unchecked"] is unchecked
 
         assert wait(is_shown, 20, 0.5) is not None, text
-    assert wait(lambda: read_instance(cluster, backup)["state"] == "BACKUP", 20, 0.5) is not None
+    assert wait(lambda: is_ready(cluster, backup), 20, 0.5) is not None
 
 
 def test_the_drill_kills_haproxy_and_the_other_host_answers(user):

@@ -43,7 +43,7 @@ def forbid_forwarding_on_the_backup(project):
 
 
 def track_with_a_weight_despite_nopreempt(project):
-    project.cluster["vrrp_track_checks"][0]["weight"] = -50
+    project.cluster["vrrp_track_checks"][0].update(weight=-50, yield_on_failure=False, yield_after=0)
 
 
 def drop_packets_to_the_vip(project):
