@@ -80,6 +80,7 @@ orders:
 
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.lvs.cluster.plugins.module_utils.change import leftovers_io
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state, validate
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, systemd_io
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
@@ -137,6 +138,9 @@ def main() -> None:
             if orders and state == "present":
                 original_state.remember_services(units)
             systemd_io.carry_out(module.run_command, orders)
+            is_dead = units["agent"].enabled == "enabled" and not any(unit.runs for unit in units.values())
+            if state == "absent" and is_dead and (failure := leftovers_io.remove_services(module.run_command)):
+                module.warn(f"the IPVS table may still have the agent's services ({failure}); a reboot removes them")
             if changed and state == "restored":
                 original_state.forget_services()
     except (OSError, systemd_io.ServiceError, commands.UnitError) as error:

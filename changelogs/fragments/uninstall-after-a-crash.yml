@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - An uninstall removes the services that a crashed agent has left in the IPVS table.
