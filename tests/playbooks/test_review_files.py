@@ -11,8 +11,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils import offline
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs
-
-from .inventories import with_networks
+from plugin_utils.inventories import with_networks
 
 UDP = {"vip": "192.0.2.80", "services": [{"type": "udp", "port": 514, "real_servers": "real_servers"}]}
 
