@@ -271,21 +271,12 @@ FAULTS = {
 }
 
 
-FIRST_SEEDS = {
-    "an unknown master loses its servers": 54,
-    "a rollback takes every cluster": 229,
-    "servers wait for all clusters": 63,
-}
-"""The first seed that shows a rare fault. The search goes on from there, because seeds change with the generator."""
-
-
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_sequences_find_a_fault_that_is_put_back(monkeypatch, fault):
     put_back, symptom = FAULTS[fault]
     put_back(monkeypatch)
-    first = FIRST_SEEDS.get(fault, 0)
     with pytest.raises(AssertionError, match=symptom):
-        list(map(run_sequence, range(first, first + 1000)))
+        list(map(run_sequence, range(1000)))
 
 
 @pytest.mark.parametrize("seed", range(4))
