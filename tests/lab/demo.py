@@ -212,7 +212,7 @@ def run(screen: Screen, engine: str) -> None:
         screen.line("hosts booted", f"4 in {time.monotonic() - start:.1f} s: Debian 12, systemd, sshd, ip_vs")
         cluster.enter()  # from here on this program is the client
         for name in REAL:
-            cluster.ssh(name, "systemctl enable --now web")
+            cluster.ssh(name, "systemctl start web")
         demo = Demo(screen, cluster, engine)
         if not deploy(demo):
             return

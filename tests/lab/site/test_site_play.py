@@ -65,7 +65,7 @@ def cluster(tmp_path_factory):
     topology = mixed(DEMO, "d2", "r2") if has_image("trixie") else DEMO
     cluster = Cluster.up(tmp_path_factory.mktemp("site") / "lab", topology)
     for name in ("r1", "r2"):
-        cluster.ssh(name, "systemctl enable --now web")
+        cluster.ssh(name, "systemctl enable --now --no-reload web")
     yield cluster
     cluster.down()
 
@@ -127,7 +127,9 @@ def test_a_mistake_is_refused_before_any_host_is_touched(cluster, before):
     assert differences(cluster, before) == {}
 
 
-def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
+def test_the_first_play_makes_a_cluster_that_serves(cluster, request):
+    if any("before" in test.fixturenames for test in request.session.items):  # reading all hosts takes ten seconds
+        request.getfixturevalue("before")
     play = Play(cluster, persistence_timeout=0)
     assert play.good, play.output
     assert all(play.changes.values())
