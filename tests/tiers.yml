@@ -4,7 +4,7 @@
 
 # A file belongs to the part with the longest path that contains it. Jobs start in the order of the parts.
 #
-#   lane                 pure; background: in virtual time, at a low priority; hosts: whole hosts;
+#   lane                 pure; background: in virtual time, at a low priority after the tier quick; hosts: whole hosts;
 #                        timed: with protocol timers; alone: it measures times, so only the background runs beside it
 #   alone                the names of its files that are in that lane instead
 #   needs                names of tools/probe. Every lab test also needs `netns`, and what its marks say

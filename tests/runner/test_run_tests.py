@@ -179,10 +179,11 @@ def test_help_lists_the_parts_and_a_wrong_name_points_to_it(checkout):
     assert checkout.run("lba") == (1, "run-tests: lba is neither a part nor a path with tests; --help lists the parts")
 
 
-def test_simulations_run_at_a_low_priority(checkout):
+def test_simulations_after_the_quick_tier_run_at_a_low_priority(checkout):
     checkout.write(
         "tests/scenarios/test_d.py", f"import os\ndef test_it(): assert os.nice(0) == {min(os.nice(0) + 7, 19)}"
     )
+    checkout.declare_tiers({"tests/scenarios/test_d.py": "ci"})
     assert checkout.run("scenarios") == (0, "2 passed, 0 failed, 0 skipped")
 
 

@@ -18,6 +18,7 @@ from . import OUTPUT, ROOT
 from .jobs import Job, choose_next
 from .needs import list_unmet
 from .results import FAILED, MACHINE, Result, Results, is_green, read_results, summarize
+from .tiers import TIERS
 
 POLL_SECONDS = 0.05
 GUEST_KERNEL = "LVS_LAB_GUEST_KERNEL"
@@ -56,7 +57,7 @@ class RunningJob:
         if self.is_isolated:
             command += ["--isolate", "files" if self.job.part.downloads else "network"]
         command += [self.temporary.name, str(self.differences)]
-        if self.job.lane == "background":
+        if self.job.lane == "background" and self.job.tiers != TIERS[:1]:  # `make test` would wait for it in the end
             command.append(str(ROOT / "tools" / "low-priority"))
         return command
 
