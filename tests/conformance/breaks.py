@@ -71,7 +71,7 @@ SUMMED = "return None if _has_valid_checksum(datagram, expect) else Discard.CHEC
 OWN_MAC = _one(DEVICES, "return bytes((0, 0, 0x5E, 0,", "return bytes((2, 0, 0x5E, 0,")
 ACCEPTED = _one("link/no_accept.py", 'verdict = "counter drop" if self.counters else "drop"', 'verdict = "accept"')
 FOLLOWING = "following = router.deadline + settings.advert_int"
-FAREWELL = '"shutdown"), (SendAdvert(0), *_left(router, Notice.STOP))'
+FAREWELL = '"shutdown"), (*planned.resign(router), *_left(router, Notice.STOP))'
 BETTER = "if sender_rank > own_rank:"
 LESSER = "lower = event.priority < router.priority"
 SKEW = "return weight * router.active_adver_interval"
@@ -101,7 +101,7 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
     "T06": _one(PLACE, SOURCE, "plan.advertised[0]"),
     "T07": _one(PLACE, SOURCE, "plan.advertised[0]"),
     "T09": _one(PACKET, V3_HEAD, V3_HEAD.replace("0x31", "0x32")),
-    "T10": _one(MACHINE, FAREWELL, FAREWELL.replace("SendAdvert(0)", "SendAdvert(router.priority)")),
+    "T10": _one(MACHINE, FAREWELL, FAREWELL.replace("*planned.resign(router)", "SendAdvert(router.priority)")),
     "T11": _one(PACKET, V3_HEAD, V3_HEAD.replace("count,", "count - 1,")),
     "T12": _one(PACKET, V3_HEAD, V3_HEAD.replace("advert.interval", "advert.interval | 0x1000")),
     "T13": _one(PACKET, V3_HEAD, V3_HEAD.replace("advert.interval", "advert.interval // 100")),
@@ -193,7 +193,7 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
     "S20": _one(
         MACHINE,
         FAREWELL,
-        FAREWELL.replace("(SendAdvert(0), *_left(router, Notice.STOP))", "_left(router, Notice.STOP)"),
+        FAREWELL.replace("(*planned.resign(router), *_left(router, Notice.STOP))", "_left(router, Notice.STOP)"),
     ),
     "S21": _one(MACHINE, ZERO, ZERO.replace("skew_time", "active_down_interval")),
     "S22": ((MACHINE, LESSER, LESSER.replace("<", "<=")), (MACHINE, BETTER, "if sender_rank[0] > own_rank[0]:")),
