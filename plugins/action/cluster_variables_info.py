@@ -88,10 +88,19 @@ def _find_addresses(
         elif host in failures:
             remedy = f"repair that, or {found_addresses.advise(host)}"
             found[host] = found_addresses.Found((), f"{host} could not be examined: {failures[host]}", remedy)
+    doubtful = [
+        host
+        for host in use.unaddressed
+        if host not in missing
+        and found_addresses.is_doubtful(found[host], known.read_facts(host), use.unaddressed[host])
+    ]
+    for host in earlier.keys() & doubtful:
+        vips = found_addresses.list_vips(use.unaddressed[host])
+        found[host] = found_addresses.prefer_record(found[host], earlier[host], known.read_facts(host), vips)
     responding = [host for host in known.every_director() if host not in failures]
     return {
         "found": inventory.plain({host: one._asdict() for host, one in found.items()}),
-        "recall_from": responding if missing and recorded is None else [],
+        "recall_from": responding if (missing or doubtful) and recorded is None else [],
     }
 
 

@@ -18,6 +18,7 @@ SECRET_NAME = re.compile(r"passw|pass\b|passphrase|pwd|secret|psk|token|peer_key
 SECRET_VARIABLE = re.compile(rf"{SECRET_NAME.pattern}|^vault_|_pw$|_key$", re.IGNORECASE)
 _NAME = rf"(?:{SECRET_NAME.pattern})\w*"
 _IN_URL = re.compile(r"(://[^\s/:@]*:)(\S+)(?=@)")
+_IN_QUERY = re.compile(rf"([?&]\w*{_NAME}=)[^\s&'\"]+", re.IGNORECASE)
 _IN_MAPPING = re.compile(rf"""({_NAME}\\?['"]: )(.+)""", re.IGNORECASE)
 """After a key of a mapping that has become a text."""
 _AFTER_NAME = re.compile(rf"({_NAME}(?:\s*[:=]\s*|\s+))(\S.*)", re.IGNORECASE)
@@ -67,7 +68,8 @@ def list_secrets(item: object, *, is_secret: bool = False) -> Iterator[str]:
     if isinstance(item, dict):
         for key, part in item.items():
             yield from list_secrets(key)
-            yield from list_secrets(part, is_secret=is_secret or bool(SECRET_NAME.search(str(key))))
+            may_be_secret = key == "auth_type" or bool(SECRET_NAME.search(str(key)))  # if swapped with auth_pass
+            yield from list_secrets(part, is_secret=is_secret or may_be_secret)
     elif isinstance(item, (list, tuple)):
         for part in item:
             yield from list_secrets(part, is_secret=is_secret)
@@ -94,5 +96,5 @@ def mask_mappings(message: str) -> str:
 
 
 def mask_urls(text: str) -> str:
-    """Mask the password of each URL."""
-    return _IN_URL.sub(rf"\1{MASK}", text)
+    """Mask the password of each URL, and the secrets in its query."""
+    return _IN_QUERY.sub(rf"\1{MASK}", _IN_URL.sub(rf"\1{MASK}", text))

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
-from ansible_collections.lvs.cluster.plugins.module_utils.quoting import mask_urls
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, mask_urls
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
 if TYPE_CHECKING:
@@ -61,6 +61,8 @@ def _compare_blocks(old: Block, new: Block, place: list[str]) -> Iterator[str]:
                     )
         elif isinstance(before, dict) and isinstance(after, dict) and key != "lvs_method":
             yield from _compare_blocks(before, after, [*place, key])
+        elif key == "argv":
+            yield f"{prefix}command {_format_command(before)} -> {_format_command(after)}"
         else:
             yield f"{prefix}{key} {_format_value(before)} -> {_format_value(after)}"
 
@@ -90,7 +92,7 @@ def _name_block(block: Block) -> tuple[str, Block]:
         address = format_endpoint(block["address"], block["port"]) if block.get("port") else block["address"]
         return f"{block.get('protocol', '')} {address}".lstrip(), block
     key = next((key for key in ("name", "path", "fwmark", "group") if key in block), "")
-    return f"{key} {block[key]}" if key in ("fwmark", "group") else str(block.get(key, first)), block
+    return f"{key} {block[key]}" if key in ("fwmark", "group") else format_name(block.get(key, first)), block
 
 
 def _title(name: str, block: Block) -> str:
@@ -103,13 +105,22 @@ def _list_members(block: Block) -> str:
     return f", with {', '.join(members)}" if members else ""
 
 
+def _format_command(argv: Any) -> str:
+    """Leave out the arguments, any of which can be a password."""
+    if not argv:
+        return "not set"
+    return f"{argv[0]} ..." if len(argv) > 1 else str(argv[0])
+
+
 def _format_value(value: object) -> str:
     if value is None:
         return "not set"
     if isinstance(value, dict):
-        if set(value) in ({"method"}, {"argv"}):
-            return _format_value(next(iter(value.values())))
+        if "argv" in value:
+            return _format_command(value["argv"])
+        if set(value) == {"method"}:
+            return _format_value(value["method"])
         return f"{{{', '.join(f'{key}: {_format_value(part)}' for key, part in value.items())}}}"
     if isinstance(value, list):
         return f"[{', '.join(map(_format_value, value))}]"
-    return str(value).lower() if isinstance(value, bool) else str(value)
+    return str(value).lower() if isinstance(value, bool) else format_name(value)

@@ -91,12 +91,16 @@ def _parse_service_address(service: Block) -> Address | None:
     return networks.parse_vip(habits.split_endpoint(str(service.get("address")))[0])
 
 
+def _read_method(service: Block) -> str:
+    method = service.get("lvs_method") or service.get("lb_kind")
+    return str(method.get("method") if isinstance(method, dict) else method).upper().partition(" ")[0]
+
+
 def _list_landmarks(configs: Sequence[Block], *, is_director: bool) -> list[Address]:
     """Return the VIPs in whose networks a host is expected. A real server behind NAT is in that of its gateway."""
     vips = list_vips(configs)
     services = [service for config in configs for service in list_blocks(config, "virtual_server")]
-    methods = {str(service.get("lvs_method") or service.get("lb_kind")).upper() for service in services}
-    if is_director or "NAT" not in methods:
+    if is_director or "NAT" not in map(_read_method, services):
         return vips
     served = set(map(_parse_service_address, services))
     return sorted(vips, key=served.__contains__)
@@ -128,6 +132,33 @@ def find_in_facts(
     if not chosen:
         return Found((), f"{host} has no address in the IP version of the VIPs", advise(host))
     return Found(list(dict.fromkeys(chosen)))
+
+
+def is_doubtful(found: Found, facts: Mapping[str, Any], configs: Sequence[Block]) -> bool:
+    """Return whether the facts gave no address, or one outside the VIPs' networks that no service could reach there."""
+    services = [service for config in configs for service in list_blocks(config, "virtual_server")]
+    may_be_remote = any(is_on(service.get("snat")) or _read_method(service) == "TUN" for service in services)
+    chosen = [one for _name, one in networks.list_own_addresses(facts) if str(one.ip) in found.addresses]
+    is_near = any(vip in one.network for one in chosen for vip in list_vips(configs))
+    return not found.addresses or not (is_near or may_be_remote)
+
+
+def prefer_record(found: Found, record: Found, facts: Mapping[str, Any], vips: Sequence[Address]) -> Found:
+    """Choose between a doubtful result and the address that an earlier play has found.
+
+    A host that has lost its service address still has its management address, which must not replace it. And a master
+    still has the VIP that a play is about to drop, which makes its own address look ambiguous.
+    """
+    own = {str(one.ip) for _name, one in networks.list_own_addresses(facts)}
+    if not found.addresses:
+        return record if own.issuperset(record.addresses) else found
+    return record if _measure_distance(record, vips) < _measure_distance(found, vips) else found
+
+
+def _measure_distance(found: Found, vips: Sequence[Address]) -> int:
+    """Return the host bits of the smallest network that has one of the addresses and a VIP."""
+    pairs = [(ipaddress.ip_address(text), vip) for text in found.addresses for vip in vips]
+    return min(((int(one) ^ int(vip)).bit_length() for one, vip in pairs if one.version == vip.version), default=128)
 
 
 def advise(host: str, example: str = "ADDRESS") -> str:

@@ -15,11 +15,14 @@ from ansible_collections.lvs.cluster.plugins.module_utils.quoting import (
     list_secrets,
     quote_value,
 )
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import is_address
 
 CODE = "shadowed-variable"
 UNSET = object()
 """In place of a value that one side does not have."""
 _LONGEST = 80
+_HIGHEST_PORT = 65535
+_COMMAND_KEY = re.compile(r"script|notify|misc_path|quorum_(up|down)|acquire|verify$")
 
 
 def describe_difference(name: str, of_inventory: object, of_playbook: object, users: Sequence[object]) -> str:
@@ -29,9 +32,11 @@ def describe_difference(name: str, of_inventory: object, of_playbook: object, us
     """
     secrets = [secret for user in users for secret in _list_secret_texts(user, is_secret=False)]
     for path, earlier, used in _list_differences(name, of_inventory, of_playbook):
+        other = "none" if earlier is UNSET else "another"
         if _is_secret(path, [earlier, used], secrets):
-            other = "none" if earlier is UNSET else "another"
             return f"{path} has a secret value beside the playbook, and {other} in the inventory"
+        if not all(map(_is_harmless, (earlier, used))) and not _is_public(path, used, users):
+            return f"{path} has one value beside the playbook, and {other} in the inventory"
         return f"{path} is {_format_value(used)} beside the playbook, and {_format_value(earlier)} in the inventory"
     return ""
 
@@ -63,6 +68,34 @@ def _is_secret(path: str, values: Sequence[object], secrets: Sequence[str]) -> b
         return True
     patterns = [rf"(?<![^\W_]){re.escape(str(value))}(?![^\W_])" for value in values]
     return any(re.search(pattern, secret) for pattern in patterns for secret in secrets)
+
+
+def _is_harmless(value: object) -> bool:
+    """Return whether a value can be shown whatever its use: a switch, a port, an address, or only its shape."""
+    text = str(value)
+    is_small = text.isdecimal() and int(text) <= _HIGHEST_PORT
+    return (
+        value is UNSET or isinstance(value, bool) or is_nested(value) or is_small or is_address(text.partition("/")[0])
+    )
+
+
+def _is_public(path: str, used: object, users: Sequence[object]) -> bool:
+    """A filter or a slice hides that a variable is a password, so a text counts only where it is a whole setting."""
+    is_own = path.startswith(("lvs_", "director_", "real_server_"))
+    return (is_own or any(str(used) in _list_settings(user) for user in users)) and not _COMMAND_KEY.search(path)
+
+
+def _list_settings(item: object) -> Iterator[str]:
+    """The items of a command are left out, because any of them can be a password."""
+    if isinstance(item, dict):
+        for key, part in item.items():
+            if not _COMMAND_KEY.search(str(key)):
+                yield from _list_settings(part)
+    elif isinstance(item, list):
+        for part in item:
+            yield from _list_settings(part)
+    else:
+        yield str(item)
 
 
 def _is_secret_key(key: str) -> bool:

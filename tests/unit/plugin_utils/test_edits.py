@@ -51,3 +51,17 @@ def test_an_edit_is_named_by_its_service_and_server(changes, edits):
 def test_a_new_password_is_not_shown():
     (edit,) = list_edits(read(), read({"authentication": {"auth_type": "PASS", "auth_pass": "sesame"}}))
     assert edit == "virtual router V: authentication not set -> {auth_type: PASS, auth_pass: ********}"
+
+
+@pytest.mark.parametrize(
+    "make_check",
+    [
+        lambda word: {"MISC_CHECK": {"misc_path": f"/usr/bin/mysqladmin -p{word} ping"}},
+        lambda word: {"HTTP_GET": {"url": [{"path": f"/health?token={word}"}]}},
+    ],
+    ids=["argument", "query"],
+)
+def test_a_secret_in_a_command_or_a_query_is_not_shown(make_check):
+    edits = list_edits(read(**make_check("sesame1")), read(**make_check("sesame2")))
+    assert edits
+    assert "sesame" not in "".join(edits)

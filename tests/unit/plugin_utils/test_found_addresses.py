@@ -14,6 +14,8 @@ from .inventories import CLUSTER, GROUPS, ROUTER, make_facts
 SERVICES = [{"type": "http", "real_servers": "real_servers"}]
 DIRECT = {"vip": "192.0.2.80", "services": SERVICES}
 NAT = {**DIRECT, "gateway": "10.0.0.1"}
+TUNNEL = {**DIRECT, "services": [{**SERVICES[0], "lvs_method": "TUN"}]}
+IPV6 = {**DIRECT, "vip": "2001:db8::80"}
 DUAL = {**DIRECT, "vip": ["192.0.2.80", "2001:db8::80"]}
 
 
@@ -104,3 +106,25 @@ def test_a_stated_address_wins_and_is_not_recorded():
     text = check.check_all(make_inventory(DIRECT, **variables)).texts["d1"]
     assert "192.0.2.99" not in text
     assert "# lvs_address" not in text
+
+
+@pytest.mark.parametrize(
+    ("description", "interfaces", "recorded", "chosen"),
+    [
+        pytest.param(DIRECT, {"mgmt": ["172.16.0.5/24"]}, "192.0.2.11", "192.0.2.11", id="lost its address"),
+        pytest.param(DIRECT, {"eth0": ["192.0.2.12/24"]}, "192.0.2.11", "192.0.2.12", id="renumbered"),
+        pytest.param(DIRECT, {"eth0": ["172.16.0.6/24"]}, "172.16.0.5", "172.16.0.6", id="renumbered, routed VIP"),
+        pytest.param(TUNNEL, {"eth0": ["172.16.0.6/24"]}, "172.16.0.5", "172.16.0.6", id="renumbered behind a router"),
+        pytest.param(
+            IPV6, {"eth0": ["2001:db8::70/64", "2001:db8::11/64"]}, "2001:db8::11", "2001:db8::11", id="old VIP"
+        ),
+    ],
+)
+def test_an_earlier_address_counts_only_where_the_facts_leave_a_doubt(description, interfaces, recorded, chosen):
+    found, facts = find(description, "r1", **interfaces), make_facts(**interfaces)
+    configs = list_users(make_inventory(description))["r1"]
+    if found_addresses.is_doubtful(found, facts, configs):
+        found = found_addresses.prefer_record(
+            found, found_addresses.Found([recorded]), facts, found_addresses.list_vips(configs)
+        )
+    assert found.addresses == [chosen]

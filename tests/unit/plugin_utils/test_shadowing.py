@@ -46,3 +46,14 @@ def test_both_values_are_named(name, earlier, used, text):
 def test_a_secret_is_known_by_its_name_or_by_its_use(name, earlier, used):
     text = describe_difference(name, earlier, used, USERS)
     assert text.endswith("has a secret value beside the playbook, and another in the inventory")
+
+
+@pytest.mark.parametrize("use", [{"auth_pass": "sesame12"}, {"script": ["redis-cli", "-a", "sesame1234"]}])
+def test_a_text_that_is_no_whole_setting_is_not_shown(use):
+    text = describe_difference("auth", "sesame5678", "sesame1234", [use])
+    assert text == "auth has one value beside the playbook, and another in the inventory"
+
+
+def test_a_text_that_is_a_whole_setting_is_shown():
+    text = describe_difference("page", "/health", "/ping", [{"services": [{"path": "/ping"}]}])
+    assert text == "page is '/ping' beside the playbook, and '/health' in the inventory"

@@ -103,7 +103,9 @@ def _check_values(reading: Reading, written: Block, path: str) -> None:
             reading.refuse("bad-value", f"{path}.{key}", f"{shape_of(written[key])} does not belong here", "a string")
     unit = written.get("unit")
     if unit and not track_check.UNIT_NAME.match(str(unit)):
-        message = f"{quote_value(unit)} is not the name of a unit"
+        program, *arguments = str(unit).split() or [""]  # an argument can be a password
+        shown = f"{program} ..." if arguments and not is_nested(unit) else unit
+        message = f"{quote_value(shown)} is not the name of a unit"
         remedy = "write a unit as `systemctl list-units` shows it, or a program as `track: {script: PATH}`"
         if reading.has_keepalived and not is_nested(unit):  # systemctl also takes a pattern, or the path of a mount
             reading.warn("bad-track-check", f"{path}.unit", message, remedy)
