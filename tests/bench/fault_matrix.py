@@ -95,7 +95,7 @@ def measure(options: argparse.Namespace, method: str, fault_name: str, folder: P
         begin, guest = time.monotonic(), "no contender takes part"
         try:
             rounds = run_trial(fault, contenders, conditions, keep_logs)
-        except StartError as error:  # keepalived can hang when it yields just after it has started a sync daemon
+        except StartError as error:
             print(f"{str(error).splitlines()[0]} trying once more", flush=True)
             rounds = run_trial(fault, contenders, conditions, keep_logs)
         for name, one in rounds.items():

@@ -13,6 +13,7 @@ import sys
 import time
 from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -79,8 +80,11 @@ class Trial:
             elif not fault.of_director and set(kinds) & set(contender.settings):
                 self.balancers[name] = Proxy(self.site, contender, kinds, fault.pool)
         for pair in self.pairs:
-            for director in pair.directors:
-                pair.start(director)
+            pair.start(pair.master)
+        for pair in self.pairs:
+            if pair.engine == "keepalived":  # it can hang when it yields just after it has started a sync daemon
+                wait(partial(pair.master.has, pair.vip), 15, 0.3)
+            pair.start(pair.backup)
         for name, balancer in self.balancers.items():
             if wait(balancer.is_ready, 60, 0.3) is None:
                 raise StartError(f"{name} does not get its VIP and its servers:\n{balancer.read_logs()}")
