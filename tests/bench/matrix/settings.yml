@@ -19,6 +19,7 @@ recommended:
     fail_open: true
   web: &web
     <<: *pool
+    bad_response_grace: 4
     HTTP_GET: {url: [{path: /}]}
   tcp: *pool
   app: *web

@@ -66,6 +66,14 @@ def test_every_type_has_a_promised_expansion():
 def test_the_types_have_what_the_fault_matrix_measures(kind, service):
     (server,) = long_form(cluster(service))["virtual_servers"]
     assert {word: server.get(word.replace("-", "_"), False) for word in MATRIX[kind]} == MATRIX[kind]
+    assert server.keys() - MATRIX[kind].keys() <= {
+        "address",
+        "port",
+        "protocol",
+        "lvs_method",
+        "real_servers",
+        "weight",
+    }
     if kind in SETTINGS["hash"]:
         (server,) = long_form(cluster(f"{service}, lvs_sched: mh"))["virtual_servers"]
         expected = {**MATRIX[kind], **SETTINGS["hash"][kind]}
