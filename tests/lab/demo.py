@@ -148,7 +148,7 @@ def add_persistence(demo: Demo) -> None:
     screen.line("play with persistence", f"{changes(counts)} in {took:.1f} s", good and only)
     wait(lambda: "persistent" in demo.on("d1", "ipvsadm -Ln"), SETTLE_LIMIT, 0.2)
     answers = demo.ask()
-    # The hash of the client's address alone would choose one server too, so the kernel must have bound the client.
+    # wlc too can give all requests to one server, so the kernel must have bound the client.
     has_template = f"{CLIENT}:0 " in demo.on("d1", "ipvsadm -Lnc")
     is_sticky = has_template and len(answers) == 1 and set(answers) < set(REAL)
     screen.line(f"{REQUESTS} requests, persistence 50 s", spread(answers), is_sticky)

@@ -13,7 +13,7 @@ from .faults import FAULTS
 from .results import MAX_BUSY, MAX_STALL, NOTICEABLE, Cell, Key, Results, Round, add_rounds
 
 KERNELS = {"debian": "Debian's kernel", "new": "newest kernel"}
-CONNECTIONS = ("requests", "downloads", "sticky", "heartbeats", "quiet")
+CONNECTIONS = ("requests", "downloads", "heartbeats", "quiet")
 """The workloads that count TCP connections which a healthy cluster keeps."""
 
 

@@ -21,19 +21,22 @@ class Section(NamedTuple):
 
 
 _MATRIX = "fault_matrix.py --kernel new"
+_PEERS = "--contenders agent,hash,defaults,haproxy"
 _ONE_TRIAL = "--faults crash --rounds 1 --young --results .cache/bench/quick/matrix"
 SECTIONS = (
-    Section("matrix", 820, f"{_MATRIX} --method DR", _ONE_TRIAL),
+    Section("daily", 600, f"fault_matrix.py {_PEERS} --method DR --faults daily --rounds 3", _ONE_TRIAL),
+    Section("matrix", 750, f"{_MATRIX} {_PEERS} --method DR --faults frequent,rare", _ONE_TRIAL),
     Section(
         "matrix-methods",
-        400,
-        f"{_MATRIX} --method NAT,TUN --faults power,switchover,crash,restart --contenders agent,defaults",
+        200,
+        f"{_MATRIX} --contenders agent,defaults --method NAT,TUN --faults power,restart,crash --young",
         _ONE_TRIAL,
     ),
     Section(
         "crashes",
-        550,
-        f"{_MATRIX} --faults crash --rounds 10 --load 2 --contenders agent,keepalived --results .cache/bench/crashes",
+        270,
+        f"{_MATRIX} --contenders agent,keepalived --faults crash --kinds web,pool --rounds 10 --load 2 --young"
+        " --results .cache/bench/crashes",
         _ONE_TRIAL,
     ),
     Section("sync-cost", 60, "sync_cost.py", "--connections 100 --rounds 2"),
