@@ -83,7 +83,14 @@ def test_a_refusal_ends_the_grace_time():
         assert measure_until(site, "none") < 1.5
 
 
-@pytest.mark.parametrize(("scheduler", "failing"), [("sh", [R1]), ("wlc", [R1, R2])])
+def test_new_clients_go_to_the_last_server_without_errors():
+    with start() as site:
+        site.faults.update(dict.fromkeys([R1, R2], FailureKind.BAD_RESPONSE))
+        site.run(GRACE / 2)
+        assert [read_share(site, server) for server in (R1, R2, R3)] == ["sticky clients", "sticky clients", "all"]
+
+
+@pytest.mark.parametrize(("scheduler", "failing"), [("sh", [R1]), ("wlc", [R1, R2, R3])])
 def test_no_limit_is_set_where_new_clients_would_be_refused(scheduler, failing):
     with start(scheduler) as site:
         site.faults.update(dict.fromkeys(failing, FailureKind.BAD_RESPONSE))

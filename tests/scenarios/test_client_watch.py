@@ -72,6 +72,12 @@ def test_only_new_connections_make_a_pile(traffic, states, is_pile):
         assert ("connections-pile-up" in site.directors[0].list_problems()) is is_pile
 
 
+def test_a_sticky_client_with_lasting_connections_is_no_pile(traffic):
+    with start("redispatch\npersistence_timeout 600") as site:
+        traffic.run(site, 60, OPEN)
+        assert list(site.directors[0].list_problems()) == []
+
+
 def test_a_server_without_the_vip_leaves_and_returns_after_its_repair(traffic):
     with start() as site:
         site.broken_paths.add(R1)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import math
 from collections.abc import Generator, Iterator, Sequence
 from socket import IPPROTO_TCP
 from typing import TYPE_CHECKING, NamedTuple
@@ -29,6 +30,8 @@ if TYPE_CHECKING:
 
 REST_FACTOR = 50
 """After a look, the next waits so many times its duration."""
+MAX_URGENT_REST = 2.0
+"""Seconds. With a long list of connections, that wait would delay a verdict or the return of a server by minutes."""
 
 
 class Counted(NamedTuple):
@@ -63,6 +66,15 @@ class ClientWatch:
         """Take one look, in steps for `slices.work`."""
         raise NotImplementedError
 
+    def is_urgent(self) -> bool:
+        """Return whether a server's weight depends on the next look."""
+        return False
+
+    def hurry(self) -> None:
+        """Shorten the present wait."""
+        if self._look_at > self._loop.now() + MAX_URGENT_REST:
+            self._plan_look(self._loop.now())
+
     def count_clients(self) -> list[Counted]:
         """Return what the counters show since the last call."""
         watched = {}
@@ -96,7 +108,9 @@ class ClientWatch:
 
     def _plan_look(self, last_began: float) -> None:
         now = self._loop.now()
-        self._loop.wake(self, now + max(self.interval, REST_FACTOR * (now - last_began)), self._begin_look)
+        rest = min(REST_FACTOR * (now - last_began), MAX_URGENT_REST if self.is_urgent() else math.inf)
+        self._look_at = now + max(self.interval, rest)
+        self._loop.wake(self, self._look_at, self._begin_look)
 
     def _begin_look(self, now: float) -> None:
         slices.work(self._loop, self, self.look(), lambda: self._plan_look(now))

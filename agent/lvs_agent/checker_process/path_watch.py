@@ -51,10 +51,15 @@ class PathWatch(ClientWatch):
     interval = 1.0
 
     def __init__(self, checker: Checker) -> None:
-        super().__init__(checker)
         self._worker: Worker | None = None
         self._running: set[ServiceKey] = set()
         self._results: list[tuple[_Trial, Mapping[str, bool]]] = []
+        super().__init__(checker)
+
+    def is_urgent(self) -> bool:
+        """Return whether handshakes that have failed await their verdict, or a server is out."""
+        has_failures = any(False in accepted.values() for _trial, accepted in self._results)
+        return has_failures or bool(self._checker.writer.broken_paths)
 
     def look(self) -> Iterator[bool]:
         """Judge the handshakes that have ended, and begin the next ones."""
@@ -95,11 +100,16 @@ class PathWatch(ClientWatch):
         self._worker = self._worker or Worker(self._loop)
         work = partial(_ask_servers, key, asked, self._checker.document)
         try:
-            self._worker.run(work, lambda accepted: self._results.append((trial, accepted)))
+            self._worker.run(work, partial(self._on_handshakes, trial))
         except RuntimeError as error:
             log.warning("%s: the clients' path to its servers cannot be tested now: %s", service.name, error)
         else:
             self._running.add(key)
+
+    def _on_handshakes(self, trial: _Trial, accepted: Mapping[str, bool]) -> None:
+        self._results.append((trial, accepted))
+        if self.is_urgent():
+            self.hurry()
 
     def _judge(self, trial: _Trial, accepted: Mapping[str, bool], sample: clients.Sample) -> None:
         key = trial.counted.key

@@ -37,7 +37,9 @@ class PileWatch(ClientWatch):
 
     def look(self) -> Iterator[bool]:
         """Count another look for each server whose new connections are still open."""
-        suspects = [(counted, names) for counted in self.count_clients() if (names := list_outliers(counted.servers))]
+        # With persistence, the lasting connections of one client's pool all go to one server, and look like a pile.
+        spread = [counted for counted in self.count_clients() if not counted.service.block.persistence_timeout]
+        suspects = [(counted, names) for counted in spread if (names := list_outliers(counted.servers))]
         before, self._sample = self._sample, (yield from self.take_sample()) if suspects else None
         new = clients.list_new(before, self._sample) if before and self._sample else []
         looks = {}

@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..ipvs.diff import diff
 from ..plan import checks as plan_checks
+from ..plan.services import hashes_idle_servers
 from ..pool.decision import Circumstances, Decisions, decide
 
 if TYPE_CHECKING:
@@ -174,6 +175,7 @@ class TableWriter:
         return service, Circumstances(
             left_dns=idle,
             stalled=stalled,
+            has_errors=not hashes_idle_servers(service.block),  # only for a hash do late servers count as stalled
             with_threshold={name for name, server in service.destinations.items() if server.upper} if stalled else (),
             moves_flows=effective.has_udp_flows(service.block) and self._table.expires_connections(),
         )

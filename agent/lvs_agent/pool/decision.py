@@ -59,6 +59,8 @@ class Circumstances(NamedTuple):
     stalled: Collection[str] = ()
     with_threshold: Collection[str] = ()
     """The servers whose connections the file limits. Only needed beside stalled ones."""
+    has_errors: bool = False
+    """The stalled servers respond with errors, and are not merely late. Any other server is then the better choice."""
     moves_flows: bool = False
     """The service has UDP flows, and the kernel ends those of a server that leaves the table."""
     pin: Pin | None = None
@@ -221,7 +223,8 @@ def _avoid_broken_paths(case: _Case) -> _Changes:
 def _limit_stalled(case: _Case) -> _Changes:
     """A server at its limit gets no new clients. Unlike a weight of 0, that moves no persistent client.
 
-    The other servers have to take those clients, so they must have at least half of the weight, and no limit.
+    The other servers have to take those clients, so they must have no limit. Late servers may just be busy, and would
+    overload the others, so they are limited only if those have at least half of the weight.
     """
     stalled, with_threshold = case.circumstances.stalled, case.circumstances.with_threshold
     if not stalled:
@@ -231,7 +234,7 @@ def _limit_stalled(case: _Case) -> _Changes:
         total += weight or 0
         if not (key in stalled or limit or key in with_threshold):
             spare += weight or 0
-    if 2 * spare >= total:
+    if 2 * spare >= total or (spare and case.circumstances.has_errors):
         yield from ((key, _Limit(weight, 1)) for key, weight in case.list_chosen(stalled))
 
 
