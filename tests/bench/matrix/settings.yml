@@ -59,7 +59,7 @@ hash:
   web: *hash
   tcp: *hash
   app: *hash
-  sticky: {<<: *hash, mh-port: false}
+  sticky: {lvs_sched: mh, mh-port: false, mh-fallback: true, sloppy_tcp: true}
 
 # Without `warmup`, the first check comes at a random time within a minute, and until then a standby gets writes.
 defaults:
