@@ -132,8 +132,8 @@ def test_a_yielding_director_takes_over_when_it_is_the_better_one(line):
         assert site.list_masters() == ["d2", "d1"]
 
 
-def test_one_of_two_servers_out_of_reach_moves_nothing():
-    with start() as site:
+def test_one_of_three_servers_out_of_reach_moves_nothing():
+    with start(rest=files.service(80, [R1, R2, R3], method="NAT")) as site:
         lose(site.directors[0], R1)
         site.run(20)
         assert site.list_masters() == []

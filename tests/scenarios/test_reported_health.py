@@ -29,11 +29,11 @@ def start(monkeypatch):
     """Return a function that starts a pair. A director's `reports` are the later changes of its first service."""
     publish = Examiner._publish
 
-    def record(examiner, assessed):
+    def record(examiner, assessed, reach):
         health = next(iter(assessed.values()))
         if health is not next(iter(examiner._health.values()), None):
             vars(running.process.director).setdefault("reports", []).append(health)
-        publish(examiner, assessed)
+        publish(examiner, assessed, reach)
 
     def start_pair(services):
         cluster = stack.enter_context(Cluster(*write_pair(services)))

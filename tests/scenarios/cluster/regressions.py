@@ -87,7 +87,7 @@ REGRESSIONS = {
     "a deaf master misses another one": Schedule(
         7639,
         3,
-        (Fault(7.58, 15.28, "one_way_loss", "d1", "d2"), Fault(11.19, 7.48, "freeze", "d3", "d1")),
+        (Fault(7.58, 15.28, "one_way_loss", "d1", "d2"), Fault(11.19, 4.0, "one_way_loss", "d3", "d1")),
         preempt=False,
         linked=False,
     ),
