@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import itertools
 import math
+from abc import ABC, abstractmethod
 from collections.abc import Generator, Iterator, Sequence
 from socket import IPPROTO_TCP
 from typing import TYPE_CHECKING, NamedTuple
@@ -51,8 +52,8 @@ class Counted(NamedTuple):
         return groups
 
 
-class ClientWatch:
-    """Runs the steps of `look` again and again, at least `interval` seconds apart."""
+class ClientWatch(ABC):
+    """Runs the steps of `examine_servers` again and again, at least `interval` seconds apart."""
 
     interval: float
 
@@ -62,9 +63,9 @@ class ClientWatch:
         """At the last look: the connections that each server had ever had, and its open ones."""
         self._plan_look(self._loop.now())
 
-    def look(self) -> Iterator[bool]:
+    @abstractmethod
+    def examine_servers(self) -> Iterator[bool]:
         """Take one look, in steps for `slices.work`."""
-        raise NotImplementedError
 
     def is_urgent(self) -> bool:
         """Return whether a server's weight depends on the next look."""
@@ -113,4 +114,4 @@ class ClientWatch:
         self._loop.wake(self, self._look_at, self._begin_look)
 
     def _begin_look(self, now: float) -> None:
-        slices.work(self._loop, self, self.look(), lambda: self._plan_look(now))
+        slices.work(self._loop, self, self.examine_servers(), lambda: self._plan_look(now))

@@ -61,7 +61,7 @@ class PathWatch(ClientWatch):
         has_failures = any(False in accepted.values() for _trial, accepted in self._results)
         return has_failures or bool(self._checker.writer.broken_paths)
 
-    def look(self) -> Iterator[bool]:
+    def examine_servers(self) -> Iterator[bool]:
         """Judge the handshakes that have ended, and begin the next ones."""
         services = [] if self._checker.document.net_namespace_ipvs else self.count_clients()
         broken = self._checker.writer.broken_paths

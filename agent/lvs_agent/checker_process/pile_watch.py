@@ -35,7 +35,7 @@ class PileWatch(ClientWatch):
                 text = f"{name}: new connections stay open far longer on {servers} than on the other servers"
                 yield make_finding("connections-pile-up", name, f"{text}, so its application may hang")
 
-    def look(self) -> Iterator[bool]:
+    def examine_servers(self) -> Iterator[bool]:
         """Count another look for each server whose new connections are still open."""
         # With persistence, the lasting connections of one client's pool all go to one server, and look like a pile.
         spread = [counted for counted in self.count_clients() if not counted.service.block.persistence_timeout]
