@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from netns import Host, bridge, get, plug, wait
 
-from lvs_agent.checker_process.sync_daemons import plan_changes
+from lvs_agent.checker_process.sync_daemons import MIN_BACKUP_MAXLEN, plan_changes
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.diff import diff
 from lvs_agent.ipvs.netlink_io import CONNECTIONS, Ipvs
@@ -141,7 +141,7 @@ def test_the_backup_daemon_takes_what_we_write(hosts):
     }
 
 
-@pytest.mark.parametrize(("group", "maxlen"), [("", 0), ("ff02::81", 0), ("", 1200), ("", 500)])
+@pytest.mark.parametrize(("group", "maxlen"), [("", 0), ("ff02::81", 0), ("", 1200), ("", MIN_BACKUP_MAXLEN)])
 def test_the_backup_daemon_is_seen_to_have_read_what_it_is_given(hosts, group, maxlen):
     flags = sync.F_NOOUTPUT | Forward.DR
     records = (
