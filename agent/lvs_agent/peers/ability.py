@@ -221,12 +221,12 @@ def find_shortfall(unit: Unit, director: Ability, other: Ability) -> frozenset[s
     return shortfall
 
 
-def _is_weaker(director: Ability, other: Ability, service: str) -> bool:
-    """Return whether `director` may serve a service worse than `other`. A reach that has just changed is not known."""
-    if service in other.failed:
+def _is_weaker(first: Ability, second: Ability, service: str) -> bool:
+    """Return whether `first` may serve a service worse than `second`. A reach that has just changed is not known."""
+    if service in second.failed:
         return False
-    ours, theirs = director.reach.get(service), other.reach.get(service)
-    return service in director.failed or (ours is not theirs and (ours is Reach.THIN or theirs is Reach.FULL))
+    ours, theirs = first.reach.get(service), second.reach.get(service)
+    return service in first.failed or (ours is not theirs and (ours is Reach.THIN or theirs is Reach.FULL))
 
 
 def find_gains(unit: Unit, director: Ability, other: Ability) -> frozenset[str]:
