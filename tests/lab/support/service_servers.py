@@ -168,6 +168,7 @@ hostname = news.lvs-cluster-lab.org
 
 MARIADB = (
     "--no-defaults", "--user=root", "--skip-log-bin", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=8M",
+    "--loose-innodb-buffer-pool-size-max=8M",  # newer versions would reserve 8 TB of addresses, which a guest lacks
     "--innodb-flush-log-at-trx-commit=0", "--skip-symbolic-links", "--performance-schema=off",
 )  # fmt: skip
 POSTGRES_ROLES = """CREATE ROLE "check" LOGIN PASSWORD 'secret';
