@@ -326,7 +326,7 @@ tiers:
   tests/lab/ipvs/test_convert_table.py: all
   tests/lab/ipvs/test_cut_back_end.py: all
   tests/lab/ipvs/test_dead_server.py: all
-  tests/lab/ipvs/test_fault_matrix.py: {"*[slow-*": all, test_without_multicast_*: all}
+  tests/lab/ipvs/test_fault_matrix.py: {test_without_multicast_*: all}
   tests/lab/ipvs/test_forwarding_paths.py: {"*TUN*": all}
   tests/lab/ipvs/test_guard_iptables.py: all
   tests/lab/ipvs/test_ipvs_commands.py: all
