@@ -15,8 +15,10 @@ bugfixes:
     short form - with keepalived, the master repeats its announcements, so that the VIP works after a pause of its host.
     A ``track`` that can never pass is reported.
   - >-
-    short form - ``/readyz`` on port 6443 is requested over TLS, a check in ``track`` uses the ``port`` beside it, and the
-    owner of an address gets no ``nopreempt``.
+    short form - ``check`` warns if ``/readyz`` on port 6443 is requested without TLS, a check in ``track`` uses the ``port``
+    beside it, and the owner of an address gets no ``nopreempt``.
+  - >-
+    agent - an ``HTTP_GET`` that meets a server with TLS says so.
   - >-
     ``check`` warns of a ``vrrp_track_check`` whose weight is too small for a failover, and of VIPs that have different
     checks but move together.

@@ -48,7 +48,7 @@ def fails_open(track):
         "{unit: haproxy, port: 80, path: /health}",
         "{unit: nginx, path: /api/v1/health, fall: 3}",
         "{port: 8404, path: /healthz}",
-        "{port: 6443, path: /readyz}",
+        "{type: https, port: 6443, path: /readyz}",
         "{type: https}",
         "{type: dns, port: 5353, query: example.com}",
         "{port: 9000, path: /check, fail_open: true}",
@@ -163,9 +163,19 @@ def test_the_port_that_clients_use_is_tested_on_the_vip(text, targets):
     assert sorted(name for name, probe in probes.items() if probe.target["port"]) == sorted(targets)
 
 
-def test_a_kubernetes_api_is_asked_over_tls():
-    (block,) = read_document("track: {port: 6443, path: /readyz}").vrrp_track_checks
-    assert [own.keyword for own in block.checks] == ["SSL_GET"]
+@pytest.mark.parametrize(
+    ("track", "keyword", "codes"),
+    [
+        ("port: 6443, path: /readyz", "HTTP_GET", ["track-without-tls"]),
+        ("port: 16443, path: /healthz", "HTTP_GET", ["track-without-tls"]),
+        ("type: http, port: 6443, path: /readyz", "HTTP_GET", []),
+        ("type: https, port: 6443, path: /readyz", "SSL_GET", []),
+    ],
+)
+def test_a_kubernetes_port_gets_tls_only_by_its_type_and_a_warning_without_one(track, keyword, codes):
+    (block,) = read_document(f"track: {{{track}}}").vrrp_track_checks
+    assert [own.keyword for own in block.checks] == [keyword]
+    assert list_codes(f"track: {{{track}}}") == codes
 
 
 @pytest.mark.parametrize(

@@ -37,6 +37,11 @@ Headers = tuple[tuple[str, str], ...]
 _USER_AGENT = "KeepAliveClient"
 _METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 _STATUS_LINE = re.compile(rb"HTTP/[0-9.]+ ([0-9]{3})(?: |\r\n)")
+_TLS_ALERT = b"\x15\x03"
+_TLS_COMPLAINT = re.compile(rb"HTTP request (?:was sent )?to (?:an )?HTTPS|speaking plain HTTP to an SSL")
+"""What Go's servers, nginx and Apache write with status 400 in response to a request without TLS."""
+_COMPLAINT_SIZE = 1024
+_EXPECTS_TLS = "the server expects TLS: use type https, or SSL_GET"
 _LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*0*([0-9]{1,18})[ \t]*(?=\r\n)", re.IGNORECASE)
 
 
@@ -179,9 +184,13 @@ class HttpConversation(Conversation):
         if self._body is None:
             if self.header_size:
                 return Outcome(False, "closed after an interim response")
+            if self._header.startswith(_TLS_ALERT):
+                return Outcome(False, _EXPECTS_TLS)
             return Outcome(False, "response is not HTTP" if self._header else "closed without a response")
         url = self._url
         outcome = evaluate_response(url, self._status, self.hexdigest(), self._content)
+        if not outcome.ok and self._status == 400 and _TLS_COMPLAINT.search(self._content):
+            return outcome._replace(text=f"{outcome.text}; {_EXPECTS_TLS}")
         fault = self._body.find_fault()
         if not fault:
             return outcome
@@ -236,7 +245,10 @@ class HttpConversation(Conversation):
     def _read_body(self, body: Body, data: bytes) -> None:
         content = body.decode(data)
         match = self._url.match
-        if match is not None and len(self._content) < match.search_length:
+        if match is None:
+            if self._status == 400:
+                self._content = (self._content + content)[:_COMPLAINT_SIZE]
+        elif len(self._content) < match.search_length:
             self._content += content
         if self._digest is None:
             return

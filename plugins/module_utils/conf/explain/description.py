@@ -35,6 +35,14 @@ site down. This port or page could be either, so the check fails closed until yo
 + vip: 192.0.2.80
 + track: {port: 9000, path: /check, fail_open: true}
 
+@ track-without-tls
+A `track` with a path and without a type uses TLS only on port 443. The port and the path are those of a Kubernetes API
+server, which speaks only TLS, so the check would fail on every host.
+- vip: 192.0.2.80
+- track: {port: 6443, path: /readyz}
++ vip: 192.0.2.80
++ track: {type: https, port: 6443, path: /readyz}
+
 @ tracks-differ
 The VIPs of a cluster move together, so a host that fails the check of one VIP loses all of them. If one check asks
 for a primary and another for a replica, no host gets any VIP. A VIP with its own `track` moves by itself.

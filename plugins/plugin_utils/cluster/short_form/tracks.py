@@ -83,8 +83,12 @@ def _add_type(reading: Reading, written: Block, path: str) -> Block:
     _check_values(reading, written, path)
     port = str(written.get("port"))
     if "path" in written:
-        is_kubernetes = port in fail_open.KUBERNETES_PORTS and written["path"] in _KUBERNETES_PAGES
-        return {"type": "https" if port == "443" or is_kubernetes else "http", **written}
+        if port in fail_open.KUBERNETES_PORTS and written["path"] in _KUBERNETES_PAGES and "type" not in written:
+            # A proxy may serve this page without TLS, so the default cannot change.
+            message = f"port {port} is asked without TLS, so the check never passes on a Kubernetes API server"
+            remedy = "add `type: https` to `track`, or `type: http` if this port does serve plain HTTP"
+            reading.warn("track-without-tls", f"{path}.port", message, remedy)
+        return {"type": "https" if port == "443" else "http", **written}
     if "patroni" in written:
         return {"type": "postgresql", **written}
     return {"type": "tcp", **written} if "port" in written else written
