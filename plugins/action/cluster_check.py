@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, TypedDict
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.module_utils import quoting
 from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, standing
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.global_defs import scripts as list_scripts
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.scripts import list_tracked_scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import (
@@ -239,7 +239,7 @@ class ActionModule(ScopedAction):
         for host, document in out.documents.items():
             variables = known.variables(host)
             scripts = with_content(self, inventory.plain(variables.get("director_scripts")), variables)
-            programs = [one.argv[0] for _block, _keyword, one in list_scripts(document) if one and one.argv]
+            programs = [script.argv[0] for _block, script in list_tracked_scripts(document)]
             errors, warnings = director_scripts.find_crlf(scripts, programs)
             out.errors.extend(error for error in errors if error not in out.errors)
             out.warnings[host] += warnings

@@ -48,11 +48,12 @@ def refusals(run: Run, staged: str, path: str, text: str, engine: str) -> tuple[
 
 def scripts_refused(path: str, scripts: Sequence[str]) -> list[str]:
     """The reasons why this host would not run some of these scripts for the file `path`, for example its
-    script_user."""
+    script_user. Line ends are left to the controller, which refuses them only in a tracked script."""
     from ..conf.files_io import read_file  # noqa: PLC0415
+    from ..conf.rules.machine import HAS_CRLF  # noqa: PLC0415
 
     findings = (one for one in read_file(path).findings if one.code == "unusable-script")
-    return [one.message for one in findings if one.message.split(" ", 1)[0] in scripts]
+    return [one.message for one in findings if one.message.split(" ", 1)[0] in scripts and HAS_CRLF not in one.message]
 
 
 def list_runnable(programs: Mapping[str, str]) -> list[str]:

@@ -41,7 +41,8 @@ def list_destinations(scripts: object) -> list[str]:
 def find_crlf(scripts: Sequence[Mapping[str, Any]], programs: Collection[str]) -> tuple[list[str], list[str]]:
     """Return errors and warnings about scripts that cannot start, because a CR ends the name of their interpreter.
 
-    scripts: with their content. programs: the paths that the configuration runs; other scripts get only a warning.
+    scripts: with their content. programs: the paths of the tracked scripts, without which a VIP stays on a dead
+    service. A cluster serves and fails over without any other script, so those get a warning.
     """
     errors: list[str] = []
     warnings: list[str] = []
@@ -50,7 +51,8 @@ def find_crlf(scripts: Sequence[Mapping[str, Any]], programs: Collection[str]) -
             level, texts = ("error", errors) if script.get("dest") in programs else ("warning", warnings)
             texts.append(
                 f"director_scripts[{number}]: {level}[unusable-script]: {script.get('dest')} has Windows line ends"
-                " (CRLF), so it cannot start\n  help: save it with LF, for example by `sed -i 's/\\r$//' FILE`"
+                " (CRLF), so its #! line cannot start it\n"
+                "  help: save it with LF, for example by `sed -i 's/\\r$//' FILE`"
             )
     return errors, warnings
 

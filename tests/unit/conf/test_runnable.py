@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, model, read
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import machine
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.scripts import list_tracked_scripts
 
 ROOT = model.UserGroup("root")
 NOBODY = model.UserGroup("nobody")
@@ -145,3 +146,10 @@ def test_an_instance_that_needs_nft_is_told_where_there_is_none(tmp_path, monkey
     text = f"vrrp_instance V {{\n interface eth0\n virtual_router_id 1\n {word}\n virtual_ipaddress {{\n 10.0.0.1\n }}\n}}\n"
     (tmp_path / "k.conf").write_text(text)
     assert [each.code for each in files_io.read_file(str(tmp_path / "k.conf")).findings] == codes
+
+
+def test_only_scripts_that_something_tracks_count_as_tracked():
+    blocks = "".join(f"vrrp_script {name} {{\nscript /{name}\n}}\n" for name in ("used", "unused"))
+    instance = "interface lo\nvirtual_router_id 1\nnotify /notify\nvirtual_ipaddress {\n192.0.2.1\n}"
+    document = read(f"{blocks}vrrp_instance V {{\n{instance}\ntrack_script {{\nused\n}}\n}}\n", "file").document
+    assert [script.argv for _block, script in list_tracked_scripts(document)] == [("/used",)]

@@ -77,3 +77,14 @@ def test_only_a_script_that_ran_before_is_missed():
         {"good": "/bin/sh", "typo": "/bin/ture", "never": "/no/such", "new": "/no"}, worked
     )
     assert reason.startswith("vrrp_script typo ran before, but /bin/ture cannot be run")
+
+
+def test_a_notify_script_with_crlf_is_installed_as_in_earlier_versions(tmp_path):
+    script, config = tmp_path / "notify.sh", tmp_path / "keepalived.conf"
+    script.write_bytes(b"#!/bin/sh\r\n")
+    script.chmod(0o755)
+    instance = f"interface lo\nvirtual_router_id 1\nnotify {script}\nvirtual_ipaddress {{\n192.0.2.1\n}}"
+    config.write_text(f"global_defs {{\nscript_user root\n}}\nvrrp_instance V {{\n{instance}\n}}\n")
+    assert validate.scripts_refused(str(config), [str(script)]) == []
+    _errors, warnings = validate.refusals(None, str(config), str(config), config.read_text(), "agent")
+    assert "Windows line ends" in "".join(warnings)

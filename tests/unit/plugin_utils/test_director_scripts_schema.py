@@ -106,7 +106,7 @@ def test_two_scripts_for_one_file(other, differs) -> None:
         ("#!/bin/sh\necho '\r'\r\n", False),
     ],
 )
-def test_a_script_with_crlf_is_an_error_only_if_the_configuration_runs_it(start, is_broken):
+def test_a_script_with_crlf_is_an_error_only_if_it_is_tracked(start, is_broken):
     scripts = [{"dest": "/etc/used", "content": start}, {"dest": "/etc/other", "content": start}]
     errors, warnings = find_crlf(scripts, ["/etc/used"])
     assert ["/etc/used has Windows line ends" in error for error in errors] == [True] * is_broken

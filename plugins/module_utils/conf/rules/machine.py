@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
 DEFAULT_USER = "keepalived_script"
 """The user for scripts without a user if script_user is not set. If this user does not exist, they run as root."""
+HAS_CRLF = "has Windows line ends (CRLF), so its interpreter is not found"
 _HEAD_SIZE = 256  # the number of bytes of a script that are read
 
 
@@ -208,7 +209,7 @@ def _no_program(path: str) -> Refusal | None:
         line = beginning[2:].split(b"\n")[0]
         words = line.split()
         if len(words) == 1 and line.endswith(words[0] + b"\r"):  # the kernel takes the CR for a part of the name
-            return Refusal(f"{path} has Windows line ends (CRLF), so its interpreter is not found")
+            return Refusal(f"{path} {HAS_CRLF}")
         if words and not os.path.exists(words[0]):
             return Refusal(f"{path} needs the interpreter {os.fsdecode(words[0])}, which does not exist")
         return None

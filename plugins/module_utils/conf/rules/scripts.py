@@ -42,17 +42,21 @@ def scripts_run_here(context: RuleContext) -> None:
         context.warning("unusable-script", message, glob, "script_user")
 
 
+def list_tracked_scripts(document: model.Document) -> list[tuple[model.VrrpScript, model.Script]]:
+    """Return the blocks that an instance or a sync group tracks, each with its command."""
+    tracked = {track.name for instance in document.vrrp_instances for track in instance.track_script}
+    tracked.update(track.name for group in document.vrrp_sync_groups for track in group.track_script)
+    blocks = (block for block in document.vrrp_scripts if block.name in tracked)
+    return [(block, block.script) for block in blocks if block.script is not None and block.script.argv]
+
+
 def loses_tracked_script(document: model.Document, machine: Machine) -> bool:
     """Return whether an instance or a sync group tracks a script that this host would leave out."""
     glob = effective.global_defs(document)
-    tracked = {track.name for instance in document.vrrp_instances for track in instance.track_script}
-    tracked.update(track.name for group in document.vrrp_sync_groups for track in group.track_script)
-    for block in document.vrrp_scripts:
-        if block.name in tracked and block.script is not None and block.script.argv:
-            result = machine.runs(block.script, owner(glob, block), secure=bool(glob.enable_script_security))
-            if isinstance(result, Refusal):
-                return True
-    return False
+    return any(
+        isinstance(machine.runs(script, owner(glob, block), secure=bool(glob.enable_script_security)), Refusal)
+        for block, script in list_tracked_scripts(document)
+    )
 
 
 def scripts_need_no_shell(context: RuleContext) -> None:
