@@ -228,6 +228,7 @@ tiers:
     test_after_random_faults_*: all
     test_after_random_faults_*[?]: ci
   tests/scenarios/test_able_master.py: ci
+  tests/scenarios/test_advert_relay.py: {"*": all, test_nothing_*: ci, test_a_planned_*: ci, test_a_link_*: ci, test_copies_*: ci, "*-power]": ci}
   tests/scenarios/test_best_host.py:
     "*": ci
     test_a_fault_of_all_hosts_is_critical: quick

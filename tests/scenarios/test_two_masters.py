@@ -6,8 +6,10 @@ from __future__ import annotations
 
 import pytest
 
+from . import linked_site
 from .cluster import faults
 from .cluster.world import World
+from .directors.kernel import BACK
 
 
 @pytest.fixture(params=[False, True], ids=["plain", "linked"])
@@ -17,41 +19,49 @@ def world(request):
         yield cluster
 
 
+@pytest.fixture(params=[None, BACK], ids=["plain", "linked"])
+def site(request):
+    """A link on the VIP's network would end the split brain: test_advert_relay.py."""
+    with linked_site.start(link=request.param) as cluster:
+        yield cluster
+
+
 def list_reports(director):
     return [row["text"] for row in director.read_status()["problems"] if row["code"] == "two-masters"]
 
 
-def split(world):
-    for director in world.directors:
+def split(site):
+    for director in site.directors:
         director.dropped.add("adverts")
-    world.run(15)
+    site.run(15)
 
 
-def test_both_masters_report_it_until_it_is_healed(world):
-    split(world)
-    for director in world.directors:
+def test_both_masters_report_it_until_it_is_healed(site):
+    split(site)
+    for director in site.directors:
         (report,) = list_reports(director)
         assert "no advert arrives from it" in report
-        assert ("is MASTER of" in report) == world.site.linked
-    for director in world.directors:
+        assert ("is MASTER of" in report) == ("peer_key" in director.text)
+    for director in site.directors:
         director.dropped.clear()
-    world.run(6)
-    for director in world.directors:
+    site.run(6)
+    for director in site.directors:
         assert list_reports(director) == []
 
 
-def test_a_reload_keeps_the_report(world):
-    split(world)
-    world.nodes["d1"].edit_file(instance_lines="garp_master_refresh 0")
+def test_a_reload_keeps_the_report(site):
+    split(site)
+    master = site.directors[0]
+    assert master.reload(master.text.replace("priority 200", "priority 200\ngarp_master_refresh 0"))["ok"]
     for _second in range(10):
-        world.run(1)
-        assert list_reports(world.nodes["d1"])
+        site.run(1)
+        assert list_reports(master)
 
 
-def test_the_master_that_still_hears_names_the_direction(world):
-    world.nodes["d2"].dropped.add("adverts")
-    world.run(15)
-    (report,) = list_reports(world.nodes["d1"])
+def test_the_master_that_still_hears_names_the_direction(site):
+    site.directors[1].dropped.add("adverts")
+    site.run(15)
+    (report,) = list_reports(site.directors[0])
     assert "lost one way" in report
 
 

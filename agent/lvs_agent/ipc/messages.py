@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
     from ..control.recent import Entry
     from ..peers.ability import Health, Masters, Reach
+    from ..peers.relay import Relay
     from ..problem import Finding
     from ..vrrp.fitness import Fitness
     from ..vrrp.reasons import Reason
@@ -423,9 +424,20 @@ class DrainOpinion(Message):
 
 @dataclass(frozen=True)
 class Advertise(Message):
-    """Send an advert of this virtual router now."""
+    """Another director is master of this virtual router too: send an advert now."""
 
     router: str
+
+
+@dataclass(frozen=True)
+class Relayed(Message):
+    """Between the VRRP process and that of another director, through the peers processes.
+
+    director: the one that has sent it, or that gets it; empty for all.
+    """
+
+    director: str
+    relay: Relay
 
 
 @dataclass(frozen=True)

@@ -3,8 +3,8 @@
 """Finds virtual routers that are MASTER here and on another director, and when that has ended. Pure.
 
 The link alone never makes a master give up, because it may use another network than the clients do. The masters send an
-advert instead, which decides if it arrives. The one that stays may never have heard the other one, whose MAC address
-the clients have learnt meanwhile, so it announces its addresses again.
+advert instead, which decides if it arrives, or if its copy counts (relay.py). The one that stays may never have heard
+the other one, whose MAC address the clients have learnt meanwhile, so it announces its addresses again.
 """
 
 from __future__ import annotations

@@ -98,6 +98,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
             messages.DrainOpinion: directors.drain_polls.send_opinion,
             messages.ServiceHealth: on_health,
             messages.Standings: directors.on_standings,
+            messages.Relayed: directors.send_relay,
             messages.Examined: directors.comparison.on_examined,
             messages.Returning: lambda _message: directors.on_returning(),
             messages.TakingOver: lambda _message: directors.on_taking_over(),
@@ -112,6 +113,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
     probes.close()
     if stops and not stops[-1].keep:
         planned_stop.hand_over(directors, channel.send, lambda: bool(releases))
+        planned_stop.relay_last_adverts(directors, channel.send, lambda: bool(releases))
         directors.announce_stop()
     channel.send(messages.HandedOver())
     directors.close()

@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
-from ..peers import reach, returning, two_masters
+from ..peers import reach, relay, returning, two_masters
 from ..peers.ability import Rank, Role
 from ..peers.returning import Peer
 from ..peers.takeover_filter_io import Rules
@@ -117,7 +117,7 @@ class Directors:
         self._silent: set[str] = set()
         self._answered: set[str] = set()
         self._failed_masters: set[str] = set()
-        self._took_over_at = -math.inf
+        self._took_over_at = self._relayed_at = -math.inf
         self._sequence = 0
         self._latest: dict[str, wire.Report] = {}
         self._started_at, self._sampled_at = loop.now(), -math.inf
@@ -154,6 +154,10 @@ class Directors:
         """Whether this director has clients whose connections another one could fetch."""
         has_clients = bool(self._find_masters()) or self.sharing.serving or self.sharing.is_in_fallback
         return self.cluster.plan.syncs and has_clients and bool(self._find_answering())
+
+    def is_needed_for_adverts(self) -> bool:
+        """Whether a backup hears this master only over the link."""
+        return self._is_relaying() and bool(self._find_masters())
 
     def announce_stop(self) -> None:
         """Tell the others that this director gets no more clients."""
@@ -229,6 +233,16 @@ class Directors:
         """Have the other directors judge a drain."""
         self.drain_polls.begin(proposal, self.cluster.peers, self._find_answering())
 
+    def send_relay(self, message: messages.Relayed) -> None:
+        """Pass a request for adverts, or their copies, on to the other directors."""
+        translated = relay.rename(message.relay, self.cluster.plan.relayed)
+        if translated.adverts:
+            self._relayed_at = self.loop.now()
+        if translated.wanted or translated.adverts:
+            for stream in map(self.host.streams.find_stream, [message.director] if message.director else self._latest):
+                if stream is not None:
+                    stream.send(wire.encode(translated))
+
     def on_returning(self) -> None:
         """The VRRP process reports that it delays its takeover."""
         if self.handover.on_held():
@@ -239,6 +253,9 @@ class Directors:
     def _find_masters(self) -> dict[str, str]:
         """By name, what identifies each virtual router that is MASTER here."""
         return {name: identity for name, identity in self.cluster.plan.routers if self._states.get(name) == "MASTER"}
+
+    def _is_relaying(self) -> bool:
+        return self.loop.now() - self._relayed_at < returning.SILENCE
 
     def _is_serving(self) -> bool:
         return "MASTER" in self._states.values() or self.sharing.serving
@@ -283,9 +300,12 @@ class Directors:
         self.loop.wake("turn", now + self._choose_interval(), self._turn)
 
     def _needs_copies(self) -> bool:
-        """Only a backup takes copies (copies.py). On a director that serves, they would overwrite newer states."""
+        """Only a backup takes copies (copies.py). On a director that serves, they would overwrite newer states.
+
+        A network that loses the adverts probably loses the multicast of the sync daemon too.
+        """
         plan, is_backup = self.cluster.plan, not self.cluster.here.master and not self.handover.gate.is_closed
-        return plan.syncs and plan.is_unicast and is_backup
+        return plan.syncs and (plan.is_unicast or self._is_relaying()) and is_backup
 
     def _ask_for_copies(self, now: float) -> None:
         if self.cluster.here.syncid < 0:
@@ -438,6 +458,8 @@ class Directors:
                 self._send_report({name: stream})
         elif isinstance(message, wire.Masters):
             self._compare_masters(name, message.identities)
+        elif isinstance(message, relay.Relay):
+            self._on_relay(name, message)
         elif isinstance(message, wire.LedgerPart):
             self.ledgers.on_part(name, stream, message, accepted=accepted)
             self.drain_polls.judges[name] = message.judges
@@ -462,6 +484,12 @@ class Directors:
         elif isinstance(message, wire.Refused):
             exchange.cancel(name)
             self.handover.on_answered(name, refused=message.reason or "it gives no reason")
+
+    def _on_relay(self, name: str, message: relay.Relay) -> None:
+        if message.adverts:
+            self._relayed_at = self.loop.now()
+        names = {identity: router for router, identity in self.cluster.plan.relayed.items()}
+        self._send(messages.Relayed(name, relay.rename(message, names)))
 
     def _on_request(self, name: str, stream: Stream, message: wire.Message) -> None:
         if isinstance(message, wire.AskConnections):

@@ -49,3 +49,10 @@ def _request_fetch(directors: Directors, number: int, is_released: Callable[[], 
 
     if not directors.loop.run_until(lambda: is_released() or not find_pending(), STOP_FETCH_TIMEOUT):
         log.warning("the stop proceeds, although %s did not confirm the newest connections", ", ".join(find_pending()))
+
+
+def relay_last_adverts(directors: Directors, send: messages.Send, is_released: Callable[[], bool]) -> None:
+    """Keep the link until the backup has taken over, if it would otherwise miss that the master is leaving."""
+    if directors.is_needed_for_adverts():
+        send(messages.MayYield())
+        directors.loop.run_until(lambda: is_released() or not directors.is_needed_for_adverts(), STOP_TIMEOUT)

@@ -22,8 +22,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 from ..measure import messages as probing
 from ..peers.ability import ID_LENGTH, MAX_IDS, Ability, Health, Rank, Reach, Role
 from ..peers.lease import Terms
+from ..peers.relay import Relay
 from ..peers.returning import PeerState
 from ..shares.agreement import MOST_WEIGHT, ShareState
+from . import relay_wire
 
 if TYPE_CHECKING:
     from ..ipvs.transfer import Key
@@ -176,6 +178,7 @@ Message = Union[
     Proof,
     Report,
     Masters,
+    Relay,
     AskConnections,
     Datagram,
     EndOfConnections,
@@ -260,6 +263,7 @@ _SCHEMA = vol.Schema(
         "prove": _TRIAL,
         "proof": _TRIAL,
         "masters": [str],
+        "relay": relay_wire.SCHEMA,
         "ask": str,
         "syncid": _integer(0, 255),
         "whole": bool,
@@ -306,6 +310,8 @@ def decode(body: bytes) -> Message | None:
     elif "prove" in fields or "proof" in fields:
         kind, trial = (AskProof, fields["prove"]) if "prove" in fields else (Proof, fields["proof"])
         message = kind(trial["unit"], trial["number"], frozenset(trial["services"]))
+    elif "relay" in fields:
+        message = relay_wire.load(fields["relay"])
     elif "masters" in fields:
         message = Masters(frozenset(fields["masters"]))
     elif fields.get("ask") == "connections":
@@ -409,6 +415,8 @@ def encode(message: Message) -> bytes:
     elif isinstance(message, (AskProof, Proof)):
         trial = {"unit": message.unit, "number": message.number, "services": sorted(message.services)}
         fields = {"prove" if isinstance(message, AskProof) else "proof": trial}
+    elif isinstance(message, Relay):
+        fields = {"relay": relay_wire.dump(message)}
     elif isinstance(message, Masters):
         fields = {"masters": sorted(message.identities)}
     elif isinstance(message, AskConnections):

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+from collections.abc import Mapping
 from dataclasses import astuple, dataclass, field
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
@@ -62,6 +63,8 @@ class Plan:
     """The VIPs without a virtual service. No link brings their connections, so their resets are not delayed."""
     is_unicast: bool = False
     """Whether adverts go by unicast. The network may then drop the multicast of the sync daemon."""
+    relayed: Mapping[str, str] = field(default_factory=dict)
+    """Those of `routers` whose adverts may take the link."""
 
 
 def is_configured(document: model.Document) -> bool:
@@ -94,13 +97,14 @@ def plan(document: model.Document) -> Plan:
     ports = {port for _address, port in peers}
     services = plan_checks.plan(document)
     key, key_error = read_key(document)
+    quiet = plan_filter(document, services)
     return Plan(
         peers,
         min(ports, default=PORT),
         key,
         _digest(services),
         bool(services.checks) or any(block.dns_pool for block in document.virtual_servers),
-        plan_filter(document, services),
+        quiet,
         effective.sync_daemon(document) is not None and bool(document.virtual_servers),
         tuple(tuple(str(ip_address(each)) for each in node) for node in glob.ping_nodes),
         document.net_namespace_ipvs,
@@ -112,7 +116,26 @@ def plan(document: model.Document) -> Plan:
         has_short_timers=any(_has_short_timers(document, one) for one in document.vrrp_instances),
         floating=_find_floating(document, services),
         is_unicast=any(one.unicast_peer for one in document.vrrp_instances),
+        relayed=_plan_relayed(document, has_nat=bool(quiet.servers)),
     )
+
+
+def _plan_relayed(document: model.Document, *, has_nat: bool) -> dict[str, str]:
+    """With NAT, the gateway is on another network than the link, so it may move while copies keep the VIP in place.
+
+    Two masters of both would serve better than that. So the VIP gets copies only if a sync group joins the networks.
+    """
+    interfaces = {one.name: one.interface for one in document.vrrp_instances}
+    spanned = {name: frozenset((interface,)) for name, interface in interfaces.items()}
+    for group in document.vrrp_sync_groups:
+        members = [name for name in group.group or () if name in interfaces]
+        spanned.update(dict.fromkeys(members, frozenset(interfaces[name] for name in members)))
+    needed = min(2, len(set(interfaces.values()))) if has_nat else 1
+    return {
+        one.name: identify_router(one)
+        for one in document.vrrp_instances
+        if not one.active_active and len(spanned[one.name]) >= needed
+    }
 
 
 def _find_floating(document: model.Document, services: Services) -> frozenset[str]:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import errno
 import logging
+import math
 from collections import Counter
 from collections.abc import Hashable
 from collections.abc import Set as AbstractSet
@@ -74,6 +75,8 @@ class VirtualRouter:
         self.signed = 0  # auth_hmac's last sequence
         self.marks: trailer.Marks = ()
         self.last_advert: packet.ValidAdvert | None = None
+        self.heard_at, self.heard_source = -math.inf, b""  # of the last advert that was no copy (advert_relay.py)
+        self.on_advertised: Callable[[VirtualRouter, int], None] = lambda _router, _priority: None
         self.discarded: discards.Series | None = None
         self.peer_adverts = 0  # those that reached it from other directors, also discarded ones
         self._accepted: tuple[packet.Expect, packet.Datagram, packet.ValidAdvert] | None = None
@@ -318,6 +321,7 @@ class VirtualRouter:
             self.counters["advert_sent"] += 1
             if priority == 0:
                 self.counters["pri_zero_sent"] += 1
+        self.on_advertised(self, priority)
 
     # receiving
 
@@ -333,7 +337,7 @@ class VirtualRouter:
                 self._log_limited(received.value, f"discarded an advert from {text(datagram.source)}", now)
             return None
         self.counters["advert_received"] += 1
-        self.last_advert = received
+        self.last_advert, self.heard_at, self.heard_source = received, now, datagram.source
         self.peer_adverts += 1
         self.reasons.record_advert(received.advert.priority, datagram.source)
         if received.advert.priority == 0:

@@ -40,7 +40,7 @@ from ..vrrp.events import (
 from ..vrrp.pacing import Pacer
 from ..vrrp.planned import STANDBY
 from ..vrrp.router import State
-from . import acquisitions, arbiter, carry_over
+from . import acquisitions, advert_relay, arbiter, carry_over
 from .address_log import log_addresses
 from .continuity import Continuity, list_replacements
 from .instance import VirtualRouter
@@ -148,6 +148,9 @@ class Routers:
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
         self.refresh = Refresh(loop, self.routers, host.listener, VirtualRouter.announce)
         self.resets = Resets(self.routers, self._start_job)
+        self.relay = advert_relay.AdvertRelay(
+            loop, advert_relay.Ports(self.routers, lambda: self.links, self._follow_advert, send_to_parent)
+        )
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
@@ -200,6 +203,7 @@ class Routers:
                 self._notify(name, Notify(Notice.STOP, router.machine.priority))
             else:
                 self._deliver(name, Shutdown())
+        self.relay.flush()
         if not keep:
             self.static_objects.release(self.view.read_all())
             self.sysctls.release()
@@ -306,6 +310,8 @@ class Routers:
             self.routers[name] = VirtualRouter(
                 plan.instances[name], self.netlink, self.pacer, self.clock, self.send_to_parent
             )
+            self.routers[name].on_advertised = self.relay.on_advertised
+        self.relay.configure()
         self.sockets.log_unknown_vrids = plan.process.log_unknown_vrids
         for name in new:
             self._settle(self.routers[name])
@@ -509,17 +515,27 @@ class Routers:
         ):
             one.advertise(one.machine.priority)
 
+    def on_rival(self, name: str) -> None:
+        """The peer link shows that another director is master too."""
+        self.advertise(name)
+        self.relay.suspect_rival(name)
+
     # events
 
     def _on_advert(self, router: VirtualRouter, heard: packet.ValidAdvert, now: float) -> None:
-        advert, name = heard.advert, router.plan.name
-        priority = advert.priority or self.arbiter.interpret_resignation(name)
-        event = _advert_received(priority, advert.interval / 100, heard.source)
+        advert = heard.advert
         router.sending.record_advert(
-            heard.source if router.plan.peers else router.plan.group, advert.priority, event.interval, now
+            heard.source if router.plan.peers else router.plan.group, advert.priority, advert.interval / 100, now
         )
         if advert.priority and (router.sending.is_blocked or router.sending.faults):
             self._check_sending(router, heard)
+        self._follow_advert(router, heard, now)
+
+    def _follow_advert(self, router: VirtualRouter, heard: packet.ValidAdvert, now: float) -> None:
+        """Act on an advert, or on its copy from the peer link."""
+        advert, name = heard.advert, router.plan.name
+        priority = advert.priority or self.arbiter.interpret_resignation(name)
+        event = _advert_received(priority, advert.interval / 100, heard.source)
         self.returning.check_pause(name, now)
         if router.machine.state is State.FAULT:
             self.overheard[name] = overheard.Overheard(event, now)

@@ -20,6 +20,14 @@ CODES = (
         ends_with_election=True,
     ),
     Code(
+        "adverts-relayed",
+        WARNING,
+        Source.AGENT,
+        "Adverts do not reach a backup. Only their copies on the peer link prevent a split brain.",
+        "let IP protocol 112 pass between the directors, or use unicast_peer; `lvs-agent segment` shows more",
+        patience=1.0,  # without the link, the same change would cause two masters
+    ),
+    Code(
         "no-holder",
         ERROR,
         Source.DOCTOR | Source.PLAY | Source.SEGMENT | Source.GUARD,

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import socket
 import subprocess
@@ -80,6 +81,23 @@ def test_the_switch_passes_no_multicast(lan, engine):
     for director in (lan.d1, lan.d2):
         set_port(director, "mcast_flood", "on")
     becomes(lan.d1.problems, "")
+
+
+def test_the_peer_link_carries_the_adverts_of_all_kinds(lan):
+    for director, other, priority in ((lan.d1, "10.0.0.2", 150), (lan.d2, "10.0.0.1", 100)):
+        set_port(director, "mcast_flood", "off")
+        link = f"global_defs {{\n@lvs_agent peer {other}\n@lvs_agent peer_key {'k' * 40}\n}}\n"
+        director.serve(link + write_all_kinds(priority))
+    for director, state in ((lan.d1, "MASTER"), (lan.d2, "BACKUP")):
+        becomes(functools.partial(list_relayed, director), dict.fromkeys(KINDS, state), TIME_TO_REPORT)
+    lan.d1.kill()
+    becomes(lambda: {each["state"] for each in lan.d2.ask()["vrrp"]["instances"].values()}, {"MASTER"})
+
+
+def list_relayed(director) -> dict[str, str]:
+    status = director.ask()
+    names = [row["subject"] for row in status["problems"] if row["code"] == "adverts-relayed"]
+    return {name: status["vrrp"]["instances"][name]["state"] for name in names}
 
 
 def test_adverts_are_lost_one_way(lan):
