@@ -62,6 +62,11 @@ def lose_adverts(master):
 FAULTS = (pause, stall, stall_vrrp, kill_vrrp, isolate, lose_adverts)
 
 
+def choose_link(fault):
+    """A link on the VIP's network would carry the lost adverts, and so prevent the failover."""
+    return "eth1" if fault is lose_adverts else "eth0"
+
+
 def interrupt(site, fault, seconds):
     """End the fault so many seconds after the failover that it causes."""
     repair = fault(site.directors[0])
@@ -82,14 +87,14 @@ def assert_nothing_lost(site, clients):
     ("interval", "fault"), [*((0.2, each) for each in FAULTS), *((1, each) for each in FAULTS if each != stall_vrrp)]
 )
 def test_no_connection_is_lost(interval, fault, seconds):
-    with start(interval, seed=seconds) as (site, clients):
+    with start(interval, seed=seconds, link=choose_link(fault)) as (site, clients):
         interrupt(site, fault, seconds)
         assert_nothing_lost(site, clients)
 
 
 @pytest.mark.parametrize("fault", FAULTS)
 def test_none_is_lost_with_three_directors_nopreempt_and_a_slow_nft(fault):
-    with start(0.2, "nopreempt", priorities=linked_site.THREE) as (site, clients):
+    with start(0.2, "nopreempt", priorities=linked_site.THREE, link=choose_link(fault)) as (site, clients):
         for director in site.directors:
             director.nft_seconds = 0.3
         interrupt(site, fault, 0.2)
@@ -98,7 +103,7 @@ def test_none_is_lost_with_three_directors_nopreempt_and_a_slow_nft(fault):
 
 @pytest.mark.parametrize("fault", [stall, lose_adverts])
 def test_none_is_lost_by_a_long_fault_that_spares_the_kernel(fault):
-    with start(0.2) as (site, clients):
+    with start(0.2, link=choose_link(fault)) as (site, clients):
         interrupt(site, fault, 20)
         assert_nothing_lost(site, clients)
 

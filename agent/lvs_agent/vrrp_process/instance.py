@@ -3,7 +3,8 @@
 """One running virtual router: its state, prebuilt messages and counters, and the execution of its effects.
 
 `prepare` encodes everything that a takeover sends when the configuration or the interface changes; `execute` only
-sends. All decisions are made by the state machine (vrrp/machine.py).
+sends. All decisions are made by the state machine (vrrp/machine.py). Long because the messages that it prepares and
+those that it validates share its state.
 """
 
 from __future__ import annotations
