@@ -236,7 +236,7 @@ class Directors:
     def send_relay(self, message: messages.Relayed) -> None:
         """Pass a request for adverts, or their copies, on to the other directors."""
         translated = relay.rename(message.relay, self.cluster.plan.relayed)
-        if translated.adverts:
+        if translated.missed:
             self._relayed_at = self.loop.now()
         if translated.wanted or translated.adverts:
             for stream in map(self.host.streams.find_stream, [message.director] if message.director else self._latest):
@@ -255,6 +255,7 @@ class Directors:
         return {name: identity for name, identity in self.cluster.plan.routers if self._states.get(name) == "MASTER"}
 
     def _is_relaying(self) -> bool:
+        """Whether this director or another one depends on copies of adverts. A single lost one does not count."""
         return self.loop.now() - self._relayed_at < returning.SILENCE
 
     def _is_serving(self) -> bool:
@@ -486,7 +487,7 @@ class Directors:
             self.handover.on_answered(name, refused=message.reason or "it gives no reason")
 
     def _on_relay(self, name: str, message: relay.Relay) -> None:
-        if message.adverts:
+        if message.missed:
             self._relayed_at = self.loop.now()
         names = {identity: router for router, identity in self.cluster.plan.relayed.items()}
         self._send(messages.Relayed(name, relay.rename(message, names)))
