@@ -74,6 +74,9 @@ REGRESSIONS = {
     "mh with a backup pool that has served": make_case(f"{MH} backup_real_server quorum", ("fail", ONE)),
     "persistent clients": make_case("backup_real_server inhibit_on_failure persistence_timeout quorum", ("fail", ONE)),
     "quorum_of with ha_suspend": make_case("ha_suspend quorum quorum_of", ("fail", ONE)),
+    "a new tracker finds that the quorum is back": make_case(
+        "quorum quorum_of", ("fail", ONE), ("fail", ONE, "kill tracker", 3)
+    ),
     "a restart during a slow start": make_case("slow_start", ("drain", ONE), ("drain", ONE, "restart", 0.5)),
     "a restart with a dead backup server": make_case("backup_real_server", ("fail", BACKUP, "restart", 9)),
     "a restart before one failed attempt": make_case("", ("blip", ONE, "restart", 0.1)),

@@ -158,18 +158,33 @@ def _adds_delayed_member(director, edit):
     return adds_member and "preempt_delay" in director.features and VIP in director.vips
 
 
+def _has_unnoticed_quorum(director):
+    """A new tracker asks for the quorum at once, and so ends the FAULT that the old one would end at its next poll.
+
+    `run` still requires the same events as without the disturbance.
+    """
+    is_faulty = any(instance["state"] == "FAULT" for instance in director.read_instances().values())
+    return (
+        "quorum_of" in director.features
+        and is_faulty
+        and all(pool.quorum_up for pool in director.checker.states.values())
+    )
+
+
 def _disturb(director, disturbance):
     before, count = director.weights, len(director.seen)
     history, checks = _read_history(director), list(director.checker.runner.results())
     changes = director.checker.table.counters["changes"]
     verb, _space, name = disturbance.partition(" ")
+    due = {"instance"} if name == "tracker" and _has_unnoticed_quorum(director) else set()
     if verb == "restart":
         director.start()
     elif verb == "kill":
         director.replace_process(name)
     else:
         director.edit("other" if _adds_delayed_member(director, name) else name)
-    require(len(director.seen) == count, f"unseen, at {disturbance}", director.seen[count:])
+    subjects = {subject for _time, subject, _what in director.seen[count:]}
+    require(subjects <= due, f"unseen, at {disturbance}", director.seen[count:])
     require(_is_same(_read_history(director), history), f"history, at {disturbance}", history, _read_history(director))
     if name == "labels":
         require(list(director.checker.runner.results()) == checks, "history, checks at a rename")
