@@ -5,8 +5,11 @@
 from __future__ import annotations
 
 import contextlib
+import ipaddress
+import itertools
 import os
 import signal
+import socket
 import time
 from collections.abc import Callable
 from functools import partial
@@ -16,10 +19,24 @@ from netns import SLOWER, becomes
 from quick_start import set_cables
 
 from .balancers import ADDRESSES, POOL, SPARE, SURVIVOR, VICTIM
-from .server import CHANGE_ROLE, FAIL_BRIEFLY, FAIL_CHECKS, LIMITED_PORTS, SLOW_DOWN, UNLIMITED_PORTS, WORK_SLOWLY
+from .clients import LINE, PATIENCE
+from .server import (
+    CHANGE_ROLE,
+    FAIL_BRIEFLY,
+    FAIL_CHECKS,
+    FAIL_WORK,
+    LIMITED_PORTS,
+    RESET,
+    SLOW_DOWN,
+    UNLIMITED_PORTS,
+    WORK_SLOWLY,
+)
 
 if TYPE_CHECKING:
     from .trial import Trial
+
+
+IDLE_CONNECTIONS = 60
 
 
 class Fault(NamedTuple):
@@ -60,6 +77,36 @@ def restart_servers(trial: Trial) -> None:
         time.sleep(1)
         trial.start_servers([name])
         trial.observe(4)
+
+
+def open_idle_connections(trial: Trial) -> list[tuple[socket.socket, bool]]:
+    """Return those to each service of each contender, and whether the victim has them."""
+    connections = []
+    for _number, balancer in itertools.product(range(IDLE_CONNECTIONS), trial.balancers.values()):
+        source = str(ipaddress.ip_network(balancer.client_network)[-2])
+        for kind in balancer.kinds:
+            with trial.site.client:
+                connection = socket.create_connection((balancer.vip, LIMITED_PORTS[kind]), PATIENCE, (source, 0))
+            trial.sockets.enter_context(connection).send(LINE)
+            connections.append(connection)
+    return [(connection, connection.recv(4096).startswith(VICTIM.encode())) for connection in connections]
+
+
+def close_idle_connections(trial: Trial) -> None:
+    """The victim loses them, as in a reload that no check notices. The other servers keep theirs."""
+    for connection, is_victims in open_idle_connections(trial):
+        if is_victims:
+            connection.close()
+
+
+def reset_idle_connections(trial: Trial) -> None:
+    """The victim resets them, which a director with DR does not see. Those of the other servers end in order."""
+    for connection, is_victims in open_idle_connections(trial):
+        if is_victims:
+            with contextlib.suppress(ConnectionResetError):
+                connection.send(RESET)
+                connection.recv(1)
+        connection.close()
 
 
 def cut_masters_from_servers(trial: Trial) -> None:
@@ -163,6 +210,9 @@ GROUPS = {
         ),
         "deploy": Fault("3 restart in turn, undrained", restart_servers, 1, demand=0.5, servers=3),
         "stuck": Fault("1 of 3 hangs", partial(signal_victim, signal.SIGSTOP), 18, demand=0.5, servers=3),
+        "idle": Fault("2 of 3 have idle connections", close_idle_connections, 18, demand=0.5, servers=3),
+        "stale": Fault("1 of 3 resets its connections", reset_idle_connections, 18, demand=0.75, servers=3),
+        "errors": Fault("1 of 3 fails fast", partial(signal_victim, FAIL_WORK), 24, demand=0.5, servers=3),
     },
     "frequent": {
         "blip": Fault("a server gives 503 for 1.5 s", partial(signal_victim, FAIL_BRIEFLY), 6),

@@ -18,6 +18,7 @@ import itertools
 import select
 import signal
 import socket
+import struct
 import sys
 import time
 from functools import partial
@@ -29,7 +30,9 @@ WORKERS, QUEUE = 2, 4
 UDP_KINDS = ("dns", "udp")
 ROLE_PORT = 8008
 SLOW_DOWN, FAIL_CHECKS, CHANGE_ROLE = signal.SIGUSR1, signal.SIGUSR2, signal.SIGHUP
-WORK_SLOWLY, FAIL_BRIEFLY = signal.SIGRTMIN, signal.SIGRTMIN + 1
+WORK_SLOWLY, FAIL_BRIEFLY, FAIL_WORK = range(signal.SIGRTMIN, signal.SIGRTMIN + 3)
+RESET = b"reset\n"
+"""The request for a reset of the connection."""
 SLOW_SECONDS, SLOW_FACTOR, BLIP_SECONDS = 1.5, 4, 1.5
 CHUNK, CHUNKS, CHUNK_SECONDS = b"x" * 16000, 4, 0.75
 """A chunk exceeds TCP's initial window, so that a download by DR also depends on the director."""
@@ -64,6 +67,7 @@ class Server:
     def __init__(self, name: str, role: str) -> None:
         self.name, self.role, self.delay, self.passes_checks = name, role, 0.0, True
         self.work_factor, self.fails_until, self.workers = 1, 0.0, collections.defaultdict(Workers)
+        self.fails_work = False
         self.poll, self.readers = select.epoll(), {}
         self.timers, self.numbers = [], itertools.count()
         for kind, port in (*PORTS.items(), ("role", ROLE_PORT)):
@@ -74,7 +78,7 @@ class Server:
                 self.watch(listener, partial(self.read_datagram, kind))
             else:
                 self.watch(socket.create_server(("", port), backlog=4096), partial(self.accept, kind))
-        for number in (SLOW_DOWN, FAIL_CHECKS, CHANGE_ROLE, WORK_SLOWLY, FAIL_BRIEFLY):
+        for number in (SLOW_DOWN, FAIL_CHECKS, CHANGE_ROLE, WORK_SLOWLY, FAIL_BRIEFLY, FAIL_WORK):
             signal.signal(number, self.change_behaviour)
 
     def change_behaviour(self, number: int, _frame: object) -> None:
@@ -84,6 +88,8 @@ class Server:
             self.passes_checks = False
         elif number == WORK_SLOWLY:
             self.work_factor = SLOW_FACTOR
+        elif number == FAIL_WORK:
+            self.fails_work = True
         elif number == FAIL_BRIEFLY:
             self.fails_until = time.monotonic() + BLIP_SECONDS
         else:
@@ -109,7 +115,10 @@ class Server:
             request = b""
         if not request:
             connection.close()
-        elif workers and workers.is_full(time.monotonic()):
+        elif request == RESET:
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            connection.close()
+        elif workers and (workers.is_full(time.monotonic()) or (self.fails_work and b"/work/" in request)):
             self.refuse(connection)
         elif workers and b"/work/" in request:
             self.work(connection, workers, float(request.split()[1].removeprefix(b"/work/")))

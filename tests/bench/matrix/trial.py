@@ -55,6 +55,8 @@ class Trial:
     def __init__(self, site: Site, conditions: Conditions) -> None:
         self.site, self.conditions = site, conditions
         self.programs, self.balancers, self.powerless = {}, {}, set()
+        self.sockets = contextlib.ExitStack()
+        """Those that a fault has opened."""
         self.problems: dict[Pair, set[tuple[str, str]]] = {}
 
     @property
@@ -150,6 +152,7 @@ def run_trial(
             trial.start_balancers(contenders, fault)
             return trial.measure(fault)
         finally:
+            trial.sockets.close()
             for name, balancer in trial.balancers.items():
                 keep_logs(name, balancer.read_logs())
                 balancer.close()
