@@ -4,6 +4,7 @@
 
 import contextlib
 from dataclasses import replace
+from operator import methodcaller
 
 import pytest
 
@@ -33,7 +34,8 @@ class Traffic:
 
     def _count(self, row):
         states = [each.state for each in self.table if each.destination == row.destination.address]
-        return replace(row, active=len(states) - states.count(DONE), counters=Counters(conns=len(states)))
+        done = states.count(DONE)
+        return replace(row, active=len(states) - done, inactive=done, counters=Counters(conns=len(states)))
 
     def connect(self, server, *states):
         for state in states:
@@ -53,15 +55,19 @@ def traffic(monkeypatch):
 
 
 @contextlib.contextmanager
-def start(keyword="redispatch"):
-    rest = files.service(80, [R1, R2], files.own(keyword))
+def start(keyword="redispatch", scheduler="wrr"):
+    rest = files.service(80, [R1, R2], files.own(keyword)).replace("wrr", scheduler)
     with linked_site.start(rest=rest, priorities=(200,), link=None) as site:
         yield site
 
 
-def list_serving(site):
+def read_weights(site):
     (servers,) = site.directors[0].kernel.destinations.values()
-    return sorted(server.address for server in servers.values() if server.weight)
+    return {server.address: server.weight for server in servers.values()}
+
+
+def list_serving(site):
+    return sorted(address for address, weight in read_weights(site).items() if weight)
 
 
 @pytest.mark.parametrize(("states", "is_pile"), [([OPEN], True), ([DONE], False)], ids=["it hangs", "one old session"])
@@ -109,3 +115,91 @@ def test_one_sign_alone_takes_no_server_out(traffic, unreachable, states, keywor
         for _second in range(10):
             traffic.run(site, 1, *states)
             assert list_serving(site) == [R1, R2]
+
+
+@pytest.mark.parametrize("stuck", [1, 9], ids=["one packet", "a lasting scan"])
+def test_a_scan_of_a_quiet_site_takes_out_no_server_that_refuses_the_directors(traffic, stuck):
+    with start() as site:
+        site.broken_paths.add(R1)
+        for second in range(12):
+            traffic.connect(R1, *[STUCK] * (1 < second <= 1 + stuck))
+            traffic.connect(R2, *[STUCK] * (1 < second <= stuck))
+            site.run(1)
+            assert list_serving(site) == [R1, R2]
+
+
+@pytest.mark.parametrize(
+    ("keyword", "serving"),
+    [("redispatch", [R2]), ("redispatch\npersistence_timeout 600", [R1, R2])],
+    ids=["it attracts all clients", "one sticky scanner"],
+)
+def test_clients_that_are_stuck_on_one_server_alone_need_no_others(traffic, keyword, serving):
+    with start(keyword) as site:
+        site.broken_paths.add(R1)
+        for _second in range(6):
+            traffic.connect(R1, STUCK, STUCK)
+            site.run(1)
+        assert list_serving(site) == serving
+
+
+def watch_weights(site, disturb):
+    """Return all weights that the kernel has during a disturbance and the next seconds."""
+    director, seen = site.directors[0], [read_weights(site)]
+    director.on_kernel_changed = lambda: seen.append(read_weights(site))
+    disturb(director)
+    site.run(5)
+    return seen
+
+
+each_disturbance = pytest.mark.parametrize(
+    "disturb",
+    [methodcaller("kill", "checker"), methodcaller("restart"), methodcaller("reload")],
+    ids=["a new checker", "a restart", "a reload"],
+)
+
+
+@each_disturbance
+def test_a_broken_path_is_remembered(traffic, disturb):
+    with start() as site:
+        site.broken_paths.add(R1)
+        traffic.run(site, 6, STUCK)
+        traffic.table.clear()
+        assert {weights[R1] for weights in watch_weights(site, disturb)} == {0}
+        site.broken_paths.clear()
+        site.run_until(lambda: list_serving(site) == [R1, R2])
+
+
+@each_disturbance
+def test_idle_connections_raise_a_weight_until_they_end(traffic, disturb):
+    traffic.connect(R1, *[OPEN] * 20)
+    with start(scheduler="wlc") as site:
+        configured = read_weights(site)
+        traffic.run(site, 6)
+        assert all(weights[R1] > 10 * weights[R2] for weights in watch_weights(site, disturb))
+        (service,) = site.directors[0].peek("checker")["services"]
+        assert [server["weight"] for server in service["servers"]] == list(read_weights(site).values())
+        assert [server["reasons"] for server in service["servers"]] == [["corrected"]] * 2
+        traffic.table.clear()
+        site.run(3)
+        assert read_weights(site) == configured
+
+
+@pytest.mark.parametrize(
+    ("keyword", "scheduler"), [("rise 1", "wlc"), ("redispatch", "lc"), ("redispatch\npersistence_timeout 600", "wlc")]
+)
+def test_other_services_keep_their_weights(traffic, keyword, scheduler):
+    traffic.connect(R1, *[OPEN] * 20)
+    with start(keyword, scheduler) as site:
+        configured = read_weights(site)
+        traffic.run(site, 6)
+        assert read_weights(site) == configured
+
+
+def test_a_reload_gives_a_hash_no_corrected_weights(traffic):
+    traffic.connect(R1, *[OPEN] * 20)
+    with start(scheduler="wlc") as site:
+        director, configured = site.directors[0], read_weights(site)
+        traffic.run(site, 6)
+        director.reload(director.text.replace("wlc", "mh"))
+        site.run_until(lambda: all(each.scheduler == "mh" for each in director.kernel.services.values()), step=0.01)
+        assert read_weights(site) == configured

@@ -158,6 +158,8 @@ class Checker:
         self._apply_requests()
         self.runner.context.paths.original.update(inheritance.accept_local)
         self.settings.inherit(inheritance)
+        self.writer.broken_paths.update(inheritance.broken_paths)
+        self.writer.corrections.update(inheritance.corrections)
         self.host.load_module()
         current = self.table.dump()
         self.dns.configure(self.document, lambda: current)
@@ -230,6 +232,8 @@ class Checker:
             has_sync_daemons=self.settings.sync.configured,
             owns_backup_only=node.owns_sysctl,
             announces=self.announcements is not None,
+            broken_paths=self.writer.broken_paths,
+            corrections=self.writer.corrections,
         ).encode()
 
     def send_inheritance(self) -> None:

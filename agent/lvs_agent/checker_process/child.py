@@ -37,6 +37,7 @@ from .host_io import Host
 from .host_settings_io import find_blocked_servers, list_lost_settings, list_stuck_clients
 from .inheritance import Inheritance
 from .ledger_keeper import LedgerKeeper
+from .level_watch import LevelWatch
 from .local_node import LocalNode, drop_remote_servers
 from .local_node_io import KERNEL
 from .log_names import NameFilter
@@ -139,7 +140,7 @@ def run(
     keeper = LedgerKeeper(checker, channel.send)
     commands = Commands(checker, keeper, channel.send)
     examiner, resets = Examiner(checker, channel.send, find_blocked_servers), Resets(checker)
-    piles = PileWatch(checker)
+    piles, levels = PileWatch(checker), LevelWatch(checker)
     left_out = list_left_out(document, checker.document)
 
     def reload(document: model.Document) -> None:
@@ -171,6 +172,7 @@ def run(
             *checker.pools.notices.notifier.list_problems(),
             *checker.repairs.list_problems(loop.now()),
             *piles.list_problems(),
+            *levels.list_problems(),
             *resets.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),

@@ -3,7 +3,7 @@
 """Looks at how the clients of each server fare, in the TCP services with redispatch.
 
 The kernel's counters are cheap, and say which servers are worth a closer look. Only then is its list of connections
-read. pile_watch.py and path_watch.py judge. A backup schedules no connections, so it finds nothing.
+read. level_watch.py, path_watch.py and pile_watch.py judge. A backup schedules no connections, so it finds nothing.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from ..pool.piles import Turnover
 
 if TYPE_CHECKING:
     from ..ipvs.connections import Connection
-    from ..ipvs.stats import ServiceStats
+    from ..ipvs.stats import DestinationStats, ServiceStats
     from ..ipvs.table import ServiceKey
     from ..plan.checks import Service
     from .checker import Checker
@@ -41,6 +41,7 @@ class Counted(NamedTuple):
     service: Service
     key: ServiceKey
     servers: dict[str, Turnover]
+    rows: dict[str, DestinationStats]
 
     def group_clients(self, connections: Sequence[Connection]) -> dict[str, list[Connection]]:
         """Return the connections of the service's clients by server."""
@@ -56,11 +57,14 @@ class ClientWatch(ABC):
     """Runs the steps of `examine_servers` again and again, at least `interval` seconds apart."""
 
     interval: float
+    has_even_cost = False
+    """All looks are the same work, so a single long one shows only that this process had to wait."""
 
     def __init__(self, checker: Checker) -> None:
         self._checker, self._loop = checker, checker.loop
         self._counters: dict[tuple[ServiceKey, str], tuple[int, int]] = {}
         """At the last look: the connections that each server had ever had, and its open ones."""
+        self._last_duration = 0.0
         self._plan_look(self._loop.now())
 
     @abstractmethod
@@ -95,21 +99,28 @@ class ClientWatch(ABC):
                 yield False
         return clients.take_sample(table)
 
+    def write_service(self, key: ServiceKey) -> None:
+        """Let the kernel's table follow a new finding."""
+        services = self._checker.plan.services
+        self._checker.writer.write_services([name for name, service in services.items() if key in service.keys])
+
     def _count(
         self, service: Service, stats: ServiceStats, before: dict[tuple[ServiceKey, str], tuple[int, int]]
     ) -> Counted:
-        key, servers = stats.service.key, {}
+        key, servers, named = stats.service.key, {}, {}
         rows = {row.destination.key: row for row in stats.destinations if row.destination.weight}
         for name in service.real_servers:
             if row := rows.get(destination_in(service, key, name).key):
-                self._counters[key, name] = row.counters.conns, row.active
+                named[name], self._counters[key, name] = row, (row.counters.conns, row.active)
                 total, active = before.get((key, name), self._counters[key, name])
                 servers[name] = Turnover(max(0, row.counters.conns - total), row.active, row.active - active)
-        return Counted(service, key, servers)
+        return Counted(service, key, servers, named)
 
     def _plan_look(self, last_began: float) -> None:
         now = self._loop.now()
-        rest = min(REST_FACTOR * (now - last_began), MAX_URGENT_REST if self.is_urgent() else math.inf)
+        earlier, self._last_duration = self._last_duration, now - last_began
+        cost = min(earlier, self._last_duration) if self.has_even_cost else self._last_duration
+        rest = min(REST_FACTOR * cost, MAX_URGENT_REST if self.is_urgent() else math.inf)
         self._look_at = now + max(self.interval, rest)
         self._loop.wake(self, self._look_at, self._begin_look)
 

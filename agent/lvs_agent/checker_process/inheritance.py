@@ -9,11 +9,14 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping
+from types import MappingProxyType
 from typing import (
+    Any,
     NamedTuple,
 )
 
 from ..ipvs.table import ServiceKey
+from ..pool.levels import Correction
 
 
 class Inheritance(NamedTuple):
@@ -34,6 +37,9 @@ class Inheritance(NamedTuple):
     """The table was sent before the start (prepared_table.py), so no check has run for it."""
     is_first: bool = False
     """No checker has run before."""
+    broken_paths: Mapping[ServiceKey, frozenset[str]] = MappingProxyType({})
+    corrections: Mapping[ServiceKey, Correction] = MappingProxyType({})
+    """Both as in TableWriter. Clients would have to suffer again for the next process to find them."""
 
     @classmethod
     def parse(cls, texts: Mapping[str, str]) -> Inheritance:
@@ -48,6 +54,11 @@ class Inheritance(NamedTuple):
             announces=bool(texts.get("announces")),
             is_prepared="prepared" in texts,
             is_first="prepared" in texts or "services" not in texts,
+            broken_paths={key: frozenset(names) for key, names in _parse_items(texts.get("broken_paths", "[]"))},
+            corrections={
+                key: Correction(factors, standing, tuple(hasty), durations)
+                for key, (factors, standing, hasty, durations) in _parse_items(texts.get("corrections", "[]"))
+            },
         )
 
     def encode(self) -> dict[str, str]:
@@ -60,11 +71,21 @@ class Inheritance(NamedTuple):
             "backup_only": "set" if self.owns_backup_only else "",
             "local_services": _encode_keys(self.local_services),
             "announces": "yes" if self.announces else "",
+            "broken_paths": _encode_items({key: sorted(names) for key, names in self.broken_paths.items()}),
+            "corrections": _encode_items({key: known for key, known in self.corrections.items() if known.factors}),
         }
 
 
 def _parse_keys(text: str) -> frozenset[ServiceKey]:
     return frozenset(ServiceKey(*key) for key in json.loads(text))
+
+
+def _parse_items(text: str) -> list[tuple[ServiceKey, Any]]:
+    return [(ServiceKey(*key), value) for key, value in json.loads(text)]
+
+
+def _encode_items(values: Mapping[ServiceKey, object]) -> str:
+    return json.dumps([(tuple(vars(key).values()), value) for key, value in values.items()], default=dict)
 
 
 def _encode_keys(keys: Iterable[ServiceKey]) -> str:

@@ -3,13 +3,14 @@
 """Finds the DR and TUN servers that pass their checks, and that clients cannot connect to, as after a loss of the VIP.
 
 A stuck client alone may be a scanner, and a handshake of this director that fails may have met an allow-list. So a
-server counts as broken only if both happen, no other client gets through, and another server accepts the same
-handshake. Nothing is sent until a client is stuck. A broken server has no clients, so only handshakes show its repair.
+server counts as broken only if both happen, no other client gets through, and another server does better with both.
+Nothing is sent until a client is stuck. A broken server has no clients, so only handshakes show its repair.
 """
 
 from __future__ import annotations
 
 import logging
+import math
 from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
@@ -77,7 +78,7 @@ class PathWatch(ClientWatch):
             if counted.key in self._running:
                 continue
             groups = counted.group_clients(sample.connections) if suspects.get(counted.key) else {}
-            stuck = {name for name in suspects.get(counted.key, ()) if clients.has_stuck_client(groups[name])}
+            stuck = {name for name in suspects.get(counted.key, ()) if clients.count_stuck_clients(groups[name])}
             doubted = self._select_up(counted, stuck.union(broken.get(counted.key, ())))
             if doubted:
                 self._begin_trial(_Trial(counted, doubted, sample))
@@ -93,7 +94,7 @@ class PathWatch(ClientWatch):
     def _begin_trial(self, trial: _Trial) -> None:
         from ..worker_io import Worker  # noqa: PLC0415 - most directors never need a thread
 
-        service, key, servers = trial.counted
+        service, key, servers, _rows = trial.counted
         witnesses = [name for name in servers if name not in trial.doubted and _is_direct(trial.counted, name)]
         names = [*sorted(trial.doubted)[:MAX_ASKED], *witnesses[:WITNESSES]]
         asked = {name: destination_in(service, key, name) for name in names}
@@ -118,11 +119,15 @@ class PathWatch(ClientWatch):
         before = self._checker.writer.broken_paths.get(key, frozenset())
         present = trial.counted.group_clients(sample.connections)
         new = trial.counted.group_clients(clients.list_new(trial.sample, sample))
-        for name in failed - before:
-            server = destination_in(trial.counted.service, key, name)
-            is_served = clients.judge_server(new[name], server) is Clients.SERVED
-            if is_served or not clients.has_stuck_client(present[name]):
-                failed.remove(name)
+        servers = {name: destination_in(trial.counted.service, key, name) for name in new}
+        serving = {name for name in new if clients.judge_server(new[name], servers[name]) is Clients.SERVED}
+        is_sticky = bool(trial.counted.service.block.persistence_timeout)
+        stuck = {name: clients.count_stuck_clients(own, is_sticky=is_sticky) for name, own in present.items()}
+        # A scan leaves stuck clients everywhere, so another server has to show that it serves real ones. But wlc gives
+        # all clients to a server that has just returned. Then it is enough that several are stuck there, and none on
+        # some other server.
+        needed = 1 if serving else clients.MIN_STUCK if 0 in stuck.values() else math.inf
+        failed = {name for name in failed if name in before or (name not in serving and stuck[name] >= needed)}
         self._set_broken(key, self._select_up(trial.counted, failed))
 
     def _set_broken(self, key: ServiceKey, names: frozenset[str]) -> None:
@@ -135,9 +140,8 @@ class PathWatch(ClientWatch):
         for name in sorted(before - names):
             log.info("%s: the clients' path to %s no longer counts as broken", key, name)
         if names != before:
-            writer.write_services(
-                [name for name, service in self._checker.plan.services.items() if key in service.keys]
-            )
+            self._checker.send_inheritance()
+            self.write_service(key)
 
 
 def _ask_servers(key: ServiceKey, servers: Mapping[str, Destination], document: model.Document) -> dict[str, bool]:

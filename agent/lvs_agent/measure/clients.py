@@ -73,9 +73,13 @@ def judge_server(connections: Iterable[Connection], server: Destination) -> Clie
     return Clients.SERVED if complete > states[STUCK_STATE] else Clients.UNKNOWN
 
 
-def has_stuck_client(connections: Iterable[Connection]) -> bool:
-    """Return whether one of these connections has not completed its handshake."""
-    return any(connection.state == STUCK_STATE for connection in connections)
+def count_stuck_clients(connections: Iterable[Connection], *, is_sticky: bool = False) -> int:
+    """Return how many of these connections have not completed their handshake.
+
+    is_sticky: those of one source count once, because persistence has sent them all to the same server.
+    """
+    sources = [connection.client for connection in connections if connection.state == STUCK_STATE]
+    return len(set(sources) if is_sticky else sources)
 
 
 def find_stuck_server(connections: Sequence[Connection], servers: Sequence[Destination], *, is_sticky: bool) -> str:
@@ -87,8 +91,7 @@ def find_stuck_server(connections: Sequence[Connection], servers: Sequence[Desti
         own = _select_server(connections, server)
         if any(connection.state != STUCK_STATE for connection in own):
             continue
-        count = len({connection.client for connection in own}) if is_sticky else len(own)
-        if count >= MIN_STUCK:
+        if count_stuck_clients(own, is_sticky=is_sticky) >= MIN_STUCK:
             works_elsewhere = any(judge_server(connections, other) is Clients.SERVED for other in servers)
             return server.address if works_elsewhere else ""
     return ""
