@@ -17,8 +17,6 @@ lvs_change_failure: # in the rescue of a turn
   msg: "{{ ansible_failed_result.msg | default(ansible_failed_task.name, true) }}"
   diff: "{{ ansible_failed_result.diff | default({}) }}"
 
-# For the handover in `upgrade`.
-lvs_upgrade_agent: /usr/local/sbin/lvs-agent # the full path, because sudo's secure_path may not contain the directory
+# For the turn of a master in `upgrade`.
 lvs_upgrade_cluster: "{{ lvs_checked.clusters.values() | select('contains', inventory_hostname) | flatten }}"
-lvs_upgrade_takeovers: "{{ lvs_upgrade_handover.moves | selectattr('command', 'eq', 'takeover') | list }}"
-lvs_upgrade_witnesses: "{{ lvs_change_request.change.witnesses }}"
+lvs_upgrade_moves_vips: "{{ lvs_upgrade_successors.moves | length > 0 }}"

@@ -9,7 +9,7 @@ module: director_standby
 short_description: Put a director into standby for maintenance, or return it to service
 version_added: 1.1.0
 description:
-  - Runs C(lvs-agent standby) for all virtual routers, and waits for the effect. The standby has no time limit, and
+  - Runs C(lvs-agent standby), and waits for the effect. Without O(duration) the standby has no time limit, and
     survives a reboot. The director still serves if no other does.
   - It does not check whether the director that takes over can serve. The playbook C(lvs.cluster.maintain) does.
 author:
@@ -32,9 +32,23 @@ options:
       - V(ready) changes nothing. It waits until the agent runs, and has the results of its checks and the connections
         of the master.
       - V(serving) ends the standby, and waits until the failback is done, if there is one.
+      - V(master) runs C(lvs-agent takeover), and fails unless the director becomes master.
+      - V(elected) ends a standby or a takeover, and does not wait for the election.
     type: str
-    choices: [standby, idle, ready, serving]
+    choices: [standby, idle, ready, serving, master, elected]
     required: true
+  routers:
+    description: For V(standby), V(master) and V(elected), the virtual routers. The default is all of them.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.4.0
+  duration:
+    description:
+      - For V(standby) and V(master), the seconds after which the request ends by itself.
+      - Such a standby also succeeds if connections are left after O(timeout).
+    type: int
+    version_added: 1.4.0
   linked:
     description: For V(ready), the directors that must respond on the peer link, such as an earlier RV(linked).
     type: list
@@ -96,6 +110,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
 POLL_INTERVAL = 0.5
+STATES = ["standby", "idle", "ready", "serving", "master", "elected"]
 
 
 def read_status() -> Status | None:
@@ -118,12 +133,57 @@ def wait_until_none(module: AnsibleModule, list_reasons: Callable[[Status | None
     return "; ".join(reasons)
 
 
+def make_request(module: AnsibleModule, command: str, *words: str) -> str:
+    """Run the agent's command for the routers of the task, and return its error or ''."""
+    routers = module.params["routers"]
+    return run_standby(module, *words, *(["--", *routers] if routers else []), command=command)
+
+
 def stand_by(module: AnsibleModule, *, was_standing_by: bool) -> None:
-    error = run_standby(module, "--for", "forever") or wait_until_none(module, readiness.list_duties)
+    duration, routers = module.params["duration"], module.params["routers"]
+    error = make_request(module, "standby", "--for", "forever" if duration is None else str(duration))
+    if not error:
+        duties = wait_until_none(module, lambda status: readiness.list_duties(readiness.select(status, routers)))
+        error = duties if duration is None else ""
     if error:
         if not was_standing_by:  # some virtual routers may have moved
-            run_standby(module, "--end")
+            make_request(module, "standby", "--end")
         module.fail_json(msg=f"the director cannot stand by: {error}")
+
+
+def take_over(module: AnsibleModule) -> None:
+    duration = module.params["duration"]
+    if error := make_request(module, "takeover", *([] if duration is None else ["--for", str(duration)])):
+        module.fail_json(msg=f"the director cannot take over: {error}")
+
+
+def end_requests(module: AnsibleModule) -> None:
+    if error := make_request(module, "standby", "--end"):
+        module.fail_json(msg=f"the standby or takeover cannot be ended: {error}")
+
+
+def stay_idle(module: AnsibleModule) -> None:
+    if duties := wait_until_none(module, readiness.list_known_duties):
+        module.fail_json(msg=f"the director has clients although it should stand by: {duties}")
+
+
+def become_ready(module: AnsibleModule, *, ends_standby: bool) -> None:
+    error = end_standby(module) if ends_standby else ""
+    if error:
+        module.fail_json(msg=f"the standby cannot be ended: {error}")
+    if waits := wait_until_none(module, lambda status: readiness.list_waits(status, module.params["linked"])):
+        module.fail_json(msg=f"after {module.params['timeout']} s it still waits for {waits}", changed=ends_standby)
+
+
+def would_change(module: AnsibleModule, status: Status) -> bool:
+    """A request with a duration always changes something, because its time begins again."""
+    state, routers = module.params["state"], module.params["routers"]
+    asked = readiness.list_requests(status, routers)
+    if state == "standby":
+        return module.params["duration"] is not None or asked.count("standby") < max(len(routers), 1)
+    if state == "serving":
+        return readiness.is_standing_by(status)
+    return state == "master" or (state == "elected" and bool(asked))
 
 
 def end_standby(module: AnsibleModule) -> str:
@@ -137,7 +197,9 @@ def end_standby(module: AnsibleModule) -> str:
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
-            "state": {"type": "str", "choices": ["standby", "idle", "ready", "serving"], "required": True},
+            "state": {"type": "str", "choices": STATES, "required": True},
+            "routers": {"type": "list", "elements": "str", "default": []},
+            "duration": {"type": "int"},
             "linked": {"type": "list", "elements": "str", "default": []},
             "reclaim": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 300},
@@ -146,25 +208,22 @@ def main() -> None:
     )
     module.run_command_environ_update = C_LOCALE
     state, status = module.params["state"], read_status()
-    only_waits = state in ("idle", "ready")
-    if status is None and not only_waits:
+    if status is None and state not in ("idle", "ready"):
         module.fail_json(msg="lvs-agent does not respond on this host; see journalctl -u lvs-agent")
-    was_standing_by = bool(status and readiness.is_standing_by(status))
-    changed = not only_waits and was_standing_by != (state == "standby")
+    changed = bool(status and would_change(module, status))
     before = {"mastered": readiness.list_mastered(status), "had_clients": bool(readiness.list_known_duties(status))}
-    if state == "standby" and not module.check_mode:
-        stand_by(module, was_standing_by=was_standing_by)
-    elif state == "idle" and not module.check_mode:
-        duties = wait_until_none(module, readiness.list_known_duties)
-        if duties:
-            module.fail_json(msg=f"the director has clients although it should stand by: {duties}")
-    elif not module.check_mode:
-        error = end_standby(module) if changed else ""
-        if error:
-            module.fail_json(msg=f"the standby cannot be ended: {error}")
-        waits = wait_until_none(module, lambda present: readiness.list_waits(present, module.params["linked"]))
-        if waits:
-            module.fail_json(msg=f"after {module.params['timeout']} s it still waits for {waits}", changed=changed)
+    if module.check_mode:
+        pass
+    elif state == "standby":
+        stand_by(module, was_standing_by=bool(status and readiness.is_standing_by(status)))
+    elif state == "master":
+        take_over(module)
+    elif state == "elected":
+        end_requests(module)
+    elif state == "idle":
+        stay_idle(module)
+    else:
+        become_ready(module, ends_standby=changed)
     status = read_status()
     module.exit_json(changed=changed, linked=readiness.list_answering(status) if status else [], **before)
 

@@ -3,7 +3,8 @@
 """An action plugin that stands in for every module that needs a host, so that the real playbooks run in seconds.
 
 A host's state is a JSON file in `stand_in_folder`, and each call is a line in the file `calls` there. The host variable
-`stand_in_fault` is dead, broken, breaks-when-settled, rejects, harms, fails-requests, is-needed or serves-again.
+`stand_in_fault` is dead, broken, breaks-when-settled, rejects, harms, fails-requests, is-needed, serves-again
+or cannot-move.
 """
 
 from __future__ import annotations
@@ -90,6 +91,8 @@ class ActionModule(ActionBase):
     def director_standby(self, args):
         if args["state"] == "idle" and self.fault == "serves-again":
             return {"failed": True, "msg": "it is MASTER of V"}
+        if self.fault == "cannot-move":
+            return {"failed": True, "msg": "no director took over {{ 1 + 1 }}"}
         self.state["is_missed"] = self.fault == "is-needed" and args["state"] == "standby"
         self.state["reclaimed"] = args.get("reclaim")
         return {"linked": [], "had_clients": self.host.endswith("1"), "mastered": ["V"]}

@@ -323,14 +323,29 @@ def test_a_rollback_is_not_meant_for_a_cluster_of_1_1_that_has_only_got_its_new_
     assert site.list_commits() == ["a2 previous", "a1 previous"]
 
 
+def list_turns(site):
+    """Return the commits of cluster a, and the requests to move its VIPs."""
+    calls = [(host, state) for host, module, state in site.calls if module in ("director_commit", "director_standby")]
+    return [
+        f"{host} {state}" for host, state in calls if host.startswith("a") and state not in ("confirmed", "settled")
+    ]
+
+
+def test_upgrade_goes_on_with_a_warning_if_the_vips_do_not_move(site):
+    site.set("a", port=81)
+    site.set("a2", stand_in_fault="cannot-move")
+    assert site.play("upgrade", "--limit", "a") == 0
+    assert site.list_commits() == ["a2 None", "a1 None"]
+    warning = "on a2 did not move the addresses, so an ordinary failover follows: no director took over {{ 1 + 1 }}"
+    assert warning in " ".join(site.output.split())
+
+
 @pytest.mark.parametrize("oldest", VERSIONS)
 def test_upgrade_moves_the_vips_before_the_turn_of_the_master(site, oldest):
-    """The command that moves them fails here, like any real module."""
     site.oldest = oldest
     site.set("a", port=81)
     assert site.play("upgrade") == 0
-    assert site.list_commits() == ["a2 None", "a1 None"]
-    assert "WARNING: /usr/local/sbin/lvs-agent takeover on a2 did not move the addresses" in site.output
+    assert list_turns(site) == ["a2 None", "a2 master", "a1 None", "a2 elected"]
     assert not [call for call in site.calls if call[0].startswith("r")]
 
 

@@ -87,3 +87,12 @@ def test_an_outage_that_was_there_before_does_not_stop_the_maintenance(tmp_path)
     site.set("a1", stand_in_fault="old-outage")
     assert site.play("maintain", "--limit", "a1") == 0
     assert list_steps(site, "a") == ["a1 standby", "a1 ready", "a1 serving"]
+
+
+def test_a_director_that_cannot_stand_by_is_left_alone(tmp_path):
+    site = Site(tmp_path)
+    (tmp_path / "patch.yml").write_text(TASKS)
+    site.set("a1", stand_in_fault="cannot-move")
+    assert site.play("maintain", "-e", f"maintain_tasks={tmp_path}/patch.yml", "--limit", "a1") == 2
+    assert list_steps(site, "a") == ["a1 standby"]
+    assert "a1 was left alone: no director took over {{ 1 + 1 }}" in site.output

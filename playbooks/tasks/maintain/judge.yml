@@ -8,7 +8,7 @@
     version: "{{ lvs_checked.directors[item].version | default(omit) }}"
     ports: "{{ lvs_health_ports }}"
     requests: expected
-    wait: "{{ lvs_maintain_waits | default(true) }}"
+    wait: true
   loop: "{{ lvs_maintain_examined }}"
   delegate_to: "{{ item }}"
   register: lvs_maintain_probed

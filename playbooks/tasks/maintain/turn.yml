@@ -22,23 +22,23 @@
     lvs_maintain_known_faults: "{{ lvs_maintain_turn.faults }}"
 
 - name: Put the director into standby
-  lvs.cluster.director_standby:
-    state: standby
-    timeout: "{{ maintain_timeout | default(omit) }}"
-  register: lvs_maintain_standby
+  ansible.builtin.import_tasks: ../hand_over.yml
+  vars:
+    lvs_hand_over:
+      kind: maintenance
+      host: "{{ inventory_hostname }}"
+      examined: "{{ lvs_maintain_examined }}"
+      known_faults: "{{ lvs_maintain_known_faults }}"
+      timeout: "{{ maintain_timeout | default(300) }}"
 
-# A backup has never had a client, so only requests show now whether it serves.
 - name: Check that the others serve in its place
-  when: lvs_maintain_standby.had_clients
-  block:
-    - name: Judge the cluster after the handover
-      ansible.builtin.import_tasks: judge.yml
-      vars:
-        lvs_maintain_waits: false
-
-    - name: Return the clients to this director if their requests fail
-      ansible.builtin.include_tasks: "{{ lvs_maintain_steps_dir }}/hand_back.yml"
-      when: lvs_maintain_new_faults | length > 0
+  lvs.cluster.cluster_verdict:
+    step: text
+    expected: {}
+    results: {}
+    show:
+      failure: "{{ lvs_handed_over.failure }}"
+  when: lvs_handed_over.failure | length > 0
 
 - name: Maintain the director, and return it to service
   block:
@@ -73,7 +73,7 @@
     - name: Wait until the director has run its checks and received the connections
       lvs.cluster.director_standby:
         state: ready
-        linked: "{{ lvs_maintain_standby.linked }}"
+        linked: "{{ lvs_hand_over_moved.results[0].linked }}"
         timeout: "{{ maintain_timeout | default(omit) }}"
 
     - name: Judge the cluster before the return

@@ -21,6 +21,22 @@ def is_standing_by(status: Status) -> bool:
     return bool(vrrp and any(request["asked"] == "standby" for request in vrrp["mastership"].values()))
 
 
+def list_requests(status: Status, routers: Collection[str]) -> list[str]:
+    """Return `standby` or `takeover` for each of these virtual routers for which that holds. No routers: all."""
+    vrrp = status.get("vrrp")
+    requests = vrrp["mastership"] if vrrp else {}
+    return [request["asked"] for name, request in requests.items() if not routers or name in routers]
+
+
+def select(status: Status | None, routers: Collection[str]) -> Status | None:
+    """Return the status with only these virtual routers. No routers: all."""
+    vrrp = status.get("vrrp") if status else None
+    if not status or not vrrp or not routers:
+        return status
+    instances = {name: instance for name, instance in vrrp["instances"].items() if name in routers}
+    return {**status, "vrrp": {**vrrp, "instances": instances}}
+
+
 def list_answering(status: Status) -> list[str]:
     """Return the other directors that respond on the peer link."""
     peers = status.get("peers")

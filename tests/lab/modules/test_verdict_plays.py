@@ -120,8 +120,8 @@ def test_an_unchanged_play_examines_once_and_fails_only_if_serving_is_required(
 @pytest.mark.parametrize("is_forced", [False, True])
 def test_upgrade_stops_at_a_holder_without_a_successor(director, tmp_path, is_forced):
     """The master's turn without the role, which needs systemd. So d2 stays without an engine."""
-    text = "".join((PLAYBOOKS / f"tasks/stages/{name}.yml").read_text() for name in ("hand_over", "hand_back"))
-    tasks = [task for part in yaml.safe_load_all(text) for task in part if "ansible.builtin.include_tasks" not in task]
+    tasks = yaml.safe_load((PLAYBOOKS / "tasks/stages/upgrade_master.yml").read_text())
+    tasks = [task for task in tasks if "ansible.builtin.include_role" not in task]
     turn = {"hosts": "d1", "gather_facts": False, "ignore_unreachable": True, "vars_files": VARS_FILES, "tasks": tasks}
     (tmp_path / "play.yml").write_text(json.dumps([PREFLIGHT, turn]))
     file, backup = tmp_path / "keepalived.conf", Host("d2")
@@ -141,7 +141,7 @@ def test_upgrade_stops_at_a_holder_without_a_successor(director, tmp_path, is_fo
         backup.close()
     assert status == (4 if is_forced else 2), output  # 4: a host was unreachable, and none failed
     assert ("cannot serve it: d2 runs no engine" in output) != is_forced
-    assert ("TASK [Return to the priorities of the file]" in output) == is_forced
+    assert ("TASK [Let the VIPs return]" in output) == is_forced
 
 
 def test_segment_finds_a_nat_server_that_answers_past_the_director(director, tmp_path):

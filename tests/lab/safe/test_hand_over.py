@@ -1,0 +1,48 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Planned moves of the VIP under load: from the agent of 1.3 to keepalived, to this agent, and through `maintain`.
+
+The tests follow one another.
+"""
+
+import previous_release
+import pytest
+from cluster import Cluster
+from director_plays import ROOT, serve
+from topology import DEMO
+from transactions import Site
+
+pytestmark = [pytest.mark.hosts, pytest.mark.needs("history")]
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("hand-over")
+    cluster = Cluster.up(folder / "lab", DEMO)
+    try:
+        for name in ("r1", "r2"):
+            serve(cluster, name)
+        site = Site(cluster)
+        site.root = previous_release.checkout(folder / "earlier", previous_release.WITH_HASH)
+        site.change()
+        site.root = ROOT
+        yield site
+    finally:
+        cluster.down()
+
+
+@pytest.mark.parametrize(
+    ("playbook", "engine", "request_made"),
+    [
+        ("upgrade", "keepalived", "d1: standby"),
+        ("upgrade", "agent", "d2: master"),
+        ("maintain", "agent", "d1: standby"),
+    ],
+)
+def test_no_request_is_lost(site, playbook, engine, request_made):
+    with site.undisturbed(has_election=True):
+        play = site.start(playbook, director_engine=engine)
+        assert play.good, play.output + site.journals()
+        site.wait_for_holder("d1")
+    assert f"(item={request_made})" in play.output
+    assert "ordinary failover" not in " ".join(play.output.split())
