@@ -309,7 +309,7 @@ class ActionModule(ScopedAction):
                 request = replace(request, payload=None, payload_path=path)
             if request:
                 options[messages.REQUEST] = request.dump()
-            answer = ansible_private.run_module(self, options, self._variables)
+            answer = dict(self._execute_module(module_args=dict(options), task_vars=self._variables))
         answer.pop("invocation", None)
         self._warn(answer.pop("warnings", ()))
         for name in list(answer):

@@ -12,7 +12,7 @@ from __future__ import annotations
 import contextlib
 import shlex
 import tempfile
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ansible import constants
@@ -58,14 +58,10 @@ def _explain_failure(purpose: str, remedy: str = _USE_TESTED) -> Iterator[None]:
         raise AnsibleError(message) from error
 
 
-def run_module(action: Any, args: Mapping[str, object], variables: object, name: str | None = None) -> dict[str, Any]:
-    """Run a module in the documented way. name: None for the task's own module."""
-    return dict(action._execute_module(module_name=name, module_args=dict(args), task_vars=variables))
-
-
 def pipe_into_command(action: Any, command: str, data: bytes) -> Output | None:
     """Run a shell command in the task's environment, with data on its standard input.
 
+    A module would send and compile all of its code at each call, which is most of a play's time on a host.
     Returns None if the connection or this Ansible cannot do that. The caller then runs a module.
     """
     try:
@@ -80,7 +76,7 @@ def pipe_into_command(action: Any, command: str, data: bytes) -> Output | None:
 
 
 def _format_environment(action: Any) -> str:
-    """Return the task's keyword `environment` as assignments of a shell."""
+    """Return the task's keyword `environment` as assignments of a shell, which Ansible adds only to modules."""
     layers = action._task.environment or []
     merged: dict[str, object] = {}
     for layer in layers if isinstance(layers, list) else [layers]:
@@ -89,14 +85,18 @@ def _format_environment(action: Any) -> str:
 
 
 def run_command(action: Any, command: str, variables: object = None, *, become: bool = True) -> Output:
-    """Run a shell command, which must be safe to repeat, without the delay of a module. If that fails, use a module."""
+    """Run a shell command, which must be safe to repeat, without the delay of a module. If that fails, use a module.
+
+    The delay would count against the deadline of a confirmation, and would blur the comparison of two clocks.
+    """
     try:
         result = action._low_level_execute_command(command, sudoable=become)
         return Output(result["stdout"], result["stderr"])
     except AnsibleError:
         raise
     except Exception:  # noqa: BLE001 - as above
-        result = run_module(action, {"argv": ["/bin/sh"], "stdin": command}, variables, "ansible.legacy.command")
+        args = {"argv": ["/bin/sh"], "stdin": command}
+        result = action._execute_module(module_name="ansible.legacy.command", module_args=args, task_vars=variables)
         return Output(result.get("stdout", ""), result.get("stderr") or result.get("msg", ""))
 
 
@@ -120,14 +120,20 @@ def send_file(action: Any, data: bytes, name: str) -> str:
 
 @_explain_failure("read the connection of a delegated task")
 def list_connection_plugins(action: Any) -> list[Any]:
-    """Return the plugins by which the task reaches its host."""
+    """Return the plugins by which the task reaches its host.
+
+    Ansible has given them options from the variables of the wrong host (delegation.py), and no keyword corrects that.
+    """
     connection = action._connection
     return [plugin for plugin in (connection, connection.become, connection._shell) if plugin]
 
 
 @_explain_failure("choose the connection of a delegated task", _USE_PLAIN_VALUES)
 def load_connection_plugins(action: Any, connection: str | None, become: str | None) -> None:
-    """Give the action these plugins, without their options. connection: None keeps its type."""
+    """Give the action these plugins, without their options. connection: None keeps its type.
+
+    Ansible has chosen them by the templates of the wrong host. A refusal would stop inventories that work.
+    """
     if connection and not action._connection.matches_name([connection]):
         action._connection = _load_plugin(loaders.connection_loader, connection, action._play_context, None)
     action._connection.set_become_plugin(_load_plugin(loaders.become_loader, become) if become else None)
@@ -157,7 +163,10 @@ def _load_plugin(loader: Any, name: str, *arguments: object) -> Any:
 
 @_explain_failure("read the keywords of a delegated task")
 def read_keywords(action: Any) -> dict[str, Any]:
-    """Return the task's keywords for the plugins of its connection, where `timeout` and `retries` mean other things."""
+    """Return the task's keywords for the plugins of its connection, where `timeout` and `retries` mean other things.
+
+    `set_options` forgets all earlier options, and only the play's context has the passwords of -k and -K.
+    """
     context = action._play_context
     keywords = {**action._task.dump_attrs(), "timeout": context.timeout}
     passwords = {"password": context.password, "become_pass": context.become_pass}  # of -k and -K
@@ -166,21 +175,15 @@ def read_keywords(action: Any) -> dict[str, Any]:
     return keywords
 
 
-@_explain_failure("read the variables of a delegated task")
-def evaluate_variables(action: Any, variables: Mapping[str, object], names: Iterable[str]) -> dict[str, Any]:
-    """Return the values of those names that are set and not `omit`. Raises AnsibleError if one is undefined."""
-    templar = action._templar.copy_with_new_env(available_variables=variables)
-    values = templar.template({name: variables[name] for name in names if name in variables})
-    omitted = None if HAS_ORIGIN else variables.get("omit")  # since 2.19 the templar drops it
-    return {name: value for name, value in values.items() if value not in (None, omitted)}
-
-
 @_explain_failure("run a delegated module")
 def run_builtin(action: Any, name: str, args: Mapping[str, object], variables: object) -> dict[str, Any]:
-    """Run one of Ansible's modules over the task's connection, with its action plugin, as `package` does."""
+    """Run one of Ansible's modules over the task's connection, with its action plugin, as `package` does.
+
+    As a task of its own it would get the connection that delegation.py has to correct.
+    """
     name, loader = f"ansible.legacy.{name}", loaders.action_loader
     if not loader.has_plugin(name):
-        result = run_module(action, args, variables, name)
+        result = dict(action._execute_module(module_name=name, module_args=dict(args), task_vars=variables))
         if "ansible_facts" in result:
             result["_ansible_verbose_override"] = True  # or -v would print them, with the host's environment
         return result
@@ -199,7 +202,10 @@ def run_builtin(action: Any, name: str, args: Mapping[str, object], variables: o
 
 
 def find_position(value: object) -> Position | None:
-    """Return where Ansible has read a value, or None if it does not tell."""
+    """Return where Ansible has read a value, or None if it does not tell.
+
+    Messages name that line, and only its text shows that YAML has read 010 as 8. No public interface has the position.
+    """
     try:
         if HAS_ORIGIN:
             origin = Origin.get_tag(value)
@@ -211,7 +217,10 @@ def find_position(value: object) -> Position | None:
 
 
 def list_play_tags(action: Any) -> list[str]:
-    """Return the tags of the task's play, which has those of import_playbook. Else those of the task but `always`."""
+    """Return the tags of the task's play, which has those of import_playbook. Else those of the task but `always`.
+
+    Our tasks are tagged `always`, so they must see for themselves whether --tags selects the import. No variable tells.
+    """
     try:
         return list(action._task.get_play().tags)
     except AttributeError:
@@ -219,7 +228,10 @@ def list_play_tags(action: Any) -> list[str]:
 
 
 def read_task_variables(action: Any, host: str) -> dict[str, Any] | None:
-    """Return the variables that the task would have on a host, with their templates. None if Ansible does not tell."""
+    """Return the variables that the task would have on a host, with their templates. None if Ansible does not tell.
+
+    `hostvars` lacks the variables of the play and of its roles, in which a user may describe the cluster.
+    """
     try:
         manager = action._task.get_variable_manager()
         target = manager._inventory.get_host(host)
@@ -229,7 +241,10 @@ def read_task_variables(action: Any, host: str) -> dict[str, Any] | None:
 
 
 def list_play_hosts(action: Any, variables: Mapping[str, Any]) -> list[str]:
-    """Return the hosts that the play names, with those that --limit leaves out. Else without them."""
+    """Return the hosts that the play names, with those that --limit leaves out. Else without them.
+
+    A director's file must not depend on --limit, and every variable that lists the play's hosts does.
+    """
     try:
         inventory, pattern = action._task.get_variable_manager()._inventory, action._task.get_play().hosts
         return [host.name for host in inventory.get_hosts(pattern, ignore_limits=True, ignore_restrictions=True)]
@@ -238,7 +253,10 @@ def list_play_hosts(action: Any, variables: Mapping[str, Any]) -> list[str]:
 
 
 def template_on_access(action: Any, host: str, variables: dict[str, Any]) -> Mapping[str, Any] | None:
-    """Return the variables as `hostvars` would. None if this Ansible cannot do that."""
+    """Return the variables as `hostvars` would. None if this Ansible cannot do that.
+
+    The public templar would evaluate all of them at once, and fail on one that only another host can resolve.
+    """
     arguments = (variables, action._loader, host) if HAS_ORIGIN else (variables, action._loader)
     try:
         return HostVarsVars(*arguments)

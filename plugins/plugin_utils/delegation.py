@@ -73,7 +73,7 @@ class DelegatedAction(ScopedAction):
             delegated = task_vars["ansible_delegated_vars"][host]
             own = {**delegated, "inventory_hostname": host}
             if _has_template(own, [_INTERPRETER]):
-                delegated.update(ansible_private.evaluate_variables(self, own, [_INTERPRETER]))
+                delegated.update(self.scope.evaluate_variables(own, [_INTERPRETER]))
             has_new_plugins = self._correct_plugins(own)
             self._correct_options(own, has_new_plugins=has_new_plugins)
         return result
@@ -82,23 +82,23 @@ class DelegatedAction(ScopedAction):
         """Return the host to which the task connects."""
         return str(self._task.delegate_to or variables["inventory_hostname"])
 
-    def _correct_plugins(self, own: Mapping[str, object]) -> bool:
+    def _correct_plugins(self, own: dict[str, Any]) -> bool:
         """Return whether the plugins were chosen anew. They then have no options yet."""
         displaced = None if "ansible_connection" in own else ansible_private.find_displaced_connection(self)
         if not displaced and not _has_template(own, _PLUGIN_CHOICES):
             return False
-        chosen = ansible_private.evaluate_variables(self, own, _PLUGIN_CHOICES)
+        chosen = self.scope.evaluate_variables(own, _PLUGIN_CHOICES)
         method = chosen.get("ansible_become_method") or self._task.become_method
         becomes = boolean(chosen.get("ansible_become", self._task.become), strict=False)  # type: ignore[no-untyped-call]
         connection = chosen.get("ansible_connection", displaced)
         ansible_private.load_connection_plugins(self, connection, method if becomes else None)
         return True
 
-    def _correct_options(self, own: Mapping[str, object], *, has_new_plugins: bool) -> None:
+    def _correct_options(self, own: dict[str, Any], *, has_new_plugins: bool) -> None:
         for plugin in ansible_private.list_connection_plugins(self):
             names = [entry["name"] for option in plugin.option_definitions.values() for entry in option.get("vars", ())]
             if has_new_plugins or _has_template(own, names):
-                values = ansible_private.evaluate_variables(self, own, names)
+                values = self.scope.evaluate_variables(own, names)
                 plugin.set_options(task_keys=ansible_private.read_keywords(self), var_options=values)
 
 

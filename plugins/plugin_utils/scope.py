@@ -134,7 +134,14 @@ class Scope:
 
     def require_defined(self, host: str, name: str) -> None:
         """Raise AnsibleError if a variable uses an undefined one. Before 2.19 Ansible leaves that in the text."""
-        ansible_private.evaluate_variables(self._action, self.read_raw(host), [name])
+        self.evaluate_variables(self.read_raw(host), [name])
+
+    def evaluate_variables(self, variables: dict[str, Any], names: Iterable[str]) -> dict[str, Any]:
+        """Return the values of those names that are set and not `omit`. Raises AnsibleError if one is undefined."""
+        templar = self._action._templar.copy_with_new_env(available_variables=variables)  # noqa: SLF001
+        values = templar.template({name: variables[name] for name in names if name in variables})
+        omitted = None if ansible_private.HAS_ORIGIN else variables.get("omit")  # since 2.19 the templar drops it
+        return {name: value for name, value in values.items() if value not in (None, omitted)}
 
     def _collect(self, host: str) -> dict[str, Any] | None:
         try:

@@ -81,7 +81,8 @@ def run_reading(
     """
     answer = run_installed(action, step, args.get("version"), args, extra)
     if answer is None or answer.get("failed"):
-        return old_python.explain_failure(ansible_private.run_module(action, args, variables))
+        result = action._execute_module(module_args=dict(args), task_vars=variables)  # noqa: SLF001
+        return old_python.explain_failure(result)
     return answer
 
 

@@ -82,7 +82,6 @@ def test_one_file_uses_private_parts_of_ansible():
         (ansible_private.list_connection_plugins, (), "use a version"),
         (ansible_private.load_connection_plugins, ("ssh", None), "without templates"),
         (ansible_private.read_keywords, (), "use a version"),
-        (ansible_private.evaluate_variables, ({}, ()), "use a version"),
     ],
 )
 def test_a_missing_private_part_gives_an_error_with_the_remedy(function, arguments, remedy):
