@@ -86,7 +86,7 @@ def _find_addresses(
         if host in earlier and not known.states_address(host):
             found[host] = earlier[host]
         elif host in failures:
-            remedy = f"repair that, or {found_addresses.advise(host)}"
+            remedy = f"repair that. Only if {host} is to stay down, {found_addresses.advise(host)}"
             found[host] = found_addresses.Found((), f"{host} could not be examined: {failures[host]}", remedy)
     doubtful = [
         host

@@ -19,13 +19,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import setting
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory, plain
 from jinja2 import UndefinedError
 
-_FORMS = {
-    "bool": "true or false",
-    "int": "a whole number",
-    "float": "a number",
-    "list": "a list",
-    "dict": "a mapping",
-}
+_FORMS = {**settings.SCALAR_FORMS, "list": "a list", "dict": "a mapping"}
 
 
 def warn_of_invalid_values(inventory: Inventory) -> Iterator[str]:

@@ -123,6 +123,20 @@ def test_check_and_site_find_the_same_mistakes_in_variables(tmp_path, name):
     assert "did you mean lvs_protect_services?" in output
 
 
+@pytest.mark.parametrize("name", ["check", "site"])
+def test_a_block_under_the_wrong_variable_is_refused_before_ansible_prints_it(tmp_path, name):
+    block = {"password": "{{ 'open' ~ 'sesame' }}"}
+    mistakes = {"director_engine": block, "director_watch": [block], "real_server_tunnel_mtu": block}
+    play = {"import_playbook": f"lvs.cluster.{name}"}
+    status, output = run(tmp_path, [play], vault_pass="sesame12", director_force="{{ known_later }}", **mistakes)
+    assert status == 2
+    assert "director_engine: a mapping does not belong here" in output
+    assert "director_watch: a list does not belong here" in output
+    assert "real_server_tunnel_mtu: a mapping does not belong here" in output
+    assert "opensesame" not in output
+    assert "known_later" not in output
+
+
 @pytest.mark.parametrize("oldest", VERSIONS)
 def test_a_template_of_the_inventory_may_be_undefined_on_a_host_that_does_not_need_it(tmp_path, oldest):
     play = {"hosts": "d1", "tasks": [{"lvs.cluster.cluster_check": {"await_facts": True}}]}

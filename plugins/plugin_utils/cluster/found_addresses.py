@@ -127,7 +127,7 @@ def find_in_facts(
             texts = [text for text in texts if text not in secondaries] or texts
             if len(texts) > 1:
                 where = f"in {choice[0].network}" if any(near) else "and none in the network of a VIP"
-                return Found((), f"{host} has the addresses {', '.join(texts)} {where}", advise(host, texts[0]))
+                return Found((), f"{host} has the addresses {', '.join(texts)} {where}", advise(host, texts))
             chosen += texts
     if not chosen:
         return Found((), f"{host} has no address in the IP version of the VIPs", advise(host))
@@ -161,9 +161,10 @@ def _measure_distance(found: Found, vips: Sequence[Address]) -> int:
     return min(((int(one) ^ int(vip)).bit_length() for one, vip in pairs if one.version == vip.version), default=128)
 
 
-def advise(host: str, example: str = "ADDRESS") -> str:
-    """Return the remedy for an address that is not known."""
-    return f"add the line `lvs_address: {example}` to host_vars/{host}.yml, with the address that the cluster is to use"
+def advise(host: str, candidates: Sequence[str] = ("ADDRESS",)) -> str:
+    """Return the remedy for an address that is not known. Any of the candidates may be a VIP, so none is preferred."""
+    lines = " or ".join(f"`lvs_address: {address}`" for address in candidates)
+    return f"add the line {lines} to host_vars/{host}.yml: the host's own address for the cluster, never a VIP"
 
 
 def assume(users: Mapping[str, Sequence[Block]], known: Inventory) -> dict[str, Found]:

@@ -107,7 +107,10 @@ def _outside(document: model.Document, inventory: Inventory) -> Iterator[str]:
         methods = {one["lvs_method"] for one in real_server_plan.services(document, inventory.addresses(host))}
         if "DR" not in methods:
             continue
-        source = "" if inventory.read_found(host) else " (ansible_host)"
+        if inventory.read_found(host):  # its facts had no better address, so lvs_address could name none
+            source, remedy = "", f"give {host} an address in that network, or use another lvs_method"
+        else:
+            source, remedy = " (ansible_host)", f"if that is its management address, set lvs_address of {host}"
         for text in inventory.addresses(host):
             address = ipaddress.ip_address(text)
             near = [network for network in networks if network.version == address.version]
@@ -115,5 +118,5 @@ def _outside(document: model.Document, inventory: Inventory) -> Iterator[str]:
                 yield (
                     f"{host}: warning[other-network]: its address {text}{source} is in no network of the virtual"
                     f" addresses ({', '.join(map(str, near))}): DR does not reach it there\n"
-                    f"  help: if that is its management address, set lvs_address of {host}"
+                    f"  help: {remedy}"
                 )

@@ -141,7 +141,10 @@ class Resolver:
         links = [link for link in dict.fromkeys(self._links) if link.network.version == vip.version]
         present = ", ".join(f"{link.network} on {link.interface}" for link in links) or f"no IPv{vip.version} network"
         example = links[0].interface if links else "NAME"
-        remedy = f"correct the address. If it is routed to the directors, add `interface: {example}` beside it"
+        remedy = (
+            f"correct the VIP, or give {self._host} an address in its network. Only if a router sends the VIP to the"
+            f" directors, add `interface: {example}` beside it"
+        )
         self._refuse(path, f"{vip} is in no network of {self._host}, which has {present}", remedy)
 
     def _refuse(self, path: str, message: str, remedy: str) -> None:

@@ -75,7 +75,8 @@ def test_an_ambiguous_address_is_refused_with_the_line_to_add(interfaces, reason
     found = {host: {FOUND: find(DIRECT, host, **interfaces)._asdict()} for host in GROUPS["all"]}
     errors = "\n".join(check.check_all(make_inventory(DIRECT, **found)).errors)
     assert reason in errors
-    assert f"`lvs_address: {interfaces['eth0'][0].removesuffix('/24')}` to host_vars/r1.yml" in errors
+    lines = [f"`lvs_address: {address.partition('/')[0]}`" for each in interfaces.values() for address in each]
+    assert f"{' or '.join(lines)} to host_vars/r1.yml" in errors
 
 
 @pytest.mark.parametrize(
@@ -128,3 +129,11 @@ def test_an_earlier_address_counts_only_where_the_facts_leave_a_doubt(descriptio
             found, found_addresses.Found([recorded]), facts, found_addresses.list_vips(configs)
         )
     assert found.addresses == [chosen]
+
+
+def test_a_server_without_an_address_in_the_network_is_not_advised_to_name_one():
+    found = {host: {FOUND: {"addresses": [f"192.0.2.{number}"]}} for number, host in enumerate(GROUPS["all"], 1)}
+    found["r1"] = {FOUND: {"addresses": ["198.51.100.11"]}}
+    warnings = "\n".join(check.fold_warnings(check.check_all(make_inventory(CLUSTER, **found))))
+    assert "give r1 an address in that network" in warnings
+    assert "lvs_address" not in warnings
