@@ -345,7 +345,7 @@ def test_upgrade_moves_the_vips_before_the_turn_of_the_master(site, oldest):
     site.oldest = oldest
     site.set("a", port=81)
     assert site.play("upgrade") == 0
-    assert list_turns(site) == ["a2 None", "a2 master", "a1 None", "a2 elected"]
+    assert list_turns(site) == ["a2 None", "a2 master", "a1 None", "a1 elected", "a2 elected"]
     assert not [call for call in site.calls if call[0].startswith("r")]
 
 

@@ -50,9 +50,10 @@
   vars:
     lvs_hand_over:
       kind: return
+      host: "{{ inventory_hostname }}"
       moves: "{{ lvs_upgrade_successors.moves }}"
       witnesses: "{{ lvs_change_request.change.witnesses }}"
-      has_changed: "{{ lvs_committed.standing is defined }}"
+      new_engine: "{{ lvs_committed.standing.engine | default('') }}"
     lvs_hand_over_watch:
       witnesses: "{{ lvs_change_request.change.witnesses }}"
       settled: 0

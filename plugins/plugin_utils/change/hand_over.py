@@ -155,23 +155,31 @@ class Departure:
 class Return:
     """After a Departure with these moves, the priorities of the file hold again.
 
-    has_changed: the director has confirmed its new engine. It did so as a backup, so the witnesses watch while the VIPs
-    return. A master that stood by now runs keepalived, which has no standby to end.
+    new_engine: the one that the host has confirmed, or ''. It did so as a backup, so the witnesses watch while the VIPs
+    return.
     """
 
+    host: str
     moves: Sequence[Mapping[str, Any]]
     witnesses: Mapping[str, object]
-    has_changed: bool
+    new_engine: str
     verdict = ""
 
     def plan_moves(self) -> list[Request]:
-        """Return the requests that let the VIPs return."""
-        takeovers = (move for move in self.moves if move["command"] == "takeover")
-        return [Request(move["host"], "elected", move["instances"]) for move in takeovers]
+        """Return the requests that let the VIPs return.
+
+        A master that stood by now runs keepalived, so its standby cannot be ended and stays on disk. If the agent comes
+        back soon, it would continue that standby. So a host that has changed to the agent ends its requests too.
+        """
+        own = [Request(self.host, "elected")] if self.new_engine == "agent" else []
+        return [*own, *(Request(move["host"], "elected", move["instances"]) for move in self._list_takeovers())]
+
+    def _list_takeovers(self) -> list[Mapping[str, Any]]:
+        return [move for move in self.moves if move["command"] == "takeover"]
 
     def list_examined(self, _results: Results) -> list[str]:
         """Return the hosts that send requests."""
-        return list(self.witnesses) if self.has_changed and self.plan_moves() else []
+        return list(self.witnesses) if self.new_engine and self._list_takeovers() else []
 
     def find_harm(self, results: Results) -> list[str]:
         """Return one line for each service that has failed a witness."""
@@ -181,7 +189,7 @@ class Return:
 
     def plan_undo(self, _results: Results) -> list[Request]:
         """Return the requests that give the VIPs to the successors again, until the director is reverted."""
-        return [request._replace(state="master", duration=TURN_TIME) for request in self.plan_moves()]
+        return [Request(move["host"], "master", move["instances"], TURN_TIME) for move in self._list_takeovers()]
 
     def explain_failure(self, results: Results) -> str:
         """Return why the director rejects the change, or ''."""
@@ -190,7 +198,7 @@ class Return:
     def list_warnings(self, results: Results) -> list[str]:
         """Return what has gone wrong without stopping the play."""
         return [
-            f"{host} may keep the addresses for up to {TURN_TIME} s more: {reason}"
+            f"a takeover or standby on {host} may last up to {TURN_TIME} s more: {reason}"
             for host, reason in _list_errors(results.moved)
         ]
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Planned moves of the VIP under load: from the agent of 1.3 to keepalived, to this agent, and through `maintain`.
 
-The tests follow one another.
+The tests follow one another. The second begins while the standby of the first is still on disk.
 """
 
 import previous_release

@@ -55,8 +55,8 @@ def test_an_interrupted_upgrade_leaves_no_lasting_request(move):
 
 
 def test_the_successor_gets_the_vips_again_if_the_new_engine_fails_the_clients():
-    steps = decide(Return([TAKEOVER], {"d2": {}}, has_changed=True), probed=[{"failures": {"web": "web fails"}}])
-    assert list_requests(steps["moves"]) == ["d2 elected"]
+    steps = decide(Return("d1", [TAKEOVER], {"d2": {}}, "agent"), probed=[{"failures": {"web": "web fails"}}])
+    assert list_requests(steps["moves"]) == ["d1 elected", "d2 elected"]
     assert list_requests(steps["undo"]) == ["d2 master"]
     assert steps["failure"] == "web fails"
 
@@ -64,8 +64,8 @@ def test_the_successor_gets_the_vips_again_if_the_new_engine_fails_the_clients()
 @pytest.mark.parametrize(
     ("hand_over", "results"),
     [
-        (Return([TAKEOVER], {"d2": {}}, has_changed=False), {}),
-        (Return([STANDBY], {"d2": {}}, has_changed=True), {}),
+        (Return("d1", [TAKEOVER], {"d2": {}}, ""), {}),
+        (Return("d1", [STANDBY], {"d2": {}}, "keepalived"), {}),
         (MAINTENANCE, {"moved": [{**MOVED[0], "had_clients": False}]}),
         (MAINTENANCE, {"moved": LOST}),
         (MAINTENANCE, {"moved": MOVED, "is_check_mode": True}),
