@@ -50,6 +50,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
     summarize_groups,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     announce,
@@ -328,8 +329,11 @@ class _Deriving:
         word = "host" if "host" in item else "group"
         hosts = self.inventory.hosts(str(item[word]))
         if hosts is None:
+            meant = nearest(str(item[word]), self.inventory.groups)
             help_text = habits.advise_on_several(item[word]) or (
-                "the name of a group or host of the inventory, or a real server with its address"
+                f"did you mean the group {meant}?"
+                if meant
+                else "the name of a group or host of the inventory, or a real server with its address"
             )
             self._report_error("unknown-host", f"the inventory has no {format_name(item[word])!r}", help_text, path)
             return []

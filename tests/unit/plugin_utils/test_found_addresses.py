@@ -137,3 +137,11 @@ def test_a_server_without_an_address_in_the_network_is_not_advised_to_name_one()
     warnings = "\n".join(check.fold_warnings(check.check_all(make_inventory(CLUSTER, **found))))
     assert "give r1 an address in that network" in warnings
     assert "lvs_address" not in warnings
+
+
+def test_a_misspelt_group_gets_the_name_that_was_meant():
+    description = {**DIRECT, "services": [{"type": "http", "real_servers": "realservers"}]}
+    found = {host: {FOUND: {"addresses": [f"192.0.2.{number}"]}} for number, host in enumerate(GROUPS["all"], 1)}
+    assert "did you mean the group real_servers?" in "".join(
+        check.check_all(make_inventory(description, **found)).errors
+    )
