@@ -136,3 +136,10 @@ def test_a_director_is_needed_until_the_others_have_fetched_its_connections():
 
 def test_a_stopped_agent_does_not_prevent_a_reboot():
     assert readiness.list_known_duties(None) == []
+
+
+def test_a_standby_of_some_routers_does_not_wait_for_the_others():
+    status = make_status(state="MASTER")
+    assert readiness.list_duties(readiness.select(status, ["W"])) == []
+    assert readiness.list_duties(readiness.select(status, ["V"])) == ["it is MASTER of V"]
+    assert readiness.list_duties(readiness.select(status, [])) == ["it is MASTER of V"]
