@@ -28,6 +28,8 @@ WIDE_GAP_FACTOR = 2
 """A few looks are enough if a server has so many times that gap, and the most connections of the other server."""
 MIN_FINISHED = 5
 """So many connections show that a server finishes them."""
+MIN_SHARE = 0.9
+"""The part of its fair share that a correction should leave to a server."""
 HASTE_FACTOR = 10
 """A hasty server has ended its connections so many times sooner than usual."""
 RECOVERY_FACTOR = 3
@@ -163,16 +165,16 @@ def _find_standing(servers: _Summaries, factor: float) -> dict[str, float]:
 def _follow_standing(before: Mapping[str, float], servers: _Summaries) -> dict[str, float]:
     """Return the standing connections after another look.
 
-    Some new connections may stay too, so a server that gets less than half of its share is allowed more. But it may
-    also hang. So none rises above the highest, and that one only falls.
+    Some of the others' may be load after all, and some new connections may stay. So a server that is short of its share
+    is allowed more. But it may also hang. So none rises above the highest, and that one only falls.
     """
     if not before:
         return {}
     standing = {name: min(before.get(name, math.inf), server.counts[-1]) for name, server in servers.items()}
     highest = max(standing[name] / server.size for name, server in servers.items())
     for name, server in servers.items():
-        if 2 * server.new < server.fair:
-            missing = (server.fair / 2 - server.new) / len(server.counts)
+        if server.new < MIN_SHARE * server.fair:
+            missing = max(0, server.fair / 2 - server.new) / len(server.counts)  # more would overshoot
             standing[name] = min(highest * server.size, server.counts[-1] + missing)
     lowest = min(standing[name] / server.size for name, server in servers.items())
     return standing if highest - lowest >= MIN_GAP / 2 else {}

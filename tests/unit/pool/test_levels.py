@@ -65,6 +65,18 @@ def test_a_returning_server_catches_up_with_lasting_connections(keeps, share):
     assert site.servers[1].total >= share * sum(server.total for server in site.servers)
 
 
+def test_a_returning_server_gets_its_share_of_a_pool_without_idle_connections():
+    """The others have connections at every look, but those are their load."""
+    site = Site(workers=100, queue=0, work=10)
+    site.run(2 * WARM_UP, 25)
+    change(site, [1], weight=0)
+    site.run(5, 25)
+    before = site.servers[1].total
+    change(site, [1], weight=1)
+    assert site.run(60, 25) == 0
+    assert site.servers[1].total - before > 0.3 * 60 * 25
+
+
 @pytest.mark.parametrize("count", [2, 3, 10])
 def test_a_server_that_fails_fast_is_named_and_gets_at_most_its_share(count):
     site, _lost = measure(7 * count, 20, [1], {"fails": True}, count=count)
