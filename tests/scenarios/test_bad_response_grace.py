@@ -18,10 +18,11 @@ CHECKS = {"HTTP_GET": "HTTP_GET {\nurl {\npath /\n}", "SMTP_CHECK": "SMTP_CHECK 
 
 
 @contextlib.contextmanager
-def start(scheduler="wlc", check="HTTP_GET"):
+def start(scheduler="wlc", check="HTTP_GET", pause=1):
     """Yield the site, whose `faults` has the kind of failure by server."""
     service = files.service(80, [R1, R2, R3], "inhibit_on_failure", files.own(f"bad_response_grace {GRACE}"))
     service = service.replace("wrr", scheduler).replace("delay_loop 2", "delay_loop 1")
+    service = service.replace("delay_before_retry 1", f"delay_before_retry {pause}")
     with linked_site.start(rest=service.replace("TCP_CHECK {", CHECKS[check]), priorities=(200,), link=None) as site:
         site.faults = {}
 
@@ -60,12 +61,21 @@ def test_a_short_fault_moves_no_sticky_client(check):
         assert read_share(site) == "all"
 
 
+@pytest.mark.parametrize("pause", [0.2, 1])
 @pytest.mark.parametrize("check", CHECKS)
-def test_a_lasting_fault_takes_the_server_out_after_the_grace_time(check):
-    with start(check=check) as site:
+def test_a_lasting_fault_takes_the_server_out_after_the_grace_time(check, pause):
+    with start(check=check, pause=pause) as site:
         site.faults[R1] = FailureKind.BAD_RESPONSE
         measure_until(site, "sticky clients")
         assert measure_until(site, "none") == pytest.approx(GRACE, abs=0.5)
+
+
+def test_a_queue_that_was_full_for_a_moment_gets_clients_again_at_once():
+    with start(pause=0.2) as site:
+        site.faults[R1] = FailureKind.BAD_RESPONSE
+        measure_until(site, "sticky clients")
+        site.faults.clear()
+        assert measure_until(site, "all") < 0.55  # one retry, and one look at the checks
 
 
 @pytest.mark.parametrize("kind", [FailureKind.REFUSED, FailureKind.UNREACHABLE, FailureKind.SILENT])

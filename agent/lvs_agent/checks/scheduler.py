@@ -13,6 +13,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
 
+QUICK_RUNS = 2
+"""The first runs in a grace time, which come as soon as a retry does."""
+
 
 @dataclass(frozen=True)
 class Schedule:
@@ -153,12 +156,15 @@ def _after_good_url(schedule: Schedule, state: State, now: float) -> State:
 def extend_retries(schedule: Schedule, before: State, now: float) -> State | None:
     """Return the state after a bad response that would take the server down; None if its grace time is over.
 
-    The further runs come at the usual interval, because the server may be overloaded.
+    The server gets no new clients meanwhile. If its queue was only full for a moment, those would soon overflow the
+    others, so the first further runs are quick. The rest come at the usual interval, because it may be overloaded.
     """
-    pause = min(schedule.delay_loop, schedule.grace)
-    if not before.has_run or (before.failures - schedule.retry) * pause >= schedule.grace:
+    runs, short_pause = before.failures - schedule.retry, min(schedule.delay_before_retry, schedule.delay_loop)
+    left = schedule.grace - min(runs, QUICK_RUNS) * short_pause - max(0, runs - QUICK_RUNS) * schedule.delay_loop
+    if not before.has_run or left <= 0:
         return None
-    return before._replace(failures=before.failures + 1, due=now + pause)
+    pause = short_pause if runs < QUICK_RUNS else schedule.delay_loop
+    return before._replace(failures=before.failures + 1, due=now + min(pause, left))
 
 
 def is_in_grace(schedule: Schedule, state: State) -> bool:
