@@ -8,7 +8,7 @@ import tracemalloc
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, read
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax import expand
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax import expand, words
 
 SAME = model.Document(global_defs=model.GlobalDefs(router_id="one", vrrp_version=3))
 
@@ -213,3 +213,11 @@ def test_nothing_runs_away(text: str, code: str, monkeypatch: pytest.MonkeyPatch
 
 def test_an_include_without_an_opener_is_an_error() -> None:
     assert [one.code for one in read("include x\n", "t.conf").errors] == ["include-not-read"]
+
+
+@pytest.mark.parametrize("argument", ["o'neil", "psql -c 'select 1'", "'", 'say "it\'s $1" # now'])
+def test_an_argument_survives_a_keepalived_that_unescapes_once_or_twice(argument):
+    text = words.command(("/bin/echo", argument))
+    for split_line in (words.split_script, words.split_command):  # since 2.3.2, and before
+        (command,) = split_line(text)
+        assert words.split_command(command) == ["/bin/echo", argument]

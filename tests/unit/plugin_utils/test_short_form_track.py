@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import subprocess
 
 import pytest
 import yaml
@@ -211,3 +212,11 @@ def test_a_floating_ip_sits_out_a_link_flap(text, interfaces):
 )
 def test_findings(text, engine, codes):
     assert list_codes(text, engine) == codes
+
+
+def test_a_backslash_reaches_keepaliveds_script_without_being_in_its_file():
+    unit = r"mnt-shop\x2ddata.mount"
+    (block,) = read_document(f"track: {{unit: '{unit}'}}", "keepalived").vrrp_scripts
+    assert "\\" not in "".join(block.script.argv)
+    argv = ["/bin/echo" if word == "/bin/systemctl" else word for word in block.script.argv]
+    assert subprocess.run(argv, capture_output=True, text=True, check=True).stdout.split()[-1] == unit

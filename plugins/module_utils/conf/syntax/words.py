@@ -23,6 +23,9 @@ _BLANK = " \t\f\n\r\v"
 _UNWRITABLE = '"\n\r\0'
 _HEX = "0123456789abcdefABCDEF"
 _OCTAL = "01234567"
+_APOSTROPHE = "'" + "\"'" * 6
+"""In a script's argument. keepalived up to 2.3.1 replaces escapes twice, so that an escaped apostrophe ends the quotes.
+All versions remove quotes twice, so this is a shell's '"'"' with each double quote quoted in the same way."""
 
 
 def split(text: str) -> list[str]:
@@ -132,7 +135,9 @@ def command(argv: tuple[str, ...]) -> str:
 def _escaped(argument: str) -> str:
     pieces = []
     for char, following in zip(argument, argument[1:] + " "):
-        if char in "\"$\\'" or not char.isprintable():
+        if char == "'":
+            pieces.append(_APOSTROPHE)
+        elif char in '"$\\' or not char.isprintable():
             # keepalived 2.2.7 would take a third hexadecimal digit as a part of the escape.
             form = "\\{:03o}" if following in _HEX else "\\x{:02x}"
             pieces += [form.format(byte) for byte in octets(char)]
