@@ -320,6 +320,7 @@
         yield_on_failure: true
         yield_after: 3
         client_port: 80
+        client_port_guessed: true
     interface_up_down_delays: [{interface: auto, down: 1.8, up: 0}]
     vrrp_instances:
       - name: VIP_192.0.2.80

@@ -24,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks i
 from ..ipvs.netlink_io import Ipvs
 from ..ipvs.table import Forward
 from ..measure import clients, failures
-from ..measure.host_io import Prober, make_path, make_result, sample_connections
+from ..measure.host_io import Prober, add_other_port, make_path, make_result, sample_connections
 from ..measure.plan import Pool
 from ..problem import Finding, lower_to_warning, make_finding
 
@@ -118,7 +118,7 @@ class _Survey:
             probe = prober.plan.probes[name]
             if not self._note_result("measured through the master", name, probe, result):
                 failure = failures.describe_failure(probe, self._pools[name], result, self._links, firewall, new)
-                self._note_failure("not-served", name, probe, failure)
+                self._note_failure("not-served", name, probe, add_other_port(failure, probe, firewall))
 
     def probe_servers(self) -> None:
         paths: dict[str, tuple[Probe, Destination]] = {}

@@ -20,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.wire_io import WireTransport
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
+from ansible_collections.lvs.cluster.plugins.module_utils.health.guessed_port import find_other_port
 
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.netlink_io import Ipvs
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement, Target
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Link
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.ruleset import Table as FirewallTable
 
     from ..ipvs.connections import Connection
     from ..ipvs.table import Destination, ServiceKey, Table
@@ -102,7 +104,8 @@ class Prober:
             probe = probes[name]
             since_fault = new[name] if name in questions.failing else []
             if result := questions.failed.get(name):
-                answers.failures[name] = failures.describe_failure(probe, pool, result, links, firewall, since_fault)
+                failure = failures.describe_failure(probe, pool, result, links, firewall, since_fault)
+                answers.failures[name] = add_other_port(failure, probe, firewall)
             elif measurement := at_servers.get(name):
                 answers.failures[name] = failures.describe_server_failure(probe, pool, measurement, links, since_fault)
             elif name in questions.watched:
@@ -150,6 +153,14 @@ class Prober:
             new[name] = clients.list_new(self._samples.get((sender, name), sample), sample)
             self._samples[sender, name] = sample
         return new
+
+
+def add_other_port(failure: Failure, probe: Probe, firewall: Sequence[FirewallTable] | None) -> Failure:
+    """Note if this host has another port open in place of a guessed one."""
+    if not probe.is_port_guessed:
+        return failure
+    other = find_other_port(probe.target["address"], probe.target["port"], host_io.read_listeners("tcp"), firewall)
+    return failure._replace(facts=failure.facts._replace(may_serve_only_check=bool(other)))
 
 
 def make_path(probe: Probe, server: Destination) -> servers_io.DataPath:

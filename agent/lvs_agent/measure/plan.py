@@ -40,6 +40,7 @@ class Probe(NamedTuple):
     request: RequestFacts = RequestFacts()
     pool_name: str = ""
     """The checker's name for the service."""
+    is_port_guessed: bool = False
 
 
 class Plan(NamedTuple):
@@ -80,7 +81,10 @@ def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
         if target["service"] not in services:  # the client_port of a floating IP
             if target["protocol"] == "TCP":  # the application would log each empty connection
                 target["request"] = make_request(HALF_OPEN)
-            probes[target["service"]] = Probe(target, routers[target["address"]], is_in_cloud=is_in_cloud)
+            router = routers[target["address"]]
+            same = [own for own in router.get("client_ports", ()) if own["port"] == target["port"]]
+            is_guessed = all(own.get("is_guessed") for own in same)
+            probes[target["service"]] = Probe(target, router, is_in_cloud=is_in_cloud, is_port_guessed=is_guessed)
             continue
         service = services[target["service"]]
         omitted.pop(service["name"], None)

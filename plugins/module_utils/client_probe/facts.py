@@ -86,6 +86,8 @@ class Facts(NamedTuple):
     reaches_every_server: bool = False
     is_port_closed: bool = False
     """The master's firewall drops the packets of all sources."""
+    may_serve_only_check: bool = False
+    """The file only guesses that clients use this port, and the master has another one open instead."""
     kept_out_by: str = ""
     """The master's name, if its firewall admits only other sources."""
     has_read_all_firewalls: bool = False

@@ -35,6 +35,8 @@ _BYPASS = "gets the responses of NAT servers directly, not through the master"
 
 def find_excuse(facts: Facts) -> Excuse | None:
     """Return why failed requests prove no outage, or None if they do."""
+    if facts.may_serve_only_check and facts.result != NO_MASTER and not _has_passed(facts):
+        return Excuse("has never reached this port, which may serve only the check", "set client_port in `track`")
     if facts.is_port_closed or facts.clients is Clients.STUCK:
         return None
     for rule in _RULES:

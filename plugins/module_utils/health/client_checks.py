@@ -48,7 +48,8 @@ def describe_client_port(block: model.VrrpTrackCheck) -> ClientPort | None:
     if not port or any(isinstance(check, (model.UdpCheck, model.RadiusCheck)) for check in checks):
         return None
     is_mysql = any(isinstance(check, model.MysqlCheck) for check in checks)
-    return {"protocol": "TCP", "port": port, "check": {"protocol": "mysql"} if is_mysql else {}}
+    tcp: ClientPort = {"protocol": "TCP", "port": port, "check": {"protocol": "mysql"} if is_mysql else {}}
+    return {**tcp, "is_guessed": True} if block.client_port_guessed else tcp
 
 
 def describe_page(server: model.VirtualServer, probe: model.Probe) -> Page:

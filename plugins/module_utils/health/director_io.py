@@ -29,6 +29,7 @@ from . import (
     dns_servers,
     engine_state,
     facts_io,
+    guessed_port,
     host_io,
     neighbours_io,
     present_file,
@@ -331,15 +332,22 @@ def _read_engine(
 
 def _check_ports(expected: Requirements, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
     """Findings about the ports of the addresses on which this host serves by itself."""
-    floating = [(vip, own["protocol"].lower(), own["port"]) for vip, own in list_floating_ports(expected, ports)]
-    listeners = {protocol: host_io.read_listeners(protocol) for protocol in {row[1] for row in floating}}
+    floating = list(list_floating_ports(expected, ports))
+    protocols = {own["protocol"].lower() for _vip, own in floating}
+    listeners = {protocol: host_io.read_listeners(protocol) for protocol in protocols}
     host = server_checks.Host(facts.links, [], listeners, facts.firewall, {})
-    other_port = "; if clients use another port, write it as `client_port` in `track`"
-    return [
-        finding._replace(subject=vip, remedy=finding.remedy + ("" if port in ports else other_port))
-        for vip, protocol, port in floating
-        for finding in server_checks.check_port(host, vip, protocol, port, "")
-    ]
+    findings = []
+    for vip, own in floating:
+        protocol, port = own["protocol"].lower(), own["port"]
+        hint = "" if port in ports else "; if clients use another port, write it as `client_port` in `track`"
+        found = list(server_checks.check_port(host, vip, protocol, port, ""))
+        other = own.get("is_guessed") and guessed_port.find_other_port(vip, port, listeners[protocol], facts.firewall)
+        if found and other and all(finding.code != "no-listener" for finding in found):
+            cause = f"{found[0].cause}; port {other} is open, so clients may use that"
+            findings.append(make_finding("client-port-unknown", format_endpoint(vip, port), cause))
+        else:
+            findings += (finding._replace(subject=vip, remedy=finding.remedy + hint) for finding in found)
+    return findings
 
 
 def _examine_servers(

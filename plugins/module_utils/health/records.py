@@ -29,7 +29,11 @@ class Address(TypedDict):
     interface: str
 
 
-class ClientPort(TypedDict):
+class _ClientPortOptions(TypedDict, total=False):
+    is_guessed: bool
+
+
+class ClientPort(_ClientPortOptions):
     """The client_port of a vrrp_track_check. check: for UDP, the one whose datagram is sent."""
 
     protocol: str
@@ -331,7 +335,8 @@ def list_floating_ports(expected: Requirements, named: Sequence[int]) -> Iterato
         ports: dict[tuple[str, int], ClientPort] = {
             ("TCP", port): {"protocol": "TCP", "port": port, "check": {}} for port in named
         }
-        ports.update({(own["protocol"], own["port"]): own for own in router.get("client_ports", ())})
+        for own in router.get("client_ports", ()):
+            ports[own["protocol"], own["port"]] = {**own, "is_guessed": False} if own["port"] in named else own
         for item in router["addresses"]:
             if item["address"] not in balanced and not item["address"].startswith("fe80:"):
                 yield from ((item["address"], port) for port in ports.values())

@@ -22,7 +22,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted, is_allow_list
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import EXPIRE_QUIESCENT
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member, format_endpoint, list_addresses
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+    Finding,
+    Member,
+    format_endpoint,
+    list_addresses,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import (
     find_weight,
     is_neighbour,
@@ -55,7 +60,9 @@ def collect_facts(
         admission = survey.directors[master].get("admissions", {}).get(measurement["service"], {})
         if _is_kept_out(measurement["source"], admission, is_client=is_client):
             facts = facts._replace(kept_out_by=master)
-    if service is None or measurement["result"] == NO_MASTER:
+    if service is None:
+        return _add_guessed_port(facts, survey, measurement, masters)
+    if measurement["result"] == NO_MASTER:
         return facts
 
     if masters and (view := survey.directors[masters[0]].get("agent_view")):
@@ -91,6 +98,18 @@ def collect_facts(
         has_read_all_firewalls=has_read_all,
         may_stick_to_idle_server=may_stick and not is_direct,
     )
+
+
+def _add_guessed_port(facts: Facts, survey: Survey, measurement: Measurement, masters: Sequence[str]) -> Facts:
+    """A port that the master's agent has seen served is no guess any more."""
+    subject = format_endpoint(measurement["address"], measurement["port"])
+    for report in (survey.directors[master] for master in masters):
+        findings = (Finding(*row) for row in report["findings"])
+        if any((finding.code, finding.subject) == ("client-port-unknown", subject) for finding in findings):
+            view = report.get("agent_view")
+            has_passed = view is not None and view["has_passed"].get(measurement["service"], False)
+            return facts._replace(may_serve_only_check=not has_passed)
+    return facts
 
 
 def _is_kept_out(source: str, admission: Mapping[str, bool], *, is_client: bool) -> bool:

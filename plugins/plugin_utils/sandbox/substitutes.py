@@ -46,7 +46,7 @@ _LEFT_OUT: dict[type, tuple[str, ...]] = {
     model.VrrpInstance: ("track_bfd",),
     model.VrrpSyncGroup: ("track_bfd",),
     model.VrrpScript: ("user",),
-    model.VrrpTrackCheck: ("no_row_is_standby", "client_port"),
+    model.VrrpTrackCheck: ("no_row_is_standby", "client_port", "client_port_guessed"),
     model.HttpGet: ("http2", "proxy_protocol"),
     model.SslGet: ("tls_verify", "tls_expiry"),
     model.HttpUrl: ("digest", *_OF_REGEX),

@@ -296,6 +296,7 @@ def _list_models():
         (rounds_io.measure, requests.measure),
         (host_io.read_links, requests.read_links),
         (host_io.read_firewall, list),
+        (host_io.read_listeners, lambda _protocol: running.process.director.listeners),
         (nodes_io.Nodes, servers.Nodes),
         (helper_io.Lookups, servers.Lookups),
     ]

@@ -72,6 +72,8 @@ class Director:
         """New processes with these names hang. Each adds what ends that to the list."""
         self.table_seconds, self.table_reads = 0.0, []
         """How long it reads its connections for another director, and when it began to."""
+        self.listeners = []
+        """(address, port) of the TCP sockets of other programs."""
         self.host_files = {}
         """The text of files in /proc, /sys and /etc, by path."""
         self.forwards, self.is_disk_read_only = True, False

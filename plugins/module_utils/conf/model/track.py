@@ -68,6 +68,9 @@ class VrrpTrackCheck(Declared):
     client_port: int | None = key(
         Int(0, 65535), "port that the application serves on the VIPs; plays and linked directors test it (0: none)"
     )
+    client_port_guessed: bool | None = key(
+        Flag(), "it is no outage if client_port has never been open on the VIPs, while another port is"
+    )
     no_row_is_standby: bool | None = key(
         Flag(), "a database whose query gives no row is a standby: its FAULT is no problem while there is a master"
     )

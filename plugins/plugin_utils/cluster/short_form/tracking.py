@@ -27,6 +27,9 @@ _KEEPALIVED_WEIGHT = -100
 """keepalived can keep a VIP on a failing host only by a weight. This one reverses the order of up to ten directors."""
 _CLIENT_PORTS = ("25", "53", "80", "389", "443", "465", "587", "636", "853", "3306", "5432", "6379", "6443", "16443")
 _CURL = ("/usr/bin/curl", "-fskg", "--noproxy", "127.0.0.1", "-o", "/dev/null")
+_BACKSLASH = "%backslash%"
+_RESTORE_BACKSLASHES = ("/bin/bash", "-c", 'printf -v b %q " "; exec "${@//"$0"/"${b% }"}"', _BACKSLASH)
+"""Runs its arguments with a backslash for each _BACKSLASH. It gets one from the way in which bash quotes a blank."""
 
 
 def add_trackers(
@@ -41,8 +44,9 @@ def add_trackers(
     for number, track in enumerate(tracks, 1):
         own_name = name if number == 1 else f"{name}_{number}"
         defaults = dict(_choose_on_failure(reading, track, may_yield=may_yield))
-        if is_service_address and not reading.has_keepalived and (port := _find_client_port(track.written)):
-            defaults["client_port"] = port
+        may_guess = is_service_address and not reading.has_keepalived and "client_port" not in track.written
+        if may_guess and (port := _find_client_port(track.written)):
+            defaults.update(client_port=port, client_port_guessed=True)
         written = {**track.written, **{key: value for key, value in defaults.items() if key not in track.written}}
         for word, value in _add_tracker(reading, config, written, track.path, own_name).items():
             keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
@@ -139,6 +143,21 @@ def _add_scripts(reading: Reading, config: Block, block: Block, own: Block, path
     names = []
     for condition, command in commands.items():
         names.append(f"{block['name']}_{condition}")
-        script = {"name": names[-1], "script": command, "user": "root", **_SCRIPT_TIMERS, **options}
+        script = {
+            "name": names[-1],
+            "script": _protect_backslashes(command),
+            "user": "root",
+            **_SCRIPT_TIMERS,
+            **options,
+        }
         reading.append_block(config, "vrrp_script", script, path)
     return names
+
+
+def _protect_backslashes(command: list[str]) -> list[str]:
+    """keepalived up to 2.3.1 replaces escapes twice, and later versions once, so no spelling of a backslash suits both.
+
+    systemd has them in the names of units, such as mnt-shop\\x2ddata.mount.
+    """
+    protected = [str(word).replace("\\", _BACKSLASH) for word in command]
+    return [*_RESTORE_BACKSLASHES, *protected] if any("\\" in str(word) for word in command) else command
