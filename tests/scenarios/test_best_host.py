@@ -12,10 +12,12 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.exp
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.failure_kind import FailureKind
+from lvs_agent.tracker_process import child as tracker
 
 from .directors import files
 from .directors.director import Director
 from .directors.files import VIP
+from .directors.processes import running
 from .directors.servers import RESPONSE_TIME
 from .linked_site import Site
 
@@ -28,12 +30,14 @@ WHOLE_OFFER = 16
 
 
 class Host(Director):
-    application, is_bound_to_localhost = PASSES, False
+    application, is_bound_to_localhost, is_bound_to_vip = PASSES, False, False
 
     def listens(self):
         return self.application != DEAD and not self.is_bound_to_localhost
 
     def run_check(self, check):
+        if self.is_bound_to_vip and check.endpoint.address != VIP:
+            return RESPONSE_TIME, Outcome(False, "refused", kind=FailureKind.REFUSED)
         if self.application == HANGS:
             return check.endpoint.timeout, Outcome(False, "timeout", kind=FailureKind.SILENT)
         kind = FailureKind.REFUSED if self.application == DEAD else FailureKind.BAD_RESPONSE
@@ -113,8 +117,25 @@ def test_a_fault_of_all_hosts_is_critical():
 
 def test_an_application_that_passes_its_check_but_refuses_clients_is_reported():
     with start() as (site, master, backup):
-        master.is_bound_to_localhost = True
+        site.run(35)  # a port that has been served is no guess, whatever else is open
+        master.is_bound_to_localhost, master.listeners = True, [("0.0.0.0", 8443)]
         site.run_until(lambda: master.list_problems() == backup.list_problems() == ["not-served"], step=1)
+
+
+@pytest.mark.parametrize(
+    ("track", "other_port", "codes"),
+    [
+        (HEALTH, 8443, []),
+        (HEALTH, 22, ["not-served"]),  # nothing could serve a client
+        ("{path: /health, client_port: 80}", 8443, ["not-served"]),
+    ],
+)
+def test_a_health_page_on_localhost_is_no_outage_if_clients_can_use_another_port(monkeypatch, track, other_port, codes):
+    monkeypatch.setattr(Host, "is_bound_to_localhost", True)
+    with start(track) as (site, master, backup):
+        master.listeners = [("127.0.0.1", 80), ("0.0.0.0", other_port)]
+        site.run(70)
+        assert master.list_problems() == backup.list_problems() == codes
 
 
 @pytest.mark.parametrize(("fault", "seconds"), [(ERRORS, 0.7), (ERRORS, 2.5), (HANGS, 1.9), (DEAD, 0.15)])
@@ -134,6 +155,71 @@ def test_a_lasting_fault_of_the_master_moves_the_vip(link, fault, limit):
     with start(link=link) as (site, master, backup):
         site.change(fault, master)
         assert site.await_holder(backup) < limit
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_a_dead_application_refuses_clients_hardly_longer_than_its_check_needs(seed):
+    """Two refusals take up to 0.4 s. Until the backup has the VIP, each new client is refused."""
+    with start(seed=seed) as (site, master, backup):
+        site.change(DEAD, master)
+        site.run_until(lambda: site.adverts[-1].priority == 0, step=0.002)
+        assert site.run_until(lambda: backup.holds(VIP), step=0.002) < 0.05
+
+
+@pytest.mark.parametrize("beside", [{}, {"preempt": True}], ids=["nopreempt", "preempt"])
+def test_a_crash_loop_moves_the_vip_once(beside):
+    """Each outage is one interval long, so that no two attempts in a row are refused."""
+    with start(**beside) as (site, master, backup):
+        for _crash in range(8):
+            site.change(DEAD, master)
+            site.run(0.2)
+            site.change(PASSES, master)
+            site.run(1.5)
+        assert site.list_masters() == [backup.name]
+
+
+@pytest.mark.parametrize("dead", [1, 2])
+def test_of_two_failing_backups_the_one_that_runs_replaces_a_silent_master(dead):
+    with start(count=3) as (site, *hosts):
+        failing = hosts[3 - dead]
+        site.change(DEAD, hosts[dead])
+        site.change(ERRORS, failing)
+        site.run(5)
+        hosts[0].cut_power()
+        site.run(WHOLE_OFFER)
+        assert site.list_masters() == [failing.name]
+
+
+@pytest.mark.parametrize(("track", "child"), [(HEALTH, "tracker"), (SCRIPT, "vrrp")])
+def test_a_new_process_goes_on_waiting_for_a_recovery_to_last(track, child):
+    """A shared fault ends on the backup first, whose process is then replaced."""
+    with start(track) as (site, master, backup):
+        site.change(ERRORS, master, backup)
+        site.run(8)
+        site.run_until(lambda: site.adverts[-1].priority == 0)
+        site.change(PASSES, backup)
+        site.run(2.2 if track == SCRIPT else 1.2)
+        backup.kill(child)
+        site.run(1.0)
+        site.change(PASSES, master)
+        site.run(WHOLE_OFFER)
+        assert site.list_masters() == []
+
+
+def test_a_new_tracker_remembers_a_failure_at_the_vip(monkeypatch):
+    """The application is bound to the VIP, so a host looks healthy as soon as it has given the VIP away."""
+    monkeypatch.setattr(tracker, "list_bound_addresses", lambda _port, **_options: {VIP})
+    monkeypatch.setattr(
+        tracker, "list_addresses", lambda: {VIP: {"eth0"}} if running.process.director.holds(VIP) else {}
+    )
+    monkeypatch.setattr(Host, "is_bound_to_vip", True)
+    with start() as (site, master, backup):
+        site.change(ERRORS, master)
+        site.await_holder(backup)
+        site.run(1)
+        master.kill("tracker")
+        site.run(4)
+        assert "tracked-failing" in master.list_problems()
 
 
 def test_a_backup_with_an_occasional_error_replaces_a_master_that_hangs():

@@ -7,7 +7,8 @@ from __future__ import annotations
 import functools
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, NamedTuple, get_args
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
 
@@ -22,9 +23,10 @@ from ..memory import Memory
 from ..plan import track_checks
 from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
+from ..vrrp.fitness import Grade, dump_grade, load_grade
 from . import binding
 from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
-from .verdicts import Verdicts
+from .verdicts import Verdicts, identify_condition
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -36,6 +38,8 @@ if TYPE_CHECKING:
 
 WITHOUT_FLOOR = "\0without floor"
 """Follows the name of a check in the memory, for its verdict by the servers that pass their checks."""
+GRADES, BINDINGS = "\0grades", "\0bindings"
+"""The subjects in the memory that hold these for all conditions."""
 
 
 class CheckKey(NamedTuple):
@@ -91,8 +95,10 @@ class Tracker:
         """carried: the verdicts that the previous process last reported to its parent. Its memory may be newer."""
         self._memory = memory or Memory()
         self._loop, self._send = loop, send
+        grades = self._memory.take(GRADES, functools.partial(_parse_grades, loop.now()))
+        self._carried_bindings = self._memory.take(BINDINGS, _parse_bindings) or {}
         recalled = self._memory.recall(bool)
-        self._verdicts = Verdicts({**carried, **recalled})
+        self._verdicts = Verdicts({**carried, **recalled}, grades)
         self._without_floor = Verdicts(
             {name.removesuffix(WITHOUT_FLOOR): up for name, up in recalled.items() if name.endswith(WITHOUT_FLOOR)}
         )
@@ -115,11 +121,20 @@ class Tracker:
             self._memory.forget(name)
             self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
+        self._resume_bindings()
         self._load_checks()
         for name, plan in self._plans.items():
             if plan != before.get(name):
                 self._poll(name, self._loop.now())
         self._report()
+
+    def _resume_bindings(self) -> None:
+        carried, self._carried_bindings = self._carried_bindings, {}
+        for name, plan in self._plans.items():
+            for condition in plan.conditions:
+                known = carried.get(identify_condition(name, plan, condition))
+                if known and isinstance(condition, NetworkCondition) and plan.places is not track_checks.NO_PLACES:
+                    self._bindings[CheckKey(name, condition)] = known
 
     def _load_checks(self) -> None:
         """Run each network check at the address on which its application listens."""
@@ -228,8 +243,29 @@ class Tracker:
                     self._memory.keep(name, up)
             for name, up in self._without_floor.verdicts.items():
                 self._memory.keep(name + WITHOUT_FLOOR, up)
+            self._keep_histories()
             self._memory.save()
             self._reported = report
+
+    def _keep_histories(self) -> None:
+        """Without them, a new process would take a host for healthy that has only just failed."""
+        self._memory.keep(GRADES, {key: dump_grade(grade) for key, grade in self._verdicts.list_grades().items()})
+        bindings = {
+            identify_condition(key.service, self._plans[key.service], key.condition): known
+            for key, known in self._bindings.items()
+        }
+        self._memory.keep(BINDINGS, bindings)
+
+
+def _parse_grades(now: float, value: Any) -> dict[str, Grade]:
+    return {key: load_grade(record, now) for key, record in value.items()}
+
+
+def _parse_bindings(value: Any) -> dict[str, binding.Binding]:
+    return {
+        key: binding.Binding(str(ip_address(address)), float(failed_at), float(memory))
+        for key, (address, failed_at, memory) in value.items()
+    }
 
 
 def _select_quorums(plans: Mapping[str, track_checks.TrackCheck]) -> dict[str, track_checks.TrackCheck]:

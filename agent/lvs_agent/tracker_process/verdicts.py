@@ -38,8 +38,9 @@ class Result(NamedTuple):
 class Verdicts:
     """A check is down if any condition is down, and up if all are up. Until then it keeps its earlier verdict."""
 
-    def __init__(self, carried: Mapping[str, bool]) -> None:
-        """carried: the verdicts of the previous process."""
+    def __init__(self, carried: Mapping[str, bool], grades: Mapping[str, Grade] | None = None) -> None:
+        """carried: the verdicts of the previous process. grades: its `list_grades`."""
+        self._carried_grades = dict(grades or {})
         self.verdicts = dict(carried)
         self._plans: Mapping[str, TrackCheck] = {}
         self._results: dict[tuple[str, Condition], Result] = {}
@@ -55,13 +56,14 @@ class Verdicts:
                 self.verdicts[name] = verdicts[old_name]
             for condition in plan.conditions:
                 first = _first_score(plan, verdicts.get(old_name))
-                result = results.get((old_name, condition)) or Result(
-                    first, "", now, begin_grade(now, is_up=first.verdict)
-                )
+                grade = self._carried_grades.get(identify_condition(name, plan, condition))
+                if grade is None or first.verdict is None:
+                    grade = begin_grade(now, is_up=first.verdict)
+                result = results.get((old_name, condition)) or Result(first, "", now, grade)
                 self._results[name, condition] = result._replace(
                     score=track.carry_over(result.score, plan.rise, plan.fall)
                 )
-        self._plans = plans
+        self._plans, self._carried_grades = plans, {}
 
     def record(
         self,
@@ -125,10 +127,22 @@ class Verdicts:
             for name in self.verdicts
         }
 
+    def list_grades(self) -> dict[str, Grade]:
+        """Return the grade of each condition, by `identify_condition`."""
+        return {
+            identify_condition(name, self._plans[name], condition): result.grade
+            for (name, condition), result in self._results.items()
+        }
+
     def describe(self, name: str) -> str:
         """The last result of each condition."""
         texts = ((each.label, self._results[name, each].text) for each in self._plans[name].conditions)
         return "; ".join(f"{label}: {text}" for label, text in texts if text)
+
+
+def identify_condition(name: str, plan: TrackCheck, condition: Condition) -> str:
+    """Return what the next process knows a condition by."""
+    return f"{name} {plan.conditions.index(condition)} {condition.label}"
 
 
 def _list_traits(plans: Mapping[str, TrackCheck]) -> dict[str, tuple[Condition, ...]]:

@@ -39,11 +39,15 @@ class TimerExpired:
 
 @dataclass(frozen=True)
 class AdvertReceived:
-    """An advertisement that packet.parse accepted; `interval` in seconds, `source` packed."""
+    """An advertisement that packet.parse accepted; `interval` in seconds, `source` packed.
+
+    `skew_scale`: a backup's timer counts so many times the Skew_Time after it (fitness.scale_skew).
+    """
 
     priority: int
     interval: float
     source: bytes
+    skew_scale: float = 1.0
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,12 @@ from __future__ import annotations
 
 import enum
 import math
-from typing import NamedTuple
+from typing import Any, NamedTuple
+
+CRASH_LOOP = 10.0
+"""Seconds after a refusal in which the next outage of the application shows a crash loop, however short it is."""
+HURRIED_SKEW, DEAD_SKEW = 0.125, 1.5
+"""Multiples of Skew_Time. The first still keeps two backups 5 ms apart whose priorities differ by 10."""
 
 
 class Fitness(enum.IntEnum):
@@ -25,7 +30,7 @@ class Fitness(enum.IntEnum):
     FAILING = 3
     """It has not passed for yield_after. It may still serve clients, for example slowly."""
     DEAD = 4
-    """It does not run, or refuses connections."""
+    """It does not run, refuses connections, or keeps crashing."""
 
 
 class Attempt(enum.Enum):
@@ -58,13 +63,14 @@ class Grade(NamedTuple):
     """The fitness, and what the next one depends on.
 
     passed_at: the last success while it was up. was_down: bad or missing responses have taken it down since then.
-    steady_at: when a recovery will have lasted long enough.
+    steady_at: when a recovery will have lasted long enough. refused_at: the last refusal.
     """
 
     fitness: Fitness = Fitness.FIT
     passed_at: float = -math.inf
     steady_at: float = -math.inf
     was_down: bool = False
+    refused_at: float = -math.inf
 
 
 def begin_grade(now: float, *, is_up: bool | None) -> Grade:
@@ -77,7 +83,7 @@ def begin_grade(now: float, *, is_up: bool | None) -> Grade:
 def grade_attempt(before: Grade, attempt: Attempt, patience: Patience, now: float, *, is_up: bool) -> Grade:
     """Return the grade after an attempt. is_up: the verdict by `rise` and `fall`, with this attempt counted."""
     if attempt is Attempt.REFUSED:
-        return before._replace(fitness=Fitness.RESTARTING if is_up else Fitness.DEAD)
+        return _grade_refusal(before, patience, now, is_up=is_up)
     if attempt is Attempt.FAILED:
         has_lasted = not is_up and now - before.passed_at >= patience.failure
         return before._replace(fitness=Fitness.FAILING if has_lasted else Fitness.UNSTEADY, was_down=not is_up)
@@ -87,4 +93,40 @@ def grade_attempt(before: Grade, attempt: Attempt, patience: Patience, now: floa
     # with an occasional error, and a master that hangs would keep the VIP.
     was_long = before.was_down and now - before.passed_at >= patience.failure
     steady_at = now + patience.recovery if was_long else before.steady_at
-    return Grade(Fitness.UNSTEADY if now < steady_at else Fitness.FIT, now, steady_at)
+    return Grade(Fitness.UNSTEADY if now < steady_at else Fitness.FIT, now, steady_at, False, before.refused_at)
+
+
+def _grade_refusal(before: Grade, patience: Patience, now: float, *, is_up: bool) -> Grade:
+    """An application that systemd restarts at once never fails `fall` times in a row, but breaks all connections.
+
+    So a second outage soon after the first counts at once, and the host is no better than others until it stays up.
+    """
+    has_passed_since = before.passed_at > before.refused_at
+    if patience.failure and has_passed_since and now - before.refused_at < CRASH_LOOP:
+        return before._replace(fitness=Fitness.DEAD, refused_at=now, steady_at=now + patience.recovery)
+    is_dead = not is_up or before.fitness is Fitness.DEAD
+    return before._replace(fitness=Fitness.DEAD if is_dead else Fitness.RESTARTING, refused_at=now)
+
+
+def scale_skew(fitness: Fitness, *, is_master_dead: bool) -> float:
+    """Return the multiple of Skew_Time that a backup waits.
+
+    A master with a dead application refuses every client until it is replaced, so its backups hurry. When a master
+    falls silent, all failing backups have priority 1 and the same timer, so one with a dead application waits longer.
+    """
+    if fitness is Fitness.DEAD:
+        return DEAD_SKEW
+    return HURRIED_SKEW if is_master_dead else 1.0
+
+
+def dump_grade(grade: Grade) -> tuple[object, ...]:
+    """Return a record for the next process. While attempts pass, it leaves out their time, and so does not change."""
+    is_passing = grade.fitness is Fitness.FIT or grade.steady_at > grade.passed_at > grade.refused_at
+    return (grade.fitness, None if is_passing and not grade.was_down else grade.passed_at, *grade[2:])
+
+
+def load_grade(record: Any, now: float) -> Grade:
+    """Read such a record. Raises ValueError or TypeError if it has another form."""
+    fitness, passed_at, steady_at, was_down, refused_at = record
+    passed_at = now if passed_at is None else float(passed_at)
+    return Grade(Fitness(fitness), passed_at, float(steady_at), bool(was_down), float(refused_at))

@@ -153,7 +153,8 @@ def _backup_advert(router: Router, event: AdvertReceived, now: float) -> Step:
     if now < router.not_before:
         return router, ()
     if event.priority == 0:
-        return replace(router, deadline=now + skew_time(router), lower_until=-math.inf, lost_master=False), ()
+        deadline = now + event.skew_scale * skew_time(router)
+        return replace(router, deadline=deadline, lower_until=-math.inf, lost_master=False), ()
     lower = event.priority < router.priority
     delayed = settings.preempt_delay > 0 and (router.preempt_at is None or now < router.preempt_at)
     # RFC 9568 6.1 Preempt_Mode: the owner always preempts
@@ -164,7 +165,7 @@ def _backup_advert(router: Router, event: AdvertReceived, now: float) -> Step:
     else:
         preempt_at = now + settings.preempt_delay if router.preempt_at is None else router.preempt_at
     router = _record_master(router, event)
-    deadline = now + active_down_interval(router)
+    deadline = now + active_down_interval(router) + (event.skew_scale - 1) * skew_time(router)
     router = replace(
         router, wants_master=False, preempt_at=preempt_at, deadline=deadline, lost_master=True, has_listened_again=False
     )

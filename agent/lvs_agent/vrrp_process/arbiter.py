@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Callable
 from ..control import events
 from ..vrrp import arbiter, reasons
 from ..vrrp.events import Event, PriorityChanged
-from ..vrrp.fitness import Fitness
-from ..vrrp.planned import STANDBY
+from ..vrrp.fitness import Fitness, scale_skew
+from ..vrrp.planned import INSISTING, STANDBY
 from ..vrrp.reasons import RULES, Decision, Decline, Failback, Reason
 from ..vrrp.router import OWNER, Router, State
 
@@ -216,6 +216,15 @@ class Arbiter:
         declines = router.machine.state is State.BACKUP and self.decide(name).declines >= needed
         self._find_entry(name).declined = needed if declines else Decline.NONE
         return STANDBY if declines else 0
+
+    def scale_skew(self, name: str, priority: int) -> float:
+        """As in vrrp/fitness.py, after an advert that counts for this priority. Without yield_on_failure it is 1."""
+        router = self._ports.routers[name]
+        is_insistent = not priority and router.reasons.heard_priority == INSISTING
+        if not is_insistent and self._find_entry(name).fitness is not Fitness.DEAD:
+            return 1.0
+        is_master_dead = is_insistent and any(each.yields for each in router.plan.tracked)
+        return scale_skew(self._find_fitness(name), is_master_dead=is_master_dead)
 
     # the step
 

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ..vrrp import track
 from ..vrrp.events import Notice
+from ..vrrp.fitness import Grade, dump_grade, load_grade
 from ..vrrp.router import State
 
 if TYPE_CHECKING:
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
 
 SAVE_DELAY = 0.0005
 """Seconds for each router and tracked object from a change until it is saved, so that a failover comes first."""
-_SUBJECT = "routers"
+_SUBJECT, _GRADES = "routers", "grades"
 _EXAMINED_KINDS = ("script", "process", "bfd", "check")
 _KEPT_KINDS = (*_EXAMINED_KINDS, "packet filter")
 """The others, interfaces and files, are read at once."""
@@ -124,6 +125,8 @@ class Continuity:
 
         states: its last report. Empty if there was none or it served another file; then only failures continue.
         """
+        grades = self._memory.take(_GRADES, self._parse_grades) or {}
+        self._tracking.grades = grades if states else {}
         record = self._memory.recall(parse_record).get(_SUBJECT) or infer_record(instances, states)
         if not states:
             failures = [entry for entry in record.verdicts if entry[0] in _EXAMINED_KINDS and entry[2] == 0]
@@ -136,6 +139,9 @@ class Continuity:
                 self._tracking.scores[name] = track.Hysteresis(
                     rise, fall, score, None if verdict is None else bool(verdict)
                 )
+
+    def _parse_grades(self, value: Any) -> dict[str, Grade]:
+        return {name: load_grade(record, self._loop.now()) for name, record in value.items()}
 
     def begin(self) -> None:
         """Continue the failbacks after the routers have started. The previous process saves nothing from now on."""
@@ -184,5 +190,10 @@ class Continuity:
             if router.machine.state is State.BACKUP and router.machine.preempt_at is not None:
                 failbacks[name] = router.machine.preempt_at
         self._memory.keep(_SUBJECT, Record(verdicts, scores, self._notified, failbacks))
+        graded = {each.name for one in self._routers.values() for each in one.plan.tracked if each.yields}
+        if grades := {name: dump_grade(grade) for name, grade in self._tracking.grades.items() if name in graded}:
+            self._memory.keep(_GRADES, grades)
+        else:
+            self._memory.forget(_GRADES)
         self._before_save()
         self._memory.save()

@@ -70,6 +70,8 @@ class LastResort:
         """A master has clients to lose, so it sits out a short failure. A backup has none, and must not preempt."""
         if router.machine.state is State.MASTER:
             return fitness >= Fitness.FAILING
+        if fitness is Fitness.DEAD:  # in a crash loop, its verdict may still be up
+            return True
         may_preempt_early = fitness is Fitness.UNSTEADY and router.machine.settings.preempt
         if may_preempt_early and Reason.TRACKED_FAILS in self._arbiter.list_reasons(router.plan.name):
             return True

@@ -17,6 +17,7 @@ from ..ipc import messages
 from ..peers import hold as machine
 from ..peers.ability import Masters
 from ..peers.hold import Effect, Hold
+from ..vrrp.planned import STANDBY
 from ..vrrp.reasons import Failback, Reason
 from ..vrrp.router import State, skew_time
 
@@ -129,7 +130,9 @@ class Returning:
         if is_explained or priority >= highest:
             self._highest_heard[name] = priority, now
         if name in self._holds:
-            if priority < min(highest, self._arbiter.find_base_priority(name)):
+            # A master that took over while its check failed has never had a higher priority.
+            is_last_resort = priority == STANDBY and any(each.yields for each in self._routers[name].plan.tracked)
+            if (is_last_resort or priority < highest) and priority < self._arbiter.find_base_priority(name):
                 self._fallen.add(name)
             else:
                 self._fallen.discard(name)

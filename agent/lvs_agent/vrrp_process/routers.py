@@ -535,7 +535,7 @@ class Routers:
         """Act on an advert, or on its copy from the peer link."""
         advert, name = heard.advert, router.plan.name
         priority = advert.priority or self.arbiter.interpret_resignation(name)
-        event = _advert_received(priority, advert.interval / 100, heard.source)
+        event = _advert_received(priority, advert.interval / 100, heard.source, self.arbiter.scale_skew(name, priority))
         self.returning.check_pause(name, now)
         if router.machine.state is State.FAULT:
             self.overheard[name] = overheard.Overheard(event, now)

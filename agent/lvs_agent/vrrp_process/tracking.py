@@ -56,7 +56,7 @@ class Tracking:
         self._traits: Mapping[tuple[str, str], Hashable] = {}
         self._plans: dict[str, TrackScript] = {}
         self.scores: dict[str, track.Hysteresis] = {}
-        self._grades: dict[str, Grade] = {}
+        self.grades: dict[str, Grade] = {}
         self._generations: dict[str, int] = {}  # of plans; name and generation identify a run
         self._generation = 0
         self._running: set[str] = set()
@@ -79,6 +79,8 @@ class Tracking:
                 self.verdicts[new] = self.verdicts[old]
                 if new[0] == "script":
                     self.scores[new[1]] = self.scores[old[1]]
+                    if old[1] in self.grades:
+                        self.grades[new[1]] = self.grades[old[1]]
         self._traits = plan.traits
         for kind, names in (
             ("script", plan.scripts),
@@ -125,7 +127,7 @@ class Tracking:
             return by_verdict
         if each.kind == "check":
             return self._check_fitness.get(each.name, by_verdict)
-        return self._grades[each.name].fitness if each.name in self._grades else by_verdict
+        return self.grades[each.name].fitness if each.name in self.grades else by_verdict
 
     def _apply_checks(self) -> None:
         for name in self._check_names & self._check_verdicts.keys():
@@ -155,7 +157,7 @@ class Tracking:
             self._outputs.pop(name, None)
             self._late.discard(name)
         self.scores = {name: score for name, score in self.scores.items() if name in plans}
-        self._grades = {name: grade for name, grade in self._grades.items() if name in plans}
+        self.grades = {name: grade for name, grade in self.grades.items() if name in plans}
         for name, plan in plans.items():
             if name not in self._plans:
                 self._plans[name] = plan
@@ -214,10 +216,10 @@ class Tracking:
     def _grade_script(self, name: str, *, has_passed: bool, is_up: bool) -> bool:
         """Return whether its fitness has changed. An exit status does not tell a dead application from a slow one."""
         now = self._loop.now()
-        before = self._grades.get(name) or begin_grade(now, is_up=self.scores[name].verdict)
+        before = self.grades.get(name) or begin_grade(now, is_up=self.scores[name].verdict)
         attempt = Attempt.PASSED if has_passed else Attempt.FAILED
-        self._grades[name] = grade_attempt(before, attempt, self._plans[name].patience, now, is_up=is_up)
-        return self._grades[name].fitness is not before.fitness
+        self.grades[name] = grade_attempt(before, attempt, self._plans[name].patience, now, is_up=is_up)
+        return self.grades[name].fitness is not before.fitness
 
     def forget_running(self) -> None:
         """The results of running scripts are lost; their verdicts stay until the next run."""
