@@ -6,10 +6,13 @@ director. It causes the fault, yields, and ends the fault.
 
 import signal
 
+from lvs_agent.failure_kind import FailureKind
+
 from ..directors.kernel import BACK, FRONT
 from .sites import PING_NODE, POOL_NAME, SCRIPT
 
 CHILDREN = ("vrrp", "peers", "checker", "tracker")
+HEALTH_FAULTS = (FailureKind.REFUSED, FailureKind.BAD_RESPONSE, FailureKind.SILENT)
 
 
 def _hold(members, *added):
@@ -92,6 +95,32 @@ def fail_script(_run, director, _target):
     yield from _hold(director.failing_scripts, SCRIPT)
 
 
+def fail_health(_run, director, target):
+    """The application refuses connections, gives errors, or hangs."""
+    yield from _hold(director.health_faults, HEALTH_FAULTS[target % len(HEALTH_FAULTS)])
+
+
+def fail_all_health(run, _director, target):
+    """Something fails that all hosts share."""
+    yield from _do_on_all(run, fail_health, target)
+
+
+def demote(_run, director, _target):
+    """Its check of a role fails, as that of a replica does."""
+    director.is_replica = True
+    yield
+    director.is_replica = False
+
+
+def _do_on_all(run, fault, target):
+    faults = [fault(run, director, target) for director in run.cluster.directors]
+    for steps in faults:
+        next(steps)
+    yield
+    for steps in faults:
+        next(steps, None)
+
+
 def lose_ping_node(_run, director, _target):
     yield from _hold(director.lost_servers, PING_NODE)
 
@@ -113,6 +142,15 @@ def cut_link(run, director, target):
 def block_port(run, director, _target):
     """The link works in one direction only."""
     yield from _hold(run.cluster.blocked_calls, *((other, director) for other in run.cluster.directors))
+
+
+def drop_adverts(_run, director, _target):
+    """Its firewall drops VRRP, and nothing else."""
+    yield from _hold(director.dropped, "adverts")
+
+
+def drop_all_adverts(run, _director, target):
+    yield from _do_on_all(run, drop_adverts, target)
 
 
 def isolate(_run, director, _target):
@@ -217,10 +255,19 @@ _COMMON = {
     refuse_service: 3,
     **dict.fromkeys((kill_server, cut_link, block_port, cut_power, kill_child, start_with_service, standby), 2),
     **dict.fromkeys((follow_vip, remove_ipvs, break_nft, unplug, isolate, stop, pause, freeze_child, restart), 1),
-    **dict.fromkeys((add_service, rename, drain, takeover), 1),
+    **dict.fromkeys((add_service, rename, drain, takeover, drop_adverts, drop_all_adverts), 1),
 }
-_BY_FEATURE = {"script": fail_script, "dns": replace_server, "ping_node": lose_ping_node, "snat": flush_snat}
-KINDS = {kind.__name__: kind for kind in (*_COMMON, *_BY_FEATURE.values(), stop_forwarding)}
+_BY_FEATURE = {
+    fail_script: "script",
+    replace_server: "dns",
+    lose_ping_node: "ping_node",
+    flush_snat: "snat",
+    fail_health: "health",
+    fail_all_health: "health",
+    demote: "role",
+}
+KINDS = {kind.__name__: kind for kind in (*_COMMON, *_BY_FEATURE, stop_forwarding)}
+LOSING_ADVERTS = ("drop_adverts", "drop_all_adverts")
 MOMENTARY = {"kill_child", "freeze_child", "restart"}
 HARMLESS = {
     "kill_server",
@@ -239,7 +286,7 @@ HARMLESS = {
 def weigh_kinds(site):
     """Return how likely each fault is that has an effect on this site, by name."""
     weights = dict(_COMMON)
-    for feature, kind in _BY_FEATURE.items():
+    for kind, feature in _BY_FEATURE.items():
         if feature in (*site.features, site.layout):
             weights[kind] = 5
     if "nat" in site.layout:

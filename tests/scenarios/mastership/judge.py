@@ -5,6 +5,7 @@
 Each rule yields its violations, whose first word names the rule.
 """
 
+from ..directors.files import VIP
 from . import faults
 from .runs import APPLICATION, WARM_UP, Run
 
@@ -14,6 +15,10 @@ SETTLING_TIME = 20.0
 """Seconds after a fault in which checks, lookups and the comparison with the kernel notice it, and the VIP moves."""
 FUTILE_MOVES = 6
 """The most moves that a fault which follows the VIP may add."""
+ROLE_DELAY = 2.0
+"""Seconds in which a check of a role fails twice, also in a process that has just started."""
+_FAILING_OPEN = {"fail_health", "fail_all_health", "standby", "cut_link", "restart", *faults.LOSING_ADVERTS}
+"""Faults that put no director into FAULT, and stop none."""
 
 
 def find_violation(schedule):
@@ -23,10 +28,68 @@ def find_violation(schedule):
 
 
 def compare(linked, plain):
-    for rule in (_check_moves, _check_services, _check_failovers, _check_holders, _check_status, _check_repair):
+    of_masters = (_check_roles, _check_masters, _check_fail_open, _check_moves, _check_failovers, _check_holders)
+    for rule in (*of_masters, _check_services, _check_status, _check_repair, _check_lost_adverts):
         for violation in rule(linked, plain):
             return violation
     return ""
+
+
+def _find_stretches(samples, limit):
+    """samples: (time, whether something is wrong). Yield the start of each stretch that is wrong for over `limit` s."""
+    since = None
+    for time, is_wrong in samples:
+        since = (time if since is None else since) if is_wrong else None
+        if since is not None and time - since > limit:
+            yield since
+            since = None
+
+
+def _check_roles(linked, plain):
+    """No offer, lease, takeover or copy of an advert puts the VIP on a replica."""
+    for run in (linked, plain):
+        for director in run.cluster.directors:
+            samples = ((sample.time, director.name in sample.replicas) for sample in run.samples)
+            for since in _find_stretches(samples, ROLE_DELAY):
+                yield f"replica: {director} has the VIP from {since:.1f}, although its check of a role fails"
+
+
+def _check_masters(linked, plain):
+    """With the link, another director may be master, so its failure may need a failover that plain VRRP does not.
+
+    A sync group leaves a NAT gateway on a master that has lost that network, so gateways count only by their services.
+    """
+    for address in {service.vip: None for service in linked.site.list_services()}:
+        samples, last_event = [], WARM_UP
+        for ours, theirs in zip(linked.samples, plain.samples):
+            before, last_event = last_event, max(at for at in linked.events if at <= ours.time)
+            is_wrong = ours.receivers[address] is None and theirs.receivers[address] is not None
+            samples.append((ours.time, is_wrong and last_event == before))
+        for since in _find_stretches(samples, FAILOVER_WAIT):
+            yield f"masterless: from {since:.1f}, only plain VRRP has a master for {address}"
+
+
+def _check_fail_open(linked, plain):
+    """Both runs have the check of health, so only a rule without a comparison shows that it fails open."""
+    kinds = {fault.kind for fault in linked.schedule.faults}
+    if kinds <= _FAILING_OPEN:
+        for sample in (*linked.samples, *plain.samples):
+            if sample.receivers[VIP] is None:
+                yield f"closed: no director has the VIP at {sample.time:.1f}, although all checks fail open"
+
+
+def _check_lost_adverts(linked, _plain):
+    """A working link on the VIP's network leaves one master, and the directors say what they depend on."""
+    site, drawn = linked.site, linked.schedule.faults
+    lasting = {fault.kind for fault in drawn if fault.duration is None}
+    is_carried = "back_link" not in site.features and site.layout not in ("nat", "nat_one_gateway")
+    if not is_carried or lasting.isdisjoint(faults.LOSING_ADVERTS) or linked.unlinked:
+        return
+    if len(linked.holders[VIP]) > 1:
+        yield f"unhealed: {linked.holders[VIP]} hold the VIP, although the link works on its network"
+    is_lost = all("adverts" in director.dropped for director in linked.cluster.directors)
+    if is_lost and not any(linked.problems.values()):
+        yield "green: no director has a problem, and no advert passes"
 
 
 def _check_services(linked, plain):

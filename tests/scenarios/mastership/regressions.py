@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Schedules in which the link once did harm, by what went wrong."""
 
-from .schedule import Fault, Schedule, draw
+from .schedule import Fault, Schedule
 from .sites import Site
 
 _TWO_OBJECTS = Site(features=("script", "quorum_of", "weight", "nopreempt"))
@@ -81,21 +81,66 @@ REGRESSIONS = {
         Fault(8.65, "fail_script", 1, 3),
         Fault(17.12, "lose_back_end", 2),
     ),
-    "no return to a lender that has recovered twice": draw(4566),
-    "an unlinked master fails just before the return": draw(4945),
+    "no return to a lender that has recovered twice": Schedule(
+        4566,
+        Site("snat", 2, 2, ("script", "nopreempt", "crossed")),
+        (
+            Fault(0.91, "lose_path", 1, 0, 11.31),
+            Fault(10.26, "lose_path", 2, 0),
+            Fault(10.45, "lose_path", 1, 0),
+            Fault(12.75, "lose_path", 1, 3),
+            Fault(14.73, "stop_forwarding", 1, 3, 4.9),
+        ),
+    ),
+    "an unlinked master fails just before the return": Schedule(
+        4945,
+        Site(
+            "nat_group", 2, 3, ("script", "quorum_of", "weight", "yield_on_failure", "floor", "back_link", "ping_node")
+        ),
+        (
+            Fault(1.96, "lose_path", 2, 0, 11.77),
+            Fault(11.82, "lose_back_end", 1, 1),
+            Fault(14.09, "lose_back_end", 1, 1),
+            Fault(22.6, "lose_path", 1, 2),
+        ),
+    ),
     "borrower fails another tracked object than its lender": _make(
         _TWO_OBJECTS, Fault(0, "lose_path"), Fault(8, "fail_script", 2)
     ),
     "the same without the link": _make(
         _TWO_OBJECTS, Fault(0, "lose_path"), Fault(8, "cut_link"), Fault(10, "fail_script", 2)
     ),
-    "long pause after a passing fault of the holder": draw(6071),
+    "long pause after a passing fault of the holder": Schedule(
+        6071,
+        Site("one", 2, 2, ("script", "yield_on_failure", "nopreempt", "crossed", "ping_node")),
+        (
+            Fault(0.0, "lose_path", 1, 0),
+            Fault(7.7, "pause", 2, 2, 1.11),
+            Fault(7.84, "lose_ping_node", 2, 3, 19.37),
+            Fault(9.49, "fail_script", 1, 0, 3.15),
+            Fault(9.73, "lose_ping_node", 1, 0, 10.03),
+        ),
+    ),
     "the master fails during a FAULT": _make(
         Site(features=("script", "weight")), Fault(0, "unplug", 2, duration=15), *_UNSEEN_FAILURE
     ),
     "the master fails during a standby": _make(
         Site(features=("script", "weight")), Fault(0, "standby", 2, duration=15), *_UNSEEN_FAILURE
     ),
-    "a lost ip_vs is confirmed late": draw(786),
+    "a lost ip_vs is confirmed late": Schedule(
+        786,
+        Site("nat", 3, 3, ("script", "weight", "crossed", "ping_node")),
+        (
+            Fault(0.0, "lose_path", 1, 1),
+            Fault(9.05, "start_with_service", 1, 3),
+            Fault(13.28, "remove_ipvs", 2, 1),
+        ),
+    ),
+    "a return waits for a lost link to a failing master": _make(
+        Site(features=("health",)),
+        Fault(0, "fail_health", 2, 1),
+        Fault(10, "fail_health", 1, 0, duration=5),
+        Fault(14.3, "cut_link"),
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }

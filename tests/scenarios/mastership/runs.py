@@ -5,10 +5,15 @@
 import itertools
 from typing import NamedTuple
 
+from lvs_agent.checks.outcome import Outcome
+from lvs_agent.failure_kind import FailureKind
+
 from ..directors.cluster import Cluster
+from ..directors.director import Director
 from ..directors.files import VIP
+from ..directors.servers import RESPONSE_TIME
 from . import faults
-from .sites import LAYOUTS, PING_NODE, POOL_NAME
+from .sites import HEALTH_PORT, LAYOUTS, PING_NODE, POOL_NAME, ROLE_PORT
 
 APPLICATION = "the application"
 WARM_UP = 20.0
@@ -21,14 +26,41 @@ REPAIR_TIME = 3.0
 MAX_SETTLING_TIME = 240.0
 
 
+class Host(Director):
+    """A director with an application of its own."""
+
+    def __init__(self, cluster, number, text):
+        super().__init__(cluster, number, text)
+        self.health_faults, self.is_replica = set(), False
+
+    def run_check(self, check):
+        if check.endpoint.port == ROLE_PORT:
+            return RESPONSE_TIME, Outcome(not self.is_replica, "role", kind=FailureKind.BAD_RESPONSE)
+        if check.endpoint.port != HEALTH_PORT:
+            return super().run_check(check)
+        kind = next((kind for kind in faults.HEALTH_FAULTS if kind in self.health_faults), None)
+        seconds = check.endpoint.timeout if kind is FailureKind.SILENT else RESPONSE_TIME
+        return seconds, Outcome(True, "healthy") if kind is None else Outcome(False, "unhealthy", kind=kind)
+
+    @property
+    def serves_application(self):
+        return not (self.failing_scripts or self.health_faults or self.is_replica)
+
+
+class HostCluster(Cluster):
+    director_type = Host
+
+
 class Sample(NamedTuple):
     time: float
     receivers: dict
     """By virtual address: the name of the director that gets its packets, or None."""
     served: frozenset
-    """Also APPLICATION, if the tracked script passes on the director with the VIP."""
+    """Also APPLICATION, if the tracked script and checks pass on the director with the VIP."""
     excused: frozenset
     """The services that are drained, or whose director has lost the ping node, which stands for the clients."""
+    replicas: frozenset
+    """The directors that have the VIP although their check of a role fails, and whose agent could know that."""
 
 
 class Move(NamedTuple):
@@ -43,7 +75,7 @@ class Run:
     def __init__(self, schedule, linked=None):
         self.schedule, self.site, self._linked = schedule, schedule.site, linked
         texts = [self.site.write(n + 1, linked=linked is None) for n in range(self.site.directors)]
-        self.cluster = Cluster(*texts, seed=schedule.seed, started=False, quiet=True)
+        self.cluster = HostCluster(*texts, seed=schedule.seed, started=False, quiet=True)
         self.samples, self.drained = [], set()
         self.events = [WARM_UP]
         """When faults begin and end."""
@@ -127,13 +159,15 @@ class Run:
         cluster = self.cluster
         receivers = {each: getattr(cluster.find_receiver(each), "name", None) for each in self.site.list_addresses()}
         served, excused = set(cluster.list_served()), set(self.drained)
+        has_application = not {"script", "health", "role"}.isdisjoint(self.site.features)
         for director in cluster.directors:
             names = [service.name for service in self._services if receivers[service.vip] == director.name]
-            if receivers[VIP] == director.name and "script" in self.site.features and not director.failing_scripts:
+            if receivers[VIP] == director.name and has_application and director.serves_application:
                 served.add(APPLICATION)
             if PING_NODE in director.lost_servers and names:
                 excused.update(names, [APPLICATION])
-        sample = Sample(cluster.now, receivers, frozenset(served), frozenset(excused))
+        replicas = frozenset(each.name for each in cluster.list_holders() if each.is_replica and _is_awake(each))
+        sample = Sample(cluster.now, receivers, frozenset(served), frozenset(excused), replicas)
         if not self.samples or sample[1:] != self.samples[-1][1:]:
             cluster.note(f"CLIENTS reach {receivers} and get {sorted(sample.served)}")
         self.samples.append(sample)
@@ -163,3 +197,8 @@ class Run:
         deadline = cluster.now + 80
         cluster.run_until(lambda: master.holds(VIP) or cluster.now > deadline, step=STEP)
         self.loses_connections = master.holds(VIP) and not connections <= master.kernel.connections
+
+
+def _is_awake(director):
+    processes = [director.find_process(name) for name in ("parent", "tracker", "vrrp")]
+    return all(process is not None and not process.is_stopped for process in processes)

@@ -45,6 +45,10 @@ THEMES = (
     Theme(("fail_script", "start_with_service", "add_service", "stop", "block_port"), ("script", "weight")),
     Theme(("lose_path", "standby", "takeover", "restart", "kill_child", "rename")),
     Theme(tuple(faults.HARMLESS), ("dns",)),
+    Theme(("fail_health", "fail_all_health", "standby", "stop", "kill_child", "cut_power", "cut_link"), ("health",)),
+    Theme(("demote", "lose_path", "takeover", "restart", "kill_child", "drop_all_adverts"), ("role",)),
+    Theme((*faults.LOSING_ADVERTS, "cut_power", "isolate", "cut_link", "standby", "stop", "pause", "freeze_child")),
+    Theme((*faults.LOSING_ADVERTS, "fail_health", "fail_all_health", "demote", "unplug"), ("health",)),
 )
 
 

@@ -10,6 +10,7 @@ from ..directors.kernel import BACK, FRONT
 
 VIP_B, GATEWAY_B = "192.0.2.81", "10.1.0.202"
 PING_NODE, POOL_NAME, SCRIPT = "192.0.2.254", "pool.example", "app"
+HEALTH_PORT, ROLE_PORT = 8080, 8008
 NAMES = {VIP: "A", VIP_B: "B", GATEWAY: "GWA", GATEWAY_B: "GWB"}
 
 
@@ -46,8 +47,11 @@ FEATURES = {
     "ping_node": 0.1,
     "unicast": 0.1,
     "fast": 0.1,  # advert_int 0.5
+    "health": 0.15,  # all instances track a check that fails open
+    "role": 0.1,  # they track one that fails closed
 }
 """With the share of the seeds that have each."""
+_CHECKS = (("health", HEALTH_PORT, ("rise 2", "yield_on_failure", "yield_after 3")), ("role", ROLE_PORT, ()))
 
 
 class Service(NamedTuple):
@@ -98,7 +102,7 @@ class Site(NamedTuple):
         text = files.global_defs(
             others if linked else (), pings, interface=self.link_interface, syncs="no_sync" not in self.features
         )
-        effect, tracking = "", ""
+        effect, tracking, checks = "", "", []
         if "weight" in self.features:
             effect = "weight -100"
         elif "yield_on_failure" in self.features:
@@ -108,7 +112,13 @@ class Site(NamedTuple):
             tracking += block("track_script", SCRIPT)
         if "quorum_of" in self.features:
             text += own(block("vrrp_track_check pool", f"quorum_of {VIP} 80", effect))
-            tracking += own(block("track_check", "pool"))
+            checks.append("pool")
+        for name, port, lines in _CHECKS:
+            if name in self.features:
+                check = block("TCP_CHECK", f"connect_port {port}", "connect_ip 127.0.0.1")
+                text += own(block(f"vrrp_track_check {name}", check, "interval 0.5", "timeout 2", "fall 2", *lines))
+                checks.append(name)
+        tracking += own(block("track_check", *checks)) if checks else ""
         for members in LAYOUTS[self.layout].groups:
             text += files.sync_group(f"G{names[members[0]]}", map(names.get, members), "sync_group_tracking_weight")
         for address in self.list_addresses():
