@@ -39,6 +39,7 @@ SECTIONS = (
         " --results .cache/bench/crashes",
         _ONE_TRIAL,
     ),
+    Section("floating", 140, "floating_matrix.py", "--faults reload"),
     Section("sync-cost", 60, "sync_cost.py", "--connections 100 --rounds 2"),
     Section("planned-stop", 140, "planned_stop.py --rounds 3", "--rounds 1 --rate 20"),
     Section("large-table", 280, "large_table.py --sizes 10000,100000", "--sizes 500 --rate 5"),
