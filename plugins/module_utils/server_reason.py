@@ -24,12 +24,14 @@ class ServerReason(enum.Enum):
     SCALED = "scaled"
     SLOW_START = "slow-start"
     LEFT_DNS = "left-dns"
+    REMOVED = "removed"
     DRAINED = "drained"
     CUT_OFF = "cut-off"
     BROKEN_PATH = "broken-path"
     STALLED = "stalled"
     CORRECTED = "corrected"
     FLOWS_MOVED = "flows-moved"
+    SESSIONS_MOVED = "sessions-moved"
     LOCAL_NODE = "local-node"
 
 
@@ -43,11 +45,13 @@ EXPLANATIONS = {
     ServerReason.SCALED: "all weights are multiplied during a slow start",
     ServerReason.SLOW_START: "slow start",
     ServerReason.LEFT_DNS: "no longer listed in DNS",
+    ServerReason.REMOVED: "no longer in the file",
     ServerReason.CUT_OFF: "the deadline of its drain has passed",
     ServerReason.BROKEN_PATH: "clients cannot connect to it at the VIP",
     ServerReason.STALLED: "no new clients while its check is overdue or retried",
     ServerReason.CORRECTED: "all weights are corrected, because connections do not show the load",
     ServerReason.FLOWS_MOVED: "removed so that its UDP clients move",
+    ServerReason.SESSIONS_MOVED: "removed so that its sticky clients move",
     ServerReason.LOCAL_NODE: "this backup serves only what the master sends it",
 }
 """For the reasons that a server's state and weight do not tell already."""

@@ -320,6 +320,22 @@ class Drain(_Drain, total=False):
     seconds_left: float | None
     connections: int | None
     clients: int | None
+    sessions: int
+    """The sticky clients that still come to it. Only with sticky_drain."""
+
+
+class RemovedServer(TypedDict):
+    """A server that has left the file, and may finish its connections for the drain_timeout of its service."""
+
+    service: str
+    name: str
+    connections: int
+    """Established ones, or UDP flows."""
+    sessions: int
+    """Its sticky clients, with sticky_drain."""
+    seconds_left: float
+    cut_by: str
+    """Empty while it drains. Else these clients were cut off, by "timeout" or its "failure". A reload forgets that."""
 
 
 class Weight(TypedDict):
@@ -385,6 +401,7 @@ class CheckerHost(_CheckerHost, total=False):
     """The part of the checker without its services. `kernel` is "ok", or why the table is out of reach."""
 
     announced: Announced
+    removed: list[RemovedServer]
     weights: list[Weight]
 
 

@@ -7,6 +7,7 @@ A reload and a new process both continue from records (records.py), so they foll
 - A check keeps its verdict and its effect on the weight, also if it was edited.
 - A server that is up stays up when it gets another check.
 - A server whose failed check was replaced stays down until the replacement succeeds.
+- With check_first, a new server is down until its checks pass, if the others can serve without it.
 - A failed server stays down when its virtual server gets another name, address or port.
 
 Without records, as after an older version or keepalived, the kernel's table shows which servers were up.
@@ -23,6 +24,7 @@ from ..checks.protocols.track_file import FileCheck
 from ..memory import match_predecessors
 from ..plan import checks as plan_checks
 from ..pool import state as pool_state
+from ..pool.decision import decide
 from ..pool.events import Effect, ServerDown
 from .records import digest_check, list_checks
 
@@ -54,7 +56,7 @@ class Adoption:
         self.verdicts: dict[CheckKey, bool] = dict.fromkeys(failing, False)
         """The first verdict of each check of which something is known."""
         self.edited: set[CheckKey] = set()
-        """The checks that replace a failed one. They should run at once, because the edit may be the remedy."""
+        """The checks that should run at once: a new server waits for them, or their edit may cure a failure."""
         self.reported_down: set[CheckKey] = set()
         """The checks that continue a failure of which scripts know already."""
         self._records = records
@@ -77,7 +79,30 @@ class Adoption:
         for server in service.pool.servers:
             states[server.key] = self._begin_server(server, record.servers.get(str(server.key)))
         failed = {key: state.failed for key, state in states.items()}
-        return pool_state.reload(_restore_state(service, record, states), service.pool, failed)
+        old = _restore_state(service, record, states)
+        beginning = pool_state.reload(old, service.pool, failed)
+        unchecked = self._list_unchecked(service, record) if service.block.check_first else {}
+        if not unchecked:
+            return beginning
+        waiting = {key: failed[key] | checks for key, checks in unchecked.items()}
+        cautious = pool_state.reload(old, service.pool, {**failed, **waiting})
+        if not _serves_as_well(service.pool, cautious[0], beginning[0]):
+            return beginning
+        for checks in unchecked.values():
+            self.verdicts.update(dict.fromkeys(checks, False))
+            self.edited |= checks
+        return cautious
+
+    def _list_unchecked(self, service: plan_checks.Service, record: PoolRecord) -> dict[Hashable, frozenset[CheckKey]]:
+        """Return the checks without a result, of the servers that are new or still await their first one."""
+        unchecked = {}
+        for server in service.pool.servers:
+            known = record.servers.get(str(server.key))
+            if known is None or any(check.up is None for check in known):
+                checks = frozenset(key for key in list_checks(server) if key not in self.verdicts)
+                if checks:
+                    unchecked[server.key] = checks
+        return unchecked
 
     def _begin_new_pool(self, service: plan_checks.Service, former_pools: Mapping[str, PoolRecord]) -> Beginning:
         """Begin as at a first start, but without the servers that failed in their former pools."""
@@ -149,6 +174,14 @@ class Adoption:
             if self.verdicts.get(key) is False:
                 self.reported_down.add(key)
         return deltas
+
+
+def _serves_as_well(pool: pool_state.Pool, cautious: pool_state.State, hopeful: pool_state.State) -> bool:
+    """Return whether a pool can wait for its new servers. If it cannot, an unchecked server is better than none."""
+    if (cautious.quorum_up, cautious.backup_in, cautious.held) != (hopeful.quorum_up, hopeful.backup_in, hopeful.held):
+        return False
+    decisions = decide(pool, cautious)
+    return any(decisions[server.key].weight and not server.drained for server in pool.servers)
 
 
 def _sets_weight(key: CheckKey) -> bool:

@@ -41,6 +41,7 @@ from .method_changes_io import MethodChanges
 from .notices import default_user
 from .packets_io import count_packets
 from .pools import Pools
+from .removed_servers import RemovedServers
 from .repairs import Repairs
 from .route_watch_io import RouteWatch
 from .table_writer import TableWriter, list_keys
@@ -92,12 +93,15 @@ class Checker:
         self.pools = Pools(loop, host, document, plan, self.checks, observers.send)
         self.drains = Drains(loop, host.clock, self._on_drains_changed)
         self.dns = DnsPools(
-            loop, host.open_lookups, host.clock, self._observe_members, self._on_members_reviewed, self._write_services
+            loop, host.open_lookups, host.clock, self._observe_members, self._follow_members, self._write_services
         )
         self.table = KernelTable(lambda: self.document.net_namespace_ipvs, host.open_ipvs)
         self.table.on_access_change = lambda error: observers.send(messages.TableState(error))
         self.settings = KernelSettings(
             loop, host.local_node, self.table, self.pools, self._write_all, self.send_inheritance
+        )
+        self.removed = RemovedServers(
+            loop, self.table, self.pools, self.runner, is_serving=self.is_serving, on_ended=self._follow_members
         )
         self.writer = TableWriter(
             loop,
@@ -105,6 +109,7 @@ class Checker:
             self.pools,
             drains=self.drains,
             dns=self.dns,
+            removed=self.removed,
             stalls=self.checks.stalls,
             local_node=self.settings.local_node,
         )
@@ -165,6 +170,7 @@ class Checker:
         self.dns.configure(self.document, lambda: current)
         if self.dns.pools:
             self._plan_services()
+        self.removed.adopt(self.plan, {})
         self.writer.adopt_services(set(current or ()), inheritance.services)
         self.methods.update(self.plan, current)
         self._watch_routes()
@@ -188,7 +194,7 @@ class Checker:
         self.pools.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self._set_process()
         self.dns.configure(document, self.table.dump)
-        self._plan_services()
+        self._plan_services(is_new_file=True)
         for line in checker_status.describe_removals(before.services, self.plan.services):
             log.info(*line)
         initialise_files(document, is_start=False)
@@ -244,6 +250,16 @@ class Checker:
         """Whether DNS has responded, and every check that is not suspended has a result."""
         return self.dns.is_settled() and self.checks.are_settled()
 
+    def is_serving(self) -> bool:
+        """Whether clients come to this director."""
+        return self.shares_clients() or "MASTER" in self.settings.sync.states.values()
+
+    def shares_clients(self) -> bool:
+        """Whether they come although it is no master."""
+        instances = self.document.vrrp_instances
+        is_routed = effective.global_defs(self.document).announce_table is not None
+        return is_routed or not instances or any(instance.active_active for instance in instances)
+
     def count_packets(self) -> Packets:
         """Return how many packets have come so far."""
         keys = {place.key for service in self.plan.services.values() for place in service.services}
@@ -274,9 +290,14 @@ class Checker:
         self.writer.update_weights()
         self.writer.write_all()
 
-    def _plan_services(self) -> None:
-        """Plan the document with the servers from DNS and the requests of operators."""
-        self.pools.plan = plan_checks.plan(self.dns.expand(self.document), default_user(self.document), self.plan)
+    def _plan_services(self, *, is_new_file: bool = False) -> None:
+        """Plan the document with the servers from DNS, the removed ones, and the requests of operators."""
+        document, user = self.dns.expand(self.document), default_user(self.document)
+        plan = plan_checks.plan(document, user, self.plan)
+        if is_new_file:
+            self.removed.adopt(plan, self.plan.services)
+        with_removed = self.removed.add_checks(document)
+        self.pools.plan = plan if with_removed is document else plan_checks.plan(with_removed, user, plan)
         self.pools.notices.configure_services(self.plan.services.values())
         self._apply_requests()
 
@@ -301,8 +322,8 @@ class Checker:
         drained = self.drains.find_drained(service)
         return pool.observe(service, self.states[name], drained, self.checks.has_result, self.runner.context.tasks)
 
-    def _on_members_reviewed(self, changed: list[str]) -> None:
-        """Apply the changed members of DNS pools, and keep the order on which sh and mh depend."""
+    def _follow_members(self, changed: list[str]) -> None:
+        """Apply the changed members of DNS pools or removed servers, and keep the order on which sh and mh depend."""
         if changed:
             self.verdicts.apply_all()
             before = self.plan
@@ -423,6 +444,8 @@ class Checker:
         }
         if self.weights:
             rest["weights"] = checker_status.list_weights(self.weights)
+        if removed := list(self.removed.status()):
+            rest["removed"] = removed
         announced = self.announcements.status() if self.announcements is not None else None
         if announced is not None:
             rest["announced"] = announced

@@ -68,7 +68,7 @@ class Commands:
 
     def judge_for_peer(self, message: messages.JudgeDrain) -> None:
         """Judge a drain that another director was given. A broken backup must not block it."""
-        refusal = self._find_refusal(message.key, message.floor) if self._is_serving() else ""
+        refusal = self._find_refusal(message.key, message.floor) if self._checker.is_serving() else ""
         self._send(messages.DrainOpinion(message.peer, message.number, refusal))
 
     def _handle_drain(self, number: int, words: tuple[Any, ...]) -> None:
@@ -95,7 +95,7 @@ class Commands:
         """unheard: the linked directors that have not judged it."""
         key, state, now = drain.key, self._keeper.state, self._checker.host.clock()
         leaves_none, names = self._leaves_none(key), ", ".join(unheard)
-        if unheard and leaves_none and not self._is_serving():
+        if unheard and leaves_none and not self._checker.is_serving():
             reason = f"this backup sees no other working server, and {names} cannot be asked"
             return _refuse(f"{reason}: drain it on the master, or with a floor of 0")
         period = Period(now, None if drain.seconds is None else now + drain.seconds)
@@ -104,7 +104,7 @@ class Commands:
         except ValueError as error:
             return _refuse(str(error))
         # A dead server of a dead service has to stay out when it returns, if all who serve have agreed.
-        is_agreed = not unheard and (self._is_linked() or self._is_serving())
+        is_agreed = not unheard and (self._is_linked() or self._checker.is_serving())
         if not drain.floor or (leaves_none and is_agreed and self._is_linked()):
             wanted = state.record_commands(changes, key)
         else:
@@ -114,7 +114,7 @@ class Commands:
         if not drain.is_dry_run and (failure := self._keeper.commit(wanted)):
             return _refuse(failure)
         response: Response = {"ok": True, "changed": True}
-        if unheard and self._is_serving():
+        if unheard and self._checker.is_serving():
             response["notes"] = [f"{names} cannot be asked, so only this director has judged the drain"]
         elif unheard:
             response["notes"] = [
@@ -144,8 +144,10 @@ class Commands:
         if table.ipvs is None or table.access_error:
             rows = drains.status()
         else:
-            peers = {str(ip_address(peer.address)) for peer in effective.global_defs(self._checker.document).peers}
-            rows = drains.status(table.ipvs.connections(), table.ipvs.stats, peers)
+            settings = effective.global_defs(self._checker.document)
+            peers = {str(ip_address(peer.address)) for peer in settings.peers}
+            keeps_sessions = bool(settings.sticky_drain)
+            rows = drains.status(table.ipvs.connections(), table.ipvs.stats, peers, keeps_sessions=keeps_sessions)
         self._send(messages.Answer(number, {**response, "drains": rows}))
 
     def _find_refusal(self, key: Key, floor: int) -> str:
@@ -157,16 +159,8 @@ class Commands:
     def _is_linked(self) -> bool:
         return bool(effective.global_defs(self._checker.document).peers)
 
-    def _is_serving(self) -> bool:
-        return self._shares_clients() or "MASTER" in self._checker.settings.sync.states.values()
-
     def _serves_alone(self) -> bool:
-        return not self._shares_clients() and set(self._checker.settings.sync.states.values()) == {"MASTER"}
-
-    def _shares_clients(self) -> bool:
-        instances = self._checker.document.vrrp_instances
-        is_routed = effective.global_defs(self._checker.document).announce_table is not None
-        return is_routed or not instances or any(instance.active_active for instance in instances)
+        return not self._checker.shares_clients() and set(self._checker.settings.sync.states.values()) == {"MASTER"}
 
     def _list_ports(self, key: Key) -> set[int]:
         """Return the ports of the servers that a key includes."""

@@ -146,7 +146,7 @@ class FollowedPool:
         for listing, name in self._names.items():
             server = service.pool.by_key.get(name)
             checked = server or service.leaving.get(name)
-            is_dead = checked is not None and any(_shows_death(service, tasks[key]) for key in checked.checks)
+            is_dead = checked is not None and any(shows_death(service, tasks[key]) for key in checked.checks)
             if server is None:
                 member_states[listing] = MemberState(connections=self.connections.get(listing), is_dead=is_dead)
             elif name in self._static:
@@ -214,7 +214,7 @@ class FollowedPool:
             yield make_finding("dns-servers-kept", service, text)
 
 
-def _shows_death(service: Service, task: Task[Any]) -> bool:
+def shows_death(service: Service, task: Task[Any]) -> bool:
     """Whether a check has failed so that a draining server should lose its clients.
 
     A host that refuses the check may be finishing its TCP connections, and resets the others itself. UDP flows and

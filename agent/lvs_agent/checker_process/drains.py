@@ -37,6 +37,8 @@ log = logging.getLogger("checker")
 MAINTENANCE_POLL_INTERVAL = 1.0
 """Seconds between two checks of the maintenance directory."""
 
+_INVALID_PORT = 0xFFFF
+
 IsRestored = Callable[[str, int], bool]
 """Whether the server with this address and port was drained and now serves again."""
 
@@ -164,11 +166,14 @@ class Drains:
         connections: Iterable[Connection] = (),
         stats: Callable[[], Iterable[ServiceStats]] = tuple,
         peers: Container[str] = (),
+        *,
+        keeps_sessions: bool = False,
     ) -> list[Drain]:
         """All drains; given the kernel's connections, also how many are left and from how many clients.
 
         With more than QUICK connections the kernel's counters (`stats`) are used, and the clients are not counted.
         peers: the other directors. What their probes have left would hold up a drain for minutes.
+        keeps_sessions: sticky clients stay with a drained server, so they are counted too.
         """
         servers = [one for service in stats() for one in service.destinations] if self.drains else []
         over_limit = sum(one.active + one.inactive + one.persistent for one in servers) > MAX_QUICK_LINES
@@ -184,6 +189,14 @@ class Drains:
             clients = [one.client for one in own if one.client not in peers or one.state == "ESTABLISHED"]
             return len(clients), len(set(clients))
 
+        def count_sessions(each: Key) -> int:
+            if over_limit or len(entries) > MAX_QUICK_LINES:
+                return sum(one.persistent for one in servers if each.covers(*one.destination.key))
+            templates = [one for one in entries if not one.client_port and one.client not in peers]
+            # The template of a service for several ports has port 0. IPVS gives one that it has given up port 65535.
+            valid = [one for one in templates if one.destination_port != _INVALID_PORT]
+            return sum(each.covers(one.destination, one.destination_port or each.port) for one in valid)
+
         requested: list[Drain] = []
         for key, period in self.drains.items():
             count, clients = count_remaining(key)
@@ -196,6 +209,8 @@ class Drains:
                 "connections": count,
                 "clients": clients,
             }
+            if keeps_sessions:
+                row["sessions"] = count_sessions(key)
             if any(key.covers(each.address, each.port) for each in self.spared):
                 row["deferred"] = True
             requested.append(row)

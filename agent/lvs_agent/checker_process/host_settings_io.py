@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils import paths
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import forwarding_io
 
 from ..ipvs.table import Forward
@@ -79,6 +80,8 @@ def list_stuck_clients(
     document: model.Document, services: Mapping[str, Service], states: Mapping[str, State], root: Path = Path("/")
 ) -> Iterator[Finding]:
     """Report each service whose persistent clients IPVS keeps sending to a failed server of weight 0."""
+    if effective.global_defs(document).sticky_drain:  # such a server leaves the table
+        return
     if document.net_namespace_ipvs or _read(root, "/proc/sys/net/ipv4/vs/expire_quiescent_template") != ["0"]:
         return
     for name, service in services.items():

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from .kernel_table_io import KernelTable
     from .local_node import LocalNode
     from .pools import Pools
+    from .removed_servers import RemovedServers
     from .stall_watch import StallWatch
 
 UPDATE_BACKOFF_FACTOR = 4.0
@@ -48,11 +49,13 @@ class TableWriter:
         *,
         drains: Drains,
         dns: DnsPools,
+        removed: RemovedServers,
         stalls: StallWatch,
         local_node: LocalNode,
     ) -> None:
         self._loop, self._table, self._pools = loop, table, pools
         self._drains, self._dns, self._stalls, self._local_node = drains, dns, stalls, local_node
+        self._removed = removed
         self.next_update = 0.0
         """The time until which verdicts are collected."""
         self.weights_time = 0.0
@@ -179,13 +182,17 @@ class TableWriter:
         return decide(service.pool, self._pools.states[service.name], self.weights_time, circumstances)
 
     def _read_circumstances(self, service: plan_checks.Service) -> tuple[plan_checks.Service, Circumstances]:
-        """Return the service with the members that have left DNS, and what holds for all of its kernel services."""
+        """Return the service with the servers that have left DNS or the file, and what holds for all its ports."""
         idle = self._dns.pools[service.name].list_idle() if service.name in self._dns.pools else {}
-        if idle:
-            service = replace(service, destinations={**idle, **service.destinations})
+        removed = self._removed.list_idle(service.name)
+        if idle or removed:
+            service = replace(service, destinations={**idle, **removed, **service.destinations})
+        is_sticky_drain = bool(effective.global_defs(self._pools.document).sticky_drain)
         stalled = self._stalls.list_stalled(service)
         return service, Circumstances(
             left_dns=idle,
+            removed=removed,
+            keeps_sessions=is_sticky_drain and any(place.timeout for place in service.services),
             stalled=stalled,
             has_errors=not hashes_idle_servers(service.block),  # only for a hash do late servers count as stalled
             with_threshold={name for name, server in service.destinations.items() if server.upper} if stalled else (),

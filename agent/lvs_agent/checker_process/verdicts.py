@@ -58,7 +58,7 @@ class Verdicts:
 
     def record_result(self, key: CheckKey, before: scheduler.State, after: scheduler.State, outcome: Outcome) -> None:
         """Record a check's result. All verdicts of one loop iteration are applied together."""
-        if key.server in self._pools.plan.services[key.service].leaving:  # the review of its DNS pool reads the result
+        if key.server in self._pools.plan.services[key.service].leaving:  # the review of such servers reads the result
             if before.up and not after.up:
                 log.info(events.CHECK, key.check.name, key.server, key.service, "failed", outcome.text)
             return

@@ -366,10 +366,10 @@ def announcement(kind: str, arguments: list[str]) -> int:
 
 
 def _count_remaining(answer: Mapping[str, Any], targets: list[Target] | None) -> int:
-    """The number of remaining connections, of these servers or of all."""
+    """The number of remaining connections and sticky clients, of these servers or of all."""
     rows = [row for row in answer["drains"] if "maintenance" not in row]
     matching = [row for row in rows if targets is None or parse_server(row["server"]) in targets]
-    return sum(row["connections"] or 0 for row in matching)
+    return sum((row["connections"] or 0) + row.get("sessions", 0) for row in matching)
 
 
 def _row(row: Drain) -> str:
@@ -381,6 +381,8 @@ def _row(row: Drain) -> str:
     if row["connections"] is not None:
         clients = "" if row["clients"] is None else f" of {format_count(row['clients'], 'client')}"
         words.append(f"{format_count(row['connections'], 'connection')}{clients} left")
+    if row.get("sessions"):
+        words.append(f"{format_count(row['sessions'], 'sticky client')} left")
     if row["seconds_left"] is not None:
         words.append(f"cut off in {row['seconds_left']:.0f} s" if row["seconds_left"] else "cut off")
     return "  ".join(words)

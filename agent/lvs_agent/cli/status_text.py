@@ -39,6 +39,7 @@ if TYPE_CHECKING:
         Drain,
         Group,
         Instance,
+        RemovedServer,
         Request,
         Server,
         Service,
@@ -109,6 +110,8 @@ def render(status: Status, *, colour: bool) -> str:
             lines += ["", *_service(screen, service, out)]
         if drains:
             lines += ["", screen.paint("Drained", "head"), *screen.table([_drain(row) for row in drains])]
+        removed = [_removed(row) for row in checker.get("removed", ()) if not row["cut_by"]]
+        lines += ["", screen.paint("Removed, and still finishing", "head"), *screen.table(removed)] if removed else []
         weights = [[row["server"], f"weight {row['weight']}"] for row in checker.get("weights", ())]
         lines += ["", screen.paint("Weights set at run time", "head"), *screen.table(weights)] if weights else []
         lines += _format_announcements(screen, checker.get("announced"))
@@ -198,6 +201,13 @@ def _watcher(name: str, one: Mapping[str, str]) -> list[object]:
     return [name, (state, "doubt" if state in ("away", "refused", "starting") else "good"), one.get("where", "")]
 
 
+def _removed(row: RemovedServer) -> list[object]:
+    clients = f"{format_count(row['connections'], 'connection')} left"
+    if row["sessions"]:
+        clients += f", {format_count(row['sessions'], 'sticky client')}"
+    return [f"{row['name']} of {row['service']}", clients, f"cut off in {duration(row['seconds_left'])}"]
+
+
 def _drain(row: Drain) -> list[object]:
     if "maintenance" in row:
         return [row["server"], f"a file in {row['maintenance']}", ""]
@@ -207,6 +217,8 @@ def _drain(row: Drain) -> list[object]:
     count = row.get("clients")
     clients = "" if count is None else f" of {format_count(count, 'client')}"
     words = "no new connections" if left is None else f"{format_count(left, 'connection')}{clients} left"
+    if row.get("sessions"):
+        words += f", {format_count(row['sessions'], 'sticky client')}"
     end = "no deadline" if cut is None else f"cut off in {duration(cut)}" if cut else "cut off"
     return [row["server"], words, end]
 

@@ -75,6 +75,12 @@ SERVER_REMOVED = _event(
     "%s of %s is no longer in the file",
     "real_server virtual_server",
 )
+SERVER_CUT_OFF = _event(
+    "server-cut-off",
+    "dbf40c2387b04ed1a03cf61471d9e1be",
+    "the removed server %s of %s loses %s connections and %s sticky clients",
+    "real_server virtual_server connections sessions",
+)
 SERVICE_REMOVED = _event(
     "service-removed",
     "7a646bfae6524fafa460ee8aad64af38",

@@ -48,7 +48,7 @@ SORRY_SERVER = pool_decision.SORRY_SERVER
 """The sorry server's key in `Service.destinations` too."""
 FALLBACK_SCHEDULERS = ("sh", "mh")
 """Schedulers whose first flag (sh-fallback, mh-fallback) sends clients of a server with weight 0 to another one."""
-_NEED_FALLBACK = frozenset((ServerReason.DRAINED, ServerReason.LOCAL_NODE))
+_NEED_FALLBACK = frozenset((ServerReason.DRAINED, ServerReason.REMOVED, ServerReason.LOCAL_NODE))
 
 
 @dataclass(frozen=True)
@@ -68,7 +68,7 @@ class Service:
     paths: tuple[ipvs.Entry, ...] = ()
     has_group_mark: bool = False
     leaving: Mapping[str, pool_state.Server] = field(default_factory=dict)
-    """The servers from DNS that drain. They are only checked."""
+    """The servers that drain because they have left DNS or the file. They are only checked."""
 
     @property
     def label(self) -> str:
@@ -361,7 +361,7 @@ def _service(
             )
         )
     leaving = {}
-    if block.dns_pool:
+    if block.dns_pool or block.drain_timeout:
         leaving = {key: one for key, one in zip(real_servers, servers) if isinstance(real_servers[key], LeavingServer)}
         servers = [server for server in servers if server.key not in leaving]
         for key in leaving:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 class LeavingServer(model.RealServer):
-    """A server from DNS that drains. It has checks, but no place in the pool."""
+    """A server that drains because it has left DNS or the file. It has checks, but no place in the pool."""
 
 
 class JoiningServer(model.RealServer):

@@ -26,14 +26,14 @@ def with_weights(planned: Plan, overrides: Overrides) -> Plan:
 
 
 def with_drains(planned: Plan, is_drained: Callable[[str, int], bool]) -> Plan:
-    """The plan in which pools with a fallback know their drained servers. is_drained: by address and port."""
+    """The plan in which pools with a fallback or check_first know their drained servers, by address and port."""
     services = {name: mark_drained(each, is_drained) for name, each in planned.services.items()}
     return replace(planned, services=services)
 
 
 def mark_drained(service: Service, is_drained: Callable[[str, int], bool]) -> Service:
     """As `with_drains`, for one service; the same object if nothing changes."""
-    if not service.pool.has_fallback:
+    if not service.pool.has_fallback and not service.block.check_first:
         return service
     servers = tuple(
         replace(server, drained=is_drained(*service.destinations[str(server.key)].key))

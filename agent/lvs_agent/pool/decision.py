@@ -66,6 +66,10 @@ class Circumstances(NamedTuple):
     moves_flows: bool = False
     """The service has UDP flows, and the kernel ends those of a server that leaves the table."""
     pin: Pin | None = None
+    removed: Collection[str] = ()
+    """They have left the file, and keep their connections for a while."""
+    keeps_sessions: bool = False
+    """The service has sticky clients, and they stay with a server of weight 0."""
 
 
 class _Case(NamedTuple):
@@ -208,6 +212,10 @@ def _let_dns_members_finish(case: _Case) -> _Changes:
     return ((key, 0) for key in case.circumstances.left_dns if case.decisions.get(key, _ABSENT).weight is None)
 
 
+def _let_removed_finish(case: _Case) -> _Changes:
+    return ((key, 0) for key in case.circumstances.removed)
+
+
 def _drain(case: _Case) -> _Changes:
     for key in case.circumstances.drains:
         yield key, None if case.decisions[key].weight is None else 0
@@ -257,6 +265,14 @@ def _move_flows(case: _Case) -> _Changes:
                 yield key, None
 
 
+def _move_sessions(case: _Case) -> _Changes:
+    """IPVS cannot tell a failed server of weight 0 from a drained one. Where sessions stay, a failed one has to go."""
+    if case.circumstances.keeps_sessions and any(decision.weight for decision in case.decisions.values()):
+        for key, server_state in case.state.server_states.items():
+            if (server_state.failed or key in case.circumstances.broken_paths) and case.decisions[key].weight == 0:
+                yield key, None
+
+
 def _pin_to_local_server(case: _Case) -> _Changes:
     """The local server gets all new connections, whatever its state is here, because the master has chosen it."""
     pin = case.circumstances.pin
@@ -286,11 +302,13 @@ RULES: tuple[tuple[ServerReason, Callable[[_Case], _Changes]], ...] = (
     (ServerReason.SLOW_START, _start_slowly),
     # The circumstances
     (ServerReason.LEFT_DNS, _let_dns_members_finish),
+    (ServerReason.REMOVED, _let_removed_finish),
     (ServerReason.DRAINED, _drain),
     (ServerReason.CUT_OFF, _cut_off),
     (ServerReason.BROKEN_PATH, _avoid_broken_paths),
     (ServerReason.STALLED, _limit_stalled),
     (ServerReason.CORRECTED, _correct_weights),
     (ServerReason.FLOWS_MOVED, _move_flows),
+    (ServerReason.SESSIONS_MOVED, _move_sessions),
     (ServerReason.LOCAL_NODE, _pin_to_local_server),
 )

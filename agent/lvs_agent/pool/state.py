@@ -62,7 +62,7 @@ NO_CHECKS: frozenset[Hashable] = frozenset()
 class Server:
     """A server of the pool. inhibit: weight 0 instead of removal when down. alpha_checks: checks that count as failed
     until they succeed. override: the weight that an operator has set at run time. drained:
-    only set in a pool with a fallback; decision.py applies the drains themselves. joining: it comes
+    only set with a fallback or check_first; decision.py applies the drains themselves. joining: it comes
     from DNS and has never been up, so while it is down it has not failed.
     """
 

@@ -62,6 +62,7 @@ def checker(last, drains=None, failed=False):
         dns=SimpleNamespace(status=dict),
         pools=SimpleNamespace(history=History(), notices=silent, loads=silent),
         drains=SimpleNamespace(status=list),
+        removed=SimpleNamespace(status=list),
         weights={},
         settings=SimpleNamespace(sync=silent),
         announcements=None,

@@ -48,13 +48,14 @@ PUBLIC = {
     "Pool": "name quorum hysteresis quorum_up weight_sum sorry_server label method scheduler backup_pool "
     "dns_pool key suspended ports traffic",
     "Service": "servers",
-    "Drain": "server maintenance deferred since deadline seconds_left connections clients",
+    "Drain": "server maintenance deferred since deadline seconds_left connections clients sessions",
+    "RemovedServer": "service name connections sessions seconds_left cut_by",
     "Weight": "server weight",
     "Counters": "changes refused reconciles repaired checks not_made lateness",
     "Pipe": "path dropped",
     "SyncDaemon": "role interface id group port ttl maxlen",
     "Announced": "table withdrawn refused daemon routers addresses",
-    "CheckerHost": "counters drains pipes refused sync_daemons kernel announced weights",
+    "CheckerHost": "counters drains pipes refused sync_daemons kernel announced removed weights",
     "Checker": "services",
     "Director": "answers trouble master returning settled services syncid reached revision both_master "
     "same_services other_revision_seconds connections_taken",

@@ -257,6 +257,16 @@ def has_udp_flows(virtual_server: model.VirtualServer) -> bool:
     return is_udp(virtual_server) and not virtual_server.ops
 
 
+def drain_timeout(virtual_server: model.VirtualServer) -> float:
+    """The seconds for which the agent keeps a server that has left the file.
+
+    A dns_pool drains its servers itself, and dh would refuse the clients of a server with weight 0.
+    """
+    if virtual_server.dns_pool or virtual_server.lvs_sched == "dh":
+        return 0.0
+    return virtual_server.drain_timeout or 0.0
+
+
 def persistence_timeout(virtual_server: model.VirtualServer, groups: Iterable[model.VirtualServerGroup] = ()) -> int:
     """The persistence timeout in seconds, 0 without persistence.
 

@@ -139,6 +139,12 @@ class GlobalDefs(Declared):
         default=10.0,
         agent=True,
     )
+    sticky_drain: bool | None = key(
+        Flag(),
+        "sticky clients stay with a drained or removed server until their sessions end; a failed server leaves the "
+        "table instead of keeping its connections",
+        agent=True,
+    )
     maintenance_dir: str | None = key(
         Word(),
         "directory in which a file with the address or host name of a real server (also with :PORT) drains that server",

@@ -234,6 +234,15 @@ class VirtualServer(Declared):
         default=0.0,
         agent=True,
     )
+    check_first: bool | None = key(
+        Flag(), "a server that a reload adds gets clients only after it has passed its checks", agent=True
+    )
+    drain_timeout: float | None = key(
+        Seconds(0, 86400),
+        "longest time for which a server that a reload removes keeps its connections",
+        default=0.0,
+        agent=True,
+    )
     floor: int | str | None = key(
         IntOrPercent(0, _U32),
         "fail-open: number or percentage of the servers that checks never remove; these are the last ones that fail",

@@ -209,6 +209,8 @@ def keeps_persistent_clients(server: model.VirtualServer, document: model.Docume
 def persistent_clients_can_leave(context: RuleContext) -> None:
     """A persistent client continues to use a server with weight 0, unless a sysctl prevents that."""
     read_sysctl: Callable[[str], str | None] | None = getattr(context.exists, "setting", None)
+    if effective.global_defs(context.document).sticky_drain:  # the agent takes a failed server out of the table
+        return
     for server in context.document.virtual_servers:
         if read_sysctl is not None and keeps_persistent_clients(server, context.document):
             if read_sysctl("net/ipv4/vs/expire_quiescent_template") == "0":
