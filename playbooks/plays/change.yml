@@ -222,6 +222,10 @@
       ansible.builtin.include_tasks: ../tasks/stages/ask_directors.yml
       when: lvs_change_stage == 'ask_users'
 
+    - name: Let the clients of former servers finish
+      ansible.builtin.include_tasks: ../tasks/stages/wait.yml
+      when: lvs_change_stage == 'wait'
+
     - name: Finish the settings of the real servers
       ansible.builtin.include_tasks: ../tasks/stages/remove.yml
       when: lvs_change_stage == 'remove'

@@ -8,6 +8,9 @@ lvs_change_settle:
   version: "{{ lvs_inspection.version | default('') if lvs_plan.stage == 'reread' else '' }}"
   release: "{{ lvs_change_request.release }}"
   wanted: "{{ lvs_change_request.wanted }}"
+lvs_change_wait:
+  token: "{{ lvs_inspection.token }}"
+  version: "{{ lvs_inspection.version | default('') }}"
 lvs_change_commit: >-
   {{ lvs_change_request.change | combine({'token': lvs_inspection.token, 'version': lvs_inspection.version | default(''),
   'returns_rejection': true}) }}

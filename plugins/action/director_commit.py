@@ -43,6 +43,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     impact,
     losses,
     naming,
+    waiting,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
@@ -113,7 +114,11 @@ class ActionModule(ScopedAction):
             return self._install(variables, Preview.load(earlier) if earlier else None)
         if state == "previous":
             return self._commit(Target(), None)
-        return self._run_step(None)
+        answer = self._run_step(None)
+        if state == "finished" and not self._options["change"].get("seconds"):
+            for line in waiting.announce_wait(str(variables.get("inventory_hostname")), answer["removed"]):
+                self._display.display(line)
+        return answer
 
     def _install(self, variables: Values, earlier: Preview | None) -> Values:
         """Check the configuration, and commit it. earlier: a preview from before the turns."""
@@ -158,6 +163,7 @@ class ActionModule(ScopedAction):
         answer["diff"] = turn.list_diffs()
         if "token" in self._options["change"] and preview.file_differs and turn.wanted:
             answer["edits"] = edits.list_edits(turn.old, turn.wanted)
+            answer["drain_time"] = turn.find_drain_time()
         if turn.needs_table(shows_diff=shows_diff):
             answer["diff"] += self._compare_table(turn, target)
         known_warnings = list(self._result["warnings"])
@@ -195,9 +201,8 @@ class ActionModule(ScopedAction):
 
     def _conclude(self, applied: Values, witnessed: list[Values]) -> Values:
         """Confirm a change if its guard and its witnesses have found it good, and otherwise have it reverted."""
-        answer: Values = {
-            name: applied[name] for name in ("revision", "standing", "untouched", "edits") if name in applied
-        }
+        kept = ("revision", "standing", "untouched", "edits", "drain_time")
+        answer: Values = {name: applied[name] for name in kept if name in applied}
         answer.update(changed=False, was_changed=applied.get("changed"))
         pending = applied.get("pending")
         if not pending:

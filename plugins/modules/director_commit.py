@@ -91,8 +91,9 @@ options:
         keeps out with keepalived. It changes neither the file nor the engine.
       - V(settled) only ends a pending change, and announces the VIPs that the director has.
       - V(confirmed) is a step of the playbooks. It confirms or reverts a change while its guard waits for requests.
+      - V(finished) is a step of the playbooks too. It waits for the clients of removed servers, and changes nothing.
     type: str
-    choices: [present, previous, absent, settled, confirmed]
+    choices: [present, previous, absent, settled, confirmed, finished]
     default: present
   host:
     description: What else belongs to the revision. With this option the module also installs the agent.

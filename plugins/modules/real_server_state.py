@@ -10,7 +10,8 @@ short_description: Drain a real server of a director, or return it to service
 version_added: 1.0.0
 description:
   - Sets the weight of the real server to 0 in the director's IPVS table, so that it gets no new connections, and waits
-    until its existing connections have ended.
+    until its existing connections have ended. With C(sticky_drain) in C(global_defs), it also
+    waits for its sticky clients.
   - Fails if a service would have too few servers left, or if the server is in no service of this director. A server
     that is down because of its health checks is still known from the configuration file.
   - Run it on all directors of the cluster at the same time, like the playbook C(lvs.cluster.drain).
@@ -95,6 +96,10 @@ weights:
   sample: {"TCP 192.0.2.80:80 -> 192.0.2.11:80": 0}
 active:
   description: The number of active connections that the server still has.
+  type: int
+  returned: success
+sessions:
+  description: The number of sticky clients that still come to the server. Only C(sticky_drain) lets them.
   type: int
   returned: success
 refused:
@@ -291,14 +296,24 @@ def carry_out(
         records_io.hold({path: str(then) for path, (_now, then) in files.items()}, servers)
 
 
-def wait_for_connections(target: plan.Target, seconds: float) -> int:
-    """Wait up to `seconds` for the end of all connections. Returns the number of active ones that are left."""
+def count_sessions(target: plan.Target) -> int:
+    """The sticky clients that still come to the server. The agent counts them only with sticky_drain."""
+    names = [plan.format_server(server, target.port) for server in target.servers]
+    rows = (ask_agent("drains") or {}).get("drains", ())
+    return sum(row["sessions"] for row in rows if "sessions" in row and row["server"] in names)
+
+
+def wait_for_clients(target: plan.Target, seconds: float) -> tuple[int, int]:
+    """Wait up to `seconds` for the end of all connections and sessions. Returns how many of each are left."""
     ends = time.monotonic() + seconds
     while True:
         rows = table([target.service] if target.service else [])
         active = sum(row.active for row in plan.matching_rows(rows, target))
-        if not active or time.monotonic() >= ends:
-            return active
+        is_over = time.monotonic() >= ends
+        if not active or is_over:
+            sessions = count_sessions(target)
+            if not sessions or is_over:
+                return active, sessions
         time.sleep(0.5)
 
 
@@ -334,10 +349,12 @@ def main() -> None:
     except OSError as error:
         module.fail_json(msg=str(error))
     waits = options["deadline"] if options["state"] == "drained" and not module.check_mode else 0
-    active = wait_for_connections(target, waits)
+    active, sessions = wait_for_clients(target, waits)
     if active and waits:
         module.warn(f"{' and '.join(target.servers)}: {active} active connections left after {waits} s")
-    module.exit_json(active=active, **result)
+    if sessions and waits:
+        module.warn(f"{' and '.join(target.servers)}: {sessions} sticky clients left after {waits} s")
+    module.exit_json(active=active, sessions=sessions, **result)
 
 
 if __name__ == "__main__":

@@ -38,6 +38,8 @@
         inhibit_on_failure: true
         redispatch: true
         fail_open: true
+        check_first: true
+        drain_timeout: 300
         bad_response_grace: 4
         TCP_CHECK: {connect_timeout: 1}
         HTTP_GET:
@@ -55,6 +57,8 @@
         inhibit_on_failure: true
         redispatch: true
         fail_open: true
+        check_first: true
+        drain_timeout: 300
         bad_response_grace: 4
         TCP_CHECK: {connect_timeout: 1}
         SSL_GET:
@@ -73,6 +77,8 @@
         inhibit_on_failure: true
         redispatch: true
         fail_open: true
+        check_first: true
+        drain_timeout: 300
         TCP_CHECK: {connect_timeout: 1}
         real_servers: pool
       - address: 192.0.2.80
@@ -86,6 +92,8 @@
         delay_before_retry: 0.2
         connect_timeout: 2
         fail_open: true
+        check_first: true
+        drain_timeout: 300
         UDP_CHECK: {}
         PING_CHECK: {}
         real_servers: pool
@@ -100,6 +108,7 @@
         connect_timeout: 2
         retry: 1
         fail_open: true
+        check_first: true
         UDP_CHECK: {payload: 4c5601000001000000000000096c6f63616c686f73740000010001, require_reply: 4c56, max_reply_length: 512}
         real_servers: pool
       - address: 192.0.2.80
@@ -112,6 +121,8 @@
         inhibit_on_failure: true
         redispatch: true
         fail_open: true
+        check_first: true
+        drain_timeout: 300
         TCP_CHECK: {connect_timeout: 1}
         connect_timeout: 2
         retry: 1
@@ -178,6 +189,7 @@
         connect_timeout: 2
         retry: 1
         fail_open: true
+        check_first: true
         DNS_CHECK: {type: SOA, name: example.com}
         real_servers: pool
 - engine: keepalived
@@ -420,5 +432,7 @@
         inhibit_on_failure: true
         redispatch: true
         fail_open: true
+        check_first: true
+        drain_timeout: 300
         TCP_CHECK: {connect_timeout: 1}
         real_servers: pool

@@ -40,7 +40,7 @@ from ..change.messages import (
 from ..change.snapshot_io import DirectorState
 from ..change.views import FAULT
 from ..director_files import file_io, output, peer_key_io, scripts, validate
-from ..drain import records_io
+from ..drain import records_io, removed_io
 from ..engine import commands, layout, service_options
 from ..engine import install_io as package
 from ..host import dr_routes_io, firewall
@@ -70,7 +70,7 @@ OPTIONS: Values = {
     "confirm_within": {"type": "int", "default": 28},
     "state": {
         "type": "str",
-        "choices": ["present", "previous", "absent", "settled", "confirmed"],
+        "choices": ["present", "previous", "absent", "settled", "confirmed", "finished"],
         "default": "present",
     },
     "host": {"type": "dict", "options": _HOST_OPTIONS},
@@ -294,6 +294,8 @@ def run(task: Task) -> Values:
             return forget(task)
         if options["state"] == "settled":
             return settle(task)
+        if options["state"] == "finished":
+            return {"changed": False, **removed_io.wait_for_removed(float(options["change"].get("seconds", 0)))}
         return answer_request(task, messages.load_request(options[messages.REQUEST]))
     except (*install_io.ERRORS, state_io.ChangeError, undo.UndoError) as error:
         return {"failed": True, "msg": validate.without_secrets(str(error), options["path"])}

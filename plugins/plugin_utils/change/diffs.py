@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import lvs
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey, format_destination
@@ -118,6 +119,25 @@ def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]
     for service, servers in build_expected_state(new, "").servers.items():
         remaining.update(format_destination(service, server) for server in servers)
     return not busy.issubset(remaining)
+
+
+def find_drain_time(old: model.Document, new: model.Document) -> float:
+    """Return the longest time for which the agent lets a server finish that only `old` has. 0: there is none."""
+    if not any(map(effective.drain_timeout, new.virtual_servers)):
+        return 0.0
+    before = bridge.checks.plan(old, with_checks=False).services
+    seconds = 0.0
+    for name, service in bridge.checks.plan(new, with_checks=False).services.items():
+        if name in before and before[name].real_servers.keys() - service.real_servers.keys():
+            seconds = max(seconds, effective.drain_timeout(service.block))
+    return seconds
+
+
+def omit_drained(changes: Iterable[TableChange], new: model.Document) -> list[TableChange]:
+    """Return the changes without those of the services in which the agent lets a removed server finish."""
+    services = bridge.checks.plan(new, with_checks=False).services.values()
+    keys = {key for service in services if effective.drain_timeout(service.block) for key in service.keys}
+    return [row for row in changes if row.change.service.key not in keys]
 
 
 def describe_cut_connections(changes: Iterable[TableChange]) -> list[str]:

@@ -19,16 +19,21 @@ def describe_drain(
     lines = []
     for host, result in used.items():
         verb = "would be" if is_check_mode and result.get("changed") else "is"
-        lines.append(f"{host}: {server} {verb} {_STATES[state]}; {_count_connections(int(result.get('active', 0)))}")
+        clients = _count(int(result.get("active", 0)), "active connection")
+        if result.get("sessions"):
+            clients += f", {_count(int(result['sessions']), 'sticky client')}"
+        lines.append(f"{host}: {server} {verb} {_STATES[state]}; {clients}")
     if failed:
         lines.append(f"{', '.join(failed)}: failed, see above; {server} may be in another state there")
     if state != "serving" and not is_check_mode:
         # A backup has copies of the master's connections, so the numbers cannot simply be added.
         busy = [host for host, result in used.items() if result.get("active")]
         left = f"connections are left on {', '.join(busy)}" if busy else "no connection is left"
+        if sticky := [host for host, result in used.items() if result.get("sessions")]:
+            left += f"; sticky clients are left on {', '.join(sticky)}"
         lines += [f"{server} is {_STATES[state]} on {', '.join(used)}, and {left}"] if used else []
     return lines
 
 
-def _count_connections(count: int) -> str:
-    return f"{count} active connection{'' if count == 1 else 's'}"
+def _count(count: int, noun: str) -> str:
+    return f"{count} {noun}{'' if count == 1 else 's'}"

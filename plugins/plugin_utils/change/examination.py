@@ -29,7 +29,8 @@ def plan_last_examination(change: Change) -> Requests:
         return {}
     was_compared = bool(list_changed(change))
     has_removed_since = any(Stage.REMOVE in server.outcomes for server in change.servers.values())
-    if was_compared and not has_removed_since:
+    has_waited = any(Stage.WAIT in director.outcomes for director in change.directors.values())
+    if was_compared and not has_removed_since and not has_waited:
         return {}
     return _request_reports(change)
 

@@ -33,7 +33,7 @@ _MAIL = ("router_id", "notification_email", "notification_email_from", "smtp_ser
 _ELECTION = ("state", "priority", "preempt", "nopreempt", "preempt_delay", "advert_int", "virtual_router_id")
 _LABELS = ("snmp_name", "smtp_alert")
 _MEMBERS = ("real_servers", "weight")
-_SCHEDULING = ("lvs_sched", "persistence_timeout", "persistence_granularity", "slow_start", "probe")
+_SCHEDULING = ("lvs_sched", "persistence_timeout", "persistence_granularity", "slow_start", "drain_timeout", "probe")
 """The keywords of a service that take no server out of the table."""
 _HOST_WIDE = (
     "snat",

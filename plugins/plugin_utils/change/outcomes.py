@@ -12,7 +12,17 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
 
 Variables = Mapping[str, Any]
-_OUTCOME_KEYS = ("untouched", "rejection", "standing", "outdated", "joined", "unprepared", "edits")
+_OUTCOME_KEYS = (
+    "untouched",
+    "rejection",
+    "standing",
+    "outdated",
+    "joined",
+    "unprepared",
+    "edits",
+    "drain_time",
+    "removed",
+)
 
 
 def dump_outcomes(result: Variables, stage: str, host: str) -> list[dict[str, Any]]:
@@ -44,4 +54,6 @@ def load_outcome(entry: Variables) -> Outcome:
         edits=tuple(map(str, entry.get("edits", ()))),
         leaves=bool(entry.get("leaves")),
         untouched=plain(entry.get("untouched", {})),
+        drain_time=float(entry.get("drain_time", 0.0)),
+        removed=tuple(plain(entry.get("removed", ()))),
     )

@@ -31,6 +31,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, Router
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import RemovedServer
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.frontends import Frontend
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.witnesses import Witnesses
 
@@ -70,6 +71,7 @@ class Stage(enum.Enum):
     REVERT = "revert"
     SETTLE_REVERTS = "settle_reverts"
     ASK_USERS = "ask_users"
+    WAIT = "wait"
     REMOVE = "remove"
     VERDICT = "verdict"
     REPORT = "report"
@@ -90,6 +92,8 @@ class Outcome:
     edits: what the turn of a director has changed in its file, in words.
     leaves: the real server has real_server_state=absent.
     untouched: what the turn of a director cannot have broken, as `Untouched.dump` gives it.
+    drain_time: the seconds for which servers that the turn has removed may keep their clients.
+    removed: the removed servers whose clients have not finished in the wait.
     """
 
     error: str = ""
@@ -103,6 +107,8 @@ class Outcome:
     edits: tuple[str, ...] = ()
     leaves: bool = False
     untouched: Mapping[str, object] = field(default_factory=dict)
+    drain_time: float = 0.0
+    removed: tuple[RemovedServer, ...] = ()
 
 
 @dataclass(frozen=True)

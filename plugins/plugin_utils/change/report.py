@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     progress,
     real_servers,
     removal,
+    waiting,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError, choose_rollback
@@ -98,7 +99,7 @@ def format_failure(change: Change) -> str:
 
 def list_notes(change: Change) -> list[str]:
     """Return what the play has taken away, and what it has left undone without failing."""
-    notes = []
+    notes = waiting.list_notes(change)
     for name, cluster in admission.decide(change).admitted.items():
         if change.changes_directors and not cluster.list_rejections():
             notes += [f"{_label(change, name)}{loss}" for loss in losses.list_losses(cluster)]

@@ -28,6 +28,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     queries,
     removal,
     report,
+    waiting,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Stage
 
@@ -115,6 +116,7 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         Row(Stage.SETTLE_REVERTS, commits.plan_settling_after_reverts),
         Row(Stage.SETTLE_REVERTS, commits.plan_settling_after_reverts),
         Row(Stage.ASK_USERS, queries.plan_query_before_removal),
+        Row(Stage.WAIT, waiting.plan_wait),
         Row(Stage.REMOVE, removal.plan_requests),
         Row(Stage.DESCRIBE, _describe_before(examination.plan_last_examination)),
         Row(Stage.EXAMINE, examination.plan_last_examination),

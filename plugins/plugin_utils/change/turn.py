@@ -135,8 +135,15 @@ class Turn:
         changes = diffs.list_table_changes(self.old, self.wanted, table.saved, connections, table.weights)
         if not changes:
             return [], []
+        cut = diffs.omit_drained(changes, self.wanted) if self.preview.engine == "agent" else changes
         lines = "".join(f"{change}\n" for change in changes)
-        return [{"prepared": f"the kernel's IPVS table:\n{lines}"}], diffs.describe_cut_connections(changes)
+        return [{"prepared": f"the kernel's IPVS table:\n{lines}"}], diffs.describe_cut_connections(cut)
+
+    def find_drain_time(self) -> float:
+        """Return the longest time for which a server that this turn removes may keep its clients. 0: there is none."""
+        if self.old is None or self.wanted is None or self.preview.engine != "agent":
+            return 0.0
+        return diffs.find_drain_time(self.old, self.wanted)
 
     def plan_watch(self, limit: int, accepted: Sequence[str], *, is_revert: bool) -> tuple[WatchPlan, str]:
         """Return what the guard watches and for how long, and a warning or ''.

@@ -177,16 +177,24 @@ def _choose_connection_sysctls(document: model.Document, engine: str, udp_marks:
         moves_clients = virtual_server.backup_real_servers or virtual_server.dns_pool or virtual_server.redispatch
         if moves_clients and keeps_persistent_clients(virtual_server, document):
             sysctls[QUIESCENT_SYSCTL] = "1"
+    if engine != "keepalived" and effective.global_defs(document).sticky_drain:
+        sysctls[QUIESCENT_SYSCTL] = "0"
     return sysctls
 
 
 def _warn_of_agent_keywords(document: model.Document, file: str) -> list[str]:
     """Return a warning for each service whose clients fare worse with keepalived than its keywords say."""
     effects = []
+    if effective.global_defs(document).sticky_drain:
+        effects.append("keepalived ignores sticky_drain, so sticky clients may leave a drained server at once")
     for server in document.virtual_servers:
         name = f"virtual_server {lvs_rules.name(server)}"
         if server.fail_open:
             effects.append(f"keepalived ignores fail_open, so {name} refuses its clients when all checks fail")
+        if server.check_first:
+            effects.append(f"keepalived ignores check_first, so a new server of {name} gets clients unchecked")
+        if server.drain_timeout:
+            effects.append(f"keepalived ignores drain_timeout, so a removed server of {name} loses its connections")
         if server.reset_connections:
             when = "only at their next packet" if redispatch.needs_expiry(document) else "at no time"
             effects.append(f"with keepalived, the clients of a failed server of {name} get their reset {when}")

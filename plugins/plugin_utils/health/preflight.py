@@ -119,8 +119,8 @@ def _check_new_servers(survey: Survey) -> Iterator[Problem]:
     """Warn of the servers that join a working service while their application does not run."""
     paths = services.index_paths(survey)
     remedy = (
-        "start its application first, or set `alpha: true` in a service with a check, so that a server gets clients"
-        " only after it has passed"
+        "start its application first. It gets clients until its check has failed, unless the service has"
+        " `alpha: true`, or `check_first: true` and another server that works"
     )
     for host, report in survey.directors.items():
         for service, server in _list_joining(survey, host):
@@ -135,7 +135,7 @@ def _check_new_servers(survey: Survey) -> Iterator[Problem]:
                 # A server reports no missing listener on a checked port, so there the director's attempt decides.
                 reason = "; ".join(finding.cause for finding in findings if finding.code in _NOT_LISTENING) or reason
             if reason:
-                cause = f"{member.service} will send clients to the new server {member.endpoint} ({reason})"
+                cause = f"{member.service} gets the new server {member.endpoint}, which does not work ({reason})"
                 yield Problem(host, Finding(WARNING, "dead-server", cause, remedy))
 
 

@@ -17,6 +17,8 @@ recommended:
     inhibit_on_failure: true
     redispatch: true
     fail_open: true
+    check_first: true
+    drain_timeout: 300
   web: &web
     <<: *pool
     bad_response_grace: 4
@@ -33,6 +35,7 @@ recommended:
     delay_before_retry: 0.2
     DNS_CHECK: {type: SOA, name: example.com, connect_timeout: 2, retry: 1}
     fail_open: true
+    check_first: true
   udp:
     lvs_sched: mh
     mh-port: true
@@ -41,6 +44,8 @@ recommended:
     delay_before_retry: 0.2
     UDP_CHECK: {payload: "00", require_reply: "00", connect_timeout: 2}
     fail_open: true
+    check_first: true
+    drain_timeout: 300
   database:
     lvs_sched: fo
     sloppy_tcp: true

@@ -89,10 +89,8 @@ def test_a_server_is_added_and_another_removed(cluster, user):
     with losing_nothing(user):
         edit(inventory, lambda groups: groups.update(yaml.safe_load(shown("real-servers", "real_servers:\n"))))
         assert "3 of 3 servers up" in user.type(SITE)
-        user.type(*typed("real-servers", "drain_wait"))
         edit(variables, lambda content: content["lvs_cluster"]["services"][0].update(staying))
         assert "2 of 2 servers up" in user.type(SITE)
-        user.type(*typed("real-servers", "drain_state=serving"))
     assert f" {VIP}/" not in cluster.ssh("r2", "ip -o address").stdout
     assert all("192.168.140.139" not in cluster.ssh(name, "lvs-agent drain").stdout for name in ("d1", "d2"))
 

@@ -295,6 +295,10 @@ class Playbook:
             host.confirm()
         return {name: Outcome(is_changed=True, standing=self.world.read_standing(name))}
 
+    def wait(self, name, _request, _stage):
+        self.step()
+        return {name: Outcome()}
+
     revert = turn
     remove = prepare
     ask_users = ask_directors

@@ -39,18 +39,27 @@ HASHED_CONNECTIONS: Keywords = {**_HASH, "sloppy_tcp": True}
 """In place of wlc. Every director then chooses the same server for a connection, however busy that server is."""
 _TIMERS: Keywords = {"delay_loop": 1, "delay_before_retry": 0.2}
 _HOST_CHECK: Keywords = {"TCP_CHECK": {"connect_timeout": 1}}
+_MEMBERS: Keywords = {"check_first": True, "drain_timeout": 300}
 _CONNECTIONS: Keywords = {
     "lvs_sched": "wlc",
     **_TIMERS,
     "inhibit_on_failure": True,
     "redispatch": True,
     "fail_open": True,
+    **_MEMBERS,
     **_HOST_CHECK,
 }
 _PAGES: Keywords = {**_CONNECTIONS, "bad_response_grace": 4}
-_FLOWS: Keywords = {**_HASH, **_TIMERS, "connect_timeout": 2, "fail_open": True}
+_FLOWS: Keywords = {**_HASH, **_TIMERS, "connect_timeout": 2, "fail_open": True, **_MEMBERS}
 _QUERY_TIMERS: Keywords = {"connect_timeout": 2, "retry": 1}
-_QUERIES: Keywords = {"lvs_sched": "rr", "ops": True, **_TIMERS, **_QUERY_TIMERS, "fail_open": True}
+_QUERIES: Keywords = {
+    "lvs_sched": "rr",
+    "ops": True,
+    **_TIMERS,
+    **_QUERY_TIMERS,
+    "fail_open": True,
+    "check_first": True,
+}
 _ONE_PRIMARY: Keywords = {
     "lvs_sched": "fo",
     "weight": BY_ORDER,

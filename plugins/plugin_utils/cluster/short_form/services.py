@@ -162,7 +162,7 @@ def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) ->
     if str(chosen.get("lvs_method", defaults["lvs_method"])).upper() == "NAT":
         unfit.append("ops")  # the response needs the entry of its query
     if has_keepalived:
-        unfit += ["fail_open", "sloppy_tcp", "bad_response_grace"]
+        unfit += ["fail_open", "sloppy_tcp", "bad_response_grace", "check_first", "drain_timeout"]
     scheduler = chosen.get("lvs_sched", defaults["lvs_sched"])
     if scheduler != "mh":
         unfit += _OF_HASH
@@ -173,7 +173,7 @@ def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) ->
     if "persistence_timeout" in chosen:
         unfit.append("mh_port")
     if "reset_connections" in chosen:
-        unfit += ["inhibit_on_failure", "bad_response_grace"]
+        unfit += ["inhibit_on_failure", "bad_response_grace", "drain_timeout"]
     if "sorry_server" in chosen:
         unfit.append("fail_open")
     for word in unfit:

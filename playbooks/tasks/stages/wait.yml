@@ -1,0 +1,31 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The agent drains a removed server by itself. The play only waits, so that the server keeps its VIP meanwhile.
+- name: Ask which removed servers still have clients
+  lvs.cluster.director_commit:
+    state: finished
+    change: "{{ lvs_change_wait }}"
+  register: lvs_change_finishing
+  ignore_errors: true # the other directors have copies of its connections
+
+- name: Wait for the clients of the removed servers, at most for drain_timeout
+  lvs.cluster.director_commit:
+    state: finished
+    change: "{{ lvs_change_wait | combine({'seconds': lvs_change_finishing.seconds_left}) }}"
+  when: lvs_change_finishing.seconds_left | default(0) > 0
+  timeout: "{{ lvs_change_finishing.seconds_left | default(0) + 30 }}" # ssh does not notice that a director has died
+  register: lvs_result
+  ignore_errors: true
+
+- name: Connect anew after a wait without an answer
+  ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/reconnect.yml"
+  when: lvs_result is failed
+
+- name: Record the outcome
+  ansible.builtin.set_fact:
+    lvs_outcomes: >-
+      {{ lvs_outcomes + (lvs_change_finishing if lvs_result is skipped else lvs_result)
+      | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}
+
+- name: Plan the next stage
+  ansible.builtin.import_tasks: plan.yml
