@@ -330,11 +330,8 @@ class _Deriving:
         hosts = self.inventory.hosts(str(item[word]))
         if hosts is None:
             meant = nearest(str(item[word]), self.inventory.groups)
-            help_text = habits.advise_on_several(item[word]) or (
-                f"did you mean the group {meant}?"
-                if meant
-                else "the name of a group or host of the inventory, or a real server with its address"
-            )
+            usual = "the name of a group or host of the inventory, or a real server with its address"
+            help_text = habits.advise_on_several(item[word]) or (f"did you mean the group {meant}?" if meant else usual)
             self._report_error("unknown-host", f"the inventory has no {format_name(item[word])!r}", help_text, path)
             return []
         self.servers += hosts
