@@ -88,7 +88,7 @@ parts:
     lane: hosts
     alone: [test_recipe_soak.py, test_recipe_times.py, test_soak_on_hosts.py]
     needs: [hosts]
-    setup: [venv, image, deb]
+    setup: [venv, image, deb, newkernel]
     prints_measurements: true
   interop: {title: VRRP together with FRR, paths: [tests/lab/interop], lane: timed, setup: [frr]}
   monitoring:
@@ -373,6 +373,7 @@ tiers:
     test_directors_that_have_lost_*: all
 
   tests/lab/vrrp/test_acquire.py: {"*": all, test_a_hanging_command_*: ci}
+  tests/lab/vrrp/test_finishing.py: {"*": all, "test_moves_*[3]": ci, test_a_stopped_agent_*: ci}
   tests/lab/vrrp/test_reset_connections.py:
     "*": all
     test_waiting_clients_*[standby]: ci

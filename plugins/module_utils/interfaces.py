@@ -8,6 +8,8 @@ from __future__ import annotations
 import json
 from typing import Any, Callable, NamedTuple
 
+from .network import RETAINED_LABEL
+
 Run = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output."""
 
@@ -47,12 +49,13 @@ def read_interfaces(run: Run, *, details: bool = False) -> list[Interface]:
 
 def _parse_row(row: dict[str, Any]) -> Interface:
     is_virtual = row.get("linkinfo", {}).get("info_kind") in ("macvlan", "ipvlan")
+    entries = [entry for entry in row.get("addr_info", ()) if "local" in entry and entry.get("label") != RETAINED_LABEL]
     return Interface(
         name=row["ifname"],
         altnames=row.get("altnames", []),
         mac=row.get("address", ""),
         link_type=row.get("link_type", ""),
         flags=row.get("flags", []),
-        addresses=[(entry["local"], entry["prefixlen"]) for entry in row.get("addr_info", ()) if "local" in entry],
+        addresses=[(entry["local"], entry["prefixlen"]) for entry in entries],
         parent=(row.get("link") or "") if is_virtual else "",
     )

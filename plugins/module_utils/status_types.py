@@ -461,8 +461,35 @@ class Probes(TypedDict):
     targets: dict[str, ProbeTarget]
 
 
+class Finishing(TypedDict):
+    """The connections of a VIP that has left this host. `connections` is None until they are counted."""
+
+    connections: int | None
+    seconds_left: float
+
+
+class ResetConnections(TypedDict):
+    """The connections that did not finish after a VIP last left this host."""
+
+    connections: int
+    reason: str
+
+
+class Moves(TypedDict):
+    """`finish_timeout`. `finishing` and `reset` are by VIP; `passing` counts by the director that finishes them.
+
+    `obstacle`: why a move to or from this host breaks connections, or "".
+    """
+
+    finishing: dict[str, Finishing]
+    reset: dict[str, ResetConnections]
+    passing: dict[str, int]
+    obstacle: str
+
+
 class _PeersOptions(TypedDict, total=False):
     probes: Probes
+    moves: Moves
 
 
 class Peers(_PeersOptions):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Converts text that is not ASCII. Text is UTF-8; bytes that are not valid UTF-8 are kept unchanged. Pure.
+"""Plurals, and text that is not ASCII. Text is UTF-8; bytes that are not valid UTF-8 are kept unchanged. Pure.
 
 network, sockets, scripts, files    `octets`: the same bytes as in the file or the YAML
 terminal, log, metrics, answers     `printable`: characters that cannot be printed are shown as \\x1b, \\n or \\u202e
@@ -70,3 +70,8 @@ def _escaped(char: str) -> str:
     if number < 0x80:
         return _SHORT.get(char, f"\\x{number:02x}")
     return f"\\u{number:04x}" if number < 0x10000 else f"\\U{number:08x}"
+
+
+def format_count(number: int, noun: str) -> str:
+    """Return the number with its noun: `1 client`, `2 clients`."""
+    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"

@@ -4,12 +4,22 @@
 
 from __future__ import annotations
 
+import math
+import sys
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.health import moves
+
 from ..control.client import DEFAULT_SECONDS
-from .operate import DONE, REFUSED, UNREADABLE, request_parser, send_request
+from .operate import DONE, LEFT, REFUSED, UNREADABLE, request_parser, send_request, wait_for_status
 from .parser import parse_duration
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
 SWITCH_TIMEOUT = 1800.0
 """Seconds to wait for the end of a switch: three adverts with priority 0 at the longest possible advert_int."""
+COUNT_TIMEOUT = 1.0
 
 
 def _parse_standby_duration(text: str) -> float | None:
@@ -35,6 +45,16 @@ def mastership(kind: str, arguments: list[str]) -> int:
         help=f"how long the request lasts: seconds, or {examples} (default: %(default)g)",
     )
     p.add_argument("--end", action="store_true", help="cancel the request now")
+    if kind == "standby":
+        p.add_argument(
+            "--wait",
+            nargs="?",
+            type=parse_duration,
+            const=math.inf,
+            metavar="DURATION",
+            help="also wait until this host has finished the connections of its floating IPs, at most for DURATION"
+            " or finish_timeout; exit status 1 if some are left",
+        )
     options = p.parse_args(arguments)
     request = {"command": kind, "names": options.name, "seconds": options.seconds}
     if options.end:
@@ -44,4 +64,26 @@ def mastership(kind: str, arguments: list[str]) -> int:
         return UNREADABLE
     for name, state in answer.get("instances", {}).items():
         print(f"{name} {state}")
-    return DONE if answer["ok"] else REFUSED
+    if not answer["ok"]:
+        return REFUSED
+    if kind == "standby" and not options.end:
+        return _report_connections(options.socket, options.wait)
+    return DONE
+
+
+def _report_connections(path: str, wait: float | None) -> int:
+    """Print what becomes of the open connections, and return the exit status. wait: seconds to wait for their end."""
+    if wait is None:
+        status = wait_for_status(path, _has_counted, COUNT_TIMEOUT)
+    else:
+        status = wait_for_status(path, lambda present: not moves.list_unfinished(present), wait)
+    unfinished = moves.list_unfinished(status)
+    for sentence in (*unfinished, *moves.list_resets(status)):
+        print(f"lvs-agent: {sentence}", file=sys.stderr)
+    if wait is None:
+        return DONE
+    return UNREADABLE if status is None else LEFT if unfinished else DONE
+
+
+def _has_counted(status: Status) -> bool:
+    return all(row["connections"] is not None for row in moves.read_moves(status)["finishing"].values())

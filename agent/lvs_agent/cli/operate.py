@@ -73,6 +73,16 @@ def send_request(request: Mapping[str, object], path: str, timeout: float = 10.0
     return answer
 
 
+def wait_for_status(path: str, is_awaited: Callable[[Status], bool], timeout: float) -> Status | None:
+    """Return the first status that is awaited, or the last within `timeout` seconds; None without a response."""
+    deadline = time.monotonic() + timeout
+    while True:
+        status: Status | None = (send_request({"command": "status"}, path) or {}).get("status")
+        if status is None or is_awaited(status) or time.monotonic() >= deadline:
+            return status
+        time.sleep(min(0.25, max(0.0, deadline - time.monotonic())))
+
+
 def send_server_request(
     request: Mapping[str, object], server: str, path: str
 ) -> tuple[dict[str, Any] | None, list[Target]]:

@@ -58,6 +58,7 @@ def main(arguments: list[str], namespace: str | None = None) -> int:
     if not keeps_vrrp:
         _release_vrrp(config.document, path)
     _delete_share_rules(config.document, path)
+    _release_finishing(path)
     print(_KEPT if keeps_vrrp else "nothing of it is left on this host")
     return DONE
 
@@ -152,3 +153,10 @@ def _delete_share_rules(document: model.Document, path: str) -> None:
     if not handover_file.serves("peers", path):
         for shared in plan_shares.plan(document):
             lease_io.delete_tables(shared.rules.table)
+
+
+def _release_finishing(path: str) -> None:
+    """Remove the routes and rules of `finish_timeout`, unless a process still uses them. path: the handover file."""
+    from ..peers_process import lingering_io  # noqa: PLC0415 - see main
+
+    lingering_io.release(path)

@@ -12,6 +12,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.health import moves
 from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_reasons
 
 from ..monitoring import problems, status_tracking
@@ -98,6 +99,7 @@ def render(status: Status, *, colour: bool) -> str:
         lines += ["", screen.paint("Tracked", "head"), *screen.table(tracked)] if tracked else []
         acquired = status_tracking.list_acquisition_rows(vrrp.get("acquisitions") or {})
         lines += ["", screen.paint("Acquire", "head"), *screen.table(acquired)] if acquired else []
+    lines += _format_moves(screen, status)
     peers = status.get("peers")
     shares = peers.get("shares") if peers else None
     if shares:
@@ -177,6 +179,17 @@ def _instance(name: str, instance: Instance, request: Request | None) -> list[ob
         " ".join(instance["virtual_ipaddress"]),
         master if request is None else (describe_request(request), "doubt"),
     ]
+
+
+def _format_moves(screen: Screen, status: Status) -> list[str]:
+    part = moves.read_moves(status)
+    sentences = [*moves.list_unfinished(status), *moves.list_resets(status)]
+    for peer, count in part["passing"].items():
+        sentences.append(f"{peer} finishes {format_count(count, 'connection')}, whose packets this host passes on")
+    if part["obstacle"]:
+        sentences.append(f"a move breaks them: {part['obstacle']}")
+    lines = [printable(f"  {sentence}") for sentence in sentences]
+    return ["", screen.paint("Open connections", "head"), *lines] if lines else []
 
 
 def _share(address: str, share: Share) -> list[object]:

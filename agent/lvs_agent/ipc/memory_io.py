@@ -47,6 +47,11 @@ def open_memory(handover_path: str, child: str) -> Memory:
     return Memory(_read(path)[1], write)
 
 
+def find_writer(handover_path: str, child: str) -> int:
+    """Return the pid of the process that has last saved this memory, or 0."""
+    return _read(f"{handover_path}.{child}")[0]
+
+
 def discard(handover_path: str, child: str, *, unless_of: int | None = None) -> None:
     """Remove each file of a child, unless the process with the pid `unless_of` has written it."""
     for suffix in ("", HISTORY_SUFFIX, RESETS_SUFFIX):

@@ -10,19 +10,24 @@ a SYN-ACK also passes Linux's connection tracking. sock_diag(7) lists and destro
 
 from __future__ import annotations
 
+import math
 import struct
 from socket import AF_INET, AF_INET6, IPPROTO_TCP
 from typing import NamedTuple
 
 from ..network import checksum
+from ..system import netlink
 
 SOCK_DIAG_BY_FAMILY, SOCK_DESTROY = 20, 21
 _STATES = sum(1 << state for state in (1, 2, 3, 4, 5, 8, 9, 11))
 """All of tcp_states.h but TIME_WAIT, CLOSE and LISTEN."""
-_CLOSE, _LISTEN = 7, 10
+_FIN_WAIT2, _CLOSE, _LISTEN = 5, 7, 10
 """An unconnected UDP socket has the state CLOSE."""
-_REQUEST = struct.Struct("=BBxxI48s")  # inet_diag_req_v2: family, protocol, states, inet_diag_sockid
+_REQUEST = struct.Struct("=BBBxI48s")  # inet_diag_req_v2: family, protocol, extensions, states, inet_diag_sockid
 _IDENTITY = struct.Struct("!HH16s16s4s8x")  # inet_diag_sockid: ports, addresses, interface, cookie
+_QUEUES = struct.Struct("=52x4xI8xI")  # inet_diag_msg: unread bytes, inode
+_INFO = 2  # INET_DIAG_INFO
+_AGES = struct.Struct("=44xI4xII")  # tcp_info, in milliseconds: last data sent, last data received, last ACK received
 _MAPPED = bytes(10) + b"\xff\xff"
 _TCP = struct.Struct("!HHIIBBHHH")
 SYN, RST, ACK = 0x02, 0x04, 0x10
@@ -42,6 +47,17 @@ class Connection(NamedTuple):
     """For a local socket: the body of a request that concerns only this one."""
 
 
+class Activity(NamedTuple):
+    """How a local socket is used. Times are seconds."""
+
+    is_open: bool
+    """False if its program has closed it, and the peer has got everything."""
+    silence: float = math.inf
+    """Since the peer has sent a packet."""
+    idleness: float = math.inf
+    """Since its program has sent anything, or has got data that it has read."""
+
+
 class Segment(NamedTuple):
     """A TCP segment from the peer."""
 
@@ -53,12 +69,12 @@ class Segment(NamedTuple):
 
 def encode_dump(family: int) -> bytes:
     """Return the body of the request that lists the TCP connections of an address family."""
-    return _REQUEST.pack(family, IPPROTO_TCP, _STATES, b"")
+    return _REQUEST.pack(family, IPPROTO_TCP, 1 << (_INFO - 1), _STATES, b"")
 
 
 def encode_listener_dump(family: int, protocol: int) -> bytes:
     """Return the body of the request that lists the TCP or UDP sockets that wait for clients."""
-    return _REQUEST.pack(family, protocol, 1 << (_LISTEN if protocol == IPPROTO_TCP else _CLOSE), b"")
+    return _REQUEST.pack(family, protocol, 0, 1 << (_LISTEN if protocol == IPPROTO_TCP else _CLOSE), b"")
 
 
 def parse_connection(body: memoryview) -> Connection:
@@ -69,8 +85,19 @@ def parse_connection(body: memoryview) -> Connection:
         address, peer = address[:4], peer[:4]
     elif address.startswith(_MAPPED):
         address, peer = address[12:], peer[12:]
-    request = _REQUEST.pack(family, IPPROTO_TCP, _STATES, identity)
+    request = _REQUEST.pack(family, IPPROTO_TCP, 0, _STATES, identity)
     return Connection(address, port, peer, peer_port, struct.unpack("=I", interface)[0], request)
+
+
+def parse_activity(body: memoryview) -> Activity:
+    """Read an inet_diag_msg of `encode_dump`. A socket in its handshake or without a program has no times."""
+    unread, inode = _QUEUES.unpack_from(body)
+    is_open = body[1] != _FIN_WAIT2 or bool(inode)
+    info = netlink.attributes(body[_QUEUES.size :]).get(_INFO, b"")
+    if len(info) < _AGES.size:
+        return Activity(is_open)
+    sent, received, acknowledged = (age / 1000 for age in _AGES.unpack_from(info))
+    return Activity(is_open, min(received, acknowledged), sent if unread else min(sent, received))
 
 
 def find_family(address: bytes) -> int:

@@ -12,7 +12,7 @@ import errno
 import logging
 import socket
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
@@ -21,7 +21,7 @@ from ..text import format_count
 from . import connections as wire
 
 if TYPE_CHECKING:
-    from .connections import Connection
+    from .connections import Activity, Connection
 
 log = logging.getLogger("lvs-agent")
 
@@ -40,7 +40,7 @@ def reset_connections(name: str, addresses: frozenset[bytes]) -> str:
     name: the instance, for the log.
     """
     try:
-        listed = [connection for connection in _list_connections() if connection.address in addresses]
+        listed = [connection for connection, _activity in list_connections(addresses)]
     except OSError as error:
         return f"the kernel does not list the connections (module tcp_diag): {error.strerror}"
     # Only now, so that no connection is listed that was opened after its address had come back.
@@ -50,14 +50,14 @@ def reset_connections(name: str, addresses: frozenset[bytes]) -> str:
         return ""
     log.info("(%s) resets %s", name, format_count(len(stranded), "connection"))
     start = time.monotonic()
-    failure = _tickle(stranded)
-    refusal = _destroy(stranded)
+    failure = tickle_clients(stranded)
+    refusal = destroy_sockets(stranded)
     if refusal:
         log.warning("(%s) only the clients are told, and the local sockets stay until they time out: %s", name, refusal)
     for offset in ROUNDS[1:]:
         time.sleep(max(0.0, start + offset - time.monotonic()))
         present = _list_addresses()
-        error_text = _tickle(stranded)
+        error_text = tickle_clients(stranded)
         if not error_text:
             failure = ""
         # The last round was for a VIP that is back: this host has reset the connections whose sockets are destroyed.
@@ -67,19 +67,22 @@ def reset_connections(name: str, addresses: frozenset[bytes]) -> str:
     return failure
 
 
-def _list_connections() -> Iterator[Connection]:
+def list_connections(addresses: Container[bytes]) -> Iterator[tuple[Connection, Activity]]:
+    """Return the TCP connections that this host has on these packed addresses. Raises OSError."""
     with netlink_io.open_socket(netlink_io.SOCK_DIAG) as channel:
         for family in (socket.AF_INET, socket.AF_INET6):
             dump = netlink.frame(wire.SOCK_DIAG_BY_FAMILY, netlink.REQUEST | netlink.DUMP, 1, wire.encode_dump(family))
             for reply in netlink_io.exchange(channel, dump):
-                yield wire.parse_connection(reply.body)
+                connection = wire.parse_connection(reply.body)
+                if connection.address in addresses:
+                    yield connection, wire.parse_activity(reply.body)
 
 
 def _list_addresses() -> set[bytes]:
     return {ip_address(address).packed for address in addresses_io.list_addresses()}
 
 
-def _destroy(connections: Sequence[Connection]) -> str:
+def destroy_sockets(connections: Sequence[Connection]) -> str:
     """Abort the local sockets; return why that is not possible, or ""."""
     refusal = ""
     with netlink_io.open_socket(netlink_io.SOCK_DIAG) as channel:
@@ -95,7 +98,7 @@ def _destroy(connections: Sequence[Connection]) -> str:
     return refusal
 
 
-def _tickle(connections: Sequence[Connection]) -> str:
+def tickle_clients(connections: Sequence[Connection]) -> str:
     """Send a segment to each client; return the error if none could be sent, or ""."""
     senders: dict[tuple[bytes, int], socket.socket] = {}
     failure, sent = "", 0

@@ -21,6 +21,7 @@ from typing import Any, Callable
 
 from pyroute2.netlink.rtnl.ifaddrmsg import ifaddrmsg
 
+from ..network import RETAINED_LABEL
 from ..system import netlink
 from . import device
 from .messages_io import message
@@ -287,7 +288,7 @@ def _link(kind: int, body: bytes) -> LinkEvent | None:
 def _address(kind: int, body: bytes) -> LinkEvent | None:
     message = _decode_message(ifaddrmsg, kind, body)
     text = message.get_attr("IFA_LOCAL") or message.get_attr("IFA_ADDRESS")
-    if text is None:
+    if text is None or message.get_attr("IFA_LABEL") == RETAINED_LABEL:
         return None
     packed, flags = ip_address(text).packed, message.get_attr("IFA_FLAGS")
     if kind == RTM_DELADDR:

@@ -35,6 +35,7 @@ MOST = 4
 FULL = 256 * 1024
 """The number of unsent bytes above which a stream is `full`, so that senders pause."""
 STALLED = "it sent nothing in time, although its port is open"
+REFUSED = os.strerror(errno.ECONNREFUSED)
 _CHUNK = 256 * 1024
 
 
@@ -63,9 +64,14 @@ class Stream:
         return self._session.proved
 
     @property
+    def backlog(self) -> int:
+        """The number of bytes that wait to be sent."""
+        return len(self._outbox)
+
+    @property
     def full(self) -> bool:
         """Whether more than FULL bytes wait to be sent."""
-        return len(self._outbox) > FULL
+        return self.backlog > FULL
 
     def send(self, *bodies: bytes) -> None:
         """Queue these messages."""

@@ -8,7 +8,7 @@ import logging
 import os
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Callable
 
 from ..config.revision_io import read_revision
 from ..ipc import memory_io, messages
@@ -18,6 +18,7 @@ from ..plan import peers as plan_peers
 from . import planned_stop, status
 from .directors import Directors, Host
 from .dns_servers import StoredServers
+from .moves import Moves
 from .probes import Probes
 
 if TYPE_CHECKING:
@@ -42,6 +43,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
     stored = StoredServers(loop, lambda quiet: directors.configure(replace(directors.cluster.plan, quiet=quiet)))
     passes = memory_io.open_memory(channel.handover_path, "probes")  # no child has this name, so it outlasts a stop
     probes = Probes(loop, directors.cluster, directors.host.streams, passes)
+    moves = Moves(loop, directors.cluster, directors.host.streams, channel.handover_path)
     stops: list[messages.Stop] = []
     releases: list[messages.Released] = []
 
@@ -51,7 +53,12 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
 
     def on_states(message: messages.VrrpStates) -> None:
         directors.on_states(message.states)
+        moves.on_states(message.states)
         probes.on_states(message.states)
+
+    def on_standings(message: messages.Standings) -> None:
+        directors.on_standings(message)
+        moves.on_standings(message)
 
     def on_health(message: messages.ServiceHealth) -> None:
         directors.comparison.on_health(message.services, message.reach)
@@ -63,6 +70,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
         directors.configure(plan)
         stored.configure(document)
         probes.configure(document)
+        moves.configure(document)
         due = loop.now() + KEY_RETRY_INTERVAL if plan.key_error or plan_peers.has_key_file(document) else None
         loop.wake("key", due, lambda _now: retry(document))
 
@@ -83,7 +91,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
         channel,
         loop,
         lambda document: configure(document, plan_peers.plan(document)),
-        lambda: {**status.report(directors), "probes": probes.report()},
+        lambda: {**status.report(directors), "probes": probes.report(), "moves": moves.report()},
         problems=lambda: (*status.list_problems(directors), *probes.list_problems()),
         handlers={
             messages.Stop: on_stop,
@@ -97,7 +105,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
             messages.ProposeDrain: directors.propose_drain,
             messages.DrainOpinion: directors.drain_polls.send_opinion,
             messages.ServiceHealth: on_health,
-            messages.Standings: directors.on_standings,
+            messages.Standings: on_standings,
             messages.Relayed: directors.send_relay,
             messages.Examined: directors.comparison.on_examined,
             messages.Returning: lambda _message: directors.on_returning(),
@@ -111,10 +119,19 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
     channel.send(messages.Ready())
     loop.run()
     probes.close()
-    if stops and not stops[-1].keep:
-        planned_stop.hand_over(directors, channel.send, lambda: bool(releases))
-        planned_stop.relay_last_adverts(directors, channel.send, lambda: bool(releases))
-        directors.announce_stop()
-    channel.send(messages.HandedOver())
-    directors.close()
+    _end(directors, moves, channel.send, lambda: bool(releases), is_stop=bool(stops) and not stops[-1].keep)
     return 0
+
+
+def _end(
+    directors: Directors, moves: Moves, send: messages.Send, is_released: Callable[[], bool], *, is_stop: bool
+) -> None:
+    """Close the link. is_stop: the VIPs leave, and no process succeeds this one."""
+    if is_stop:
+        planned_stop.hand_over(directors, send, is_released)
+        moves.hand_over(send)
+        planned_stop.relay_last_adverts(directors, send, is_released)
+        directors.announce_stop()
+    send(messages.HandedOver())
+    directors.close()
+    moves.close(is_stop=is_stop)

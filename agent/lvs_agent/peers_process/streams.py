@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Callable
 from ..peers import one_way
 from ..peers.one_way import Direction, Series
 from ..peers.session import NAME
-from ..peers.stream_io import ANSWER, STALLED, Caller, Listener, Stream
+from ..peers.stream_io import ANSWER, REFUSED, STALLED, Caller, Listener, Stream
 from . import wire
 
 if TYPE_CHECKING:
@@ -116,6 +116,11 @@ class Streams:
         """Return whether a director's host accepted the last connection, and its agent did not answer."""
         caller = self._find_caller(peer)
         return caller is not None and caller.trouble == STALLED
+
+    def is_refused(self, peer: str) -> bool:
+        """Return whether a director's host refused the last connection: it is alive, and its agent does not run."""
+        caller = self._find_caller(peer)
+        return caller is not None and caller.trouble == REFUSED
 
     def find_only_direction(self, peer: str) -> Direction | None:
         """Return the only direction in which connections with a director can be opened; None: both, or neither."""

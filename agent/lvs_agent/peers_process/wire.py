@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Callable, Union
 import voluptuous as vol
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 
+from ..finishing import messages as finishing
 from ..measure import messages as probing
 from ..peers.ability import ID_LENGTH, MAX_IDS, Ability, Health, Rank, Reach, Role
 from ..peers.lease import Terms
@@ -193,6 +194,8 @@ Message = Union[
     AskDrain,
     DrainOpinion,
     probing.Probing,
+    finishing.Claims,
+    finishing.ListingPart,
 ]
 GREETING = b"{}"
 """The first message of a connection, which has to be short. It has no meaning."""
@@ -274,6 +277,7 @@ _SCHEMA = vol.Schema(
         "fetched": _COUNT,
         "ledger": ledger.load,
         "probing": probing.SCHEMA,
+        **finishing.SCHEMA,
         "more": bool,
         "judges": bool,
         "drain": vol.All(list, vol.ExactSequence([_COUNT, _TEXT, _PORT, _COUNT], msg="expected a drain")),
@@ -336,6 +340,8 @@ def decode(body: bytes) -> Message | None:
         message = AskDrain(*fields["drain"]) if "drain" in fields else DrainOpinion(*fields["opinion"])
     elif "probing" in fields:
         message = probing.load(fields["probing"])
+    elif "claims" in fields or "finishes" in fields:
+        message = fields["claims" if "claims" in fields else "finishes"]
     elif "sample" in fields:
         message = Sample(tuple(tuple(row) for row in fields["sample"]))
     return message
@@ -438,6 +444,8 @@ def encode(message: Message) -> bytes:
         fields = {"drain" if isinstance(message, AskDrain) else "opinion": list(vars(message).values())}
     elif isinstance(message, probing.Probing):
         fields = {"probing": probing.dump(message)}
+    elif isinstance(message, (finishing.Claims, finishing.ListingPart)):
+        fields = finishing.dump(message)
     else:
         fields = {"sample": message.keys}
     return json.dumps(fields, separators=(",", ":")).encode()

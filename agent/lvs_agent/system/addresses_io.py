@@ -7,10 +7,11 @@ from __future__ import annotations
 import socket
 import struct
 
+from ..network import RETAINED_LABEL
 from . import netlink, netlink_io
 
 _RTM_GETADDR = 22
-_IFA_ADDRESS, _IFA_LOCAL = 1, 2
+_IFA_ADDRESS, _IFA_LOCAL, _IFA_LABEL = 1, 2, 3
 _IFADDRMSG = struct.Struct("=B3xI")  # the family and the interface
 
 
@@ -23,6 +24,8 @@ def list_addresses() -> dict[str, set[str]]:
         family, index = _IFADDRMSG.unpack_from(reply.body)
         if family in (socket.AF_INET, socket.AF_INET6):
             found = netlink.attributes(reply.body[_IFADDRMSG.size :])
+            if bytes(found.get(_IFA_LABEL, b"")).rstrip(b"\0") == RETAINED_LABEL.encode():
+                continue
             address = socket.inet_ntop(family, found.get(_IFA_LOCAL) or found[_IFA_ADDRESS])
             addresses.setdefault(address, set()).add(names.get(index, ""))
     return addresses

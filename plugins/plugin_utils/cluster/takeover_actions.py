@@ -10,6 +10,11 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+_EFFECTS = {
+    "reset_connections": "idle clients of {} do not notice a move",
+    "finish_timeout": "each move of {} breaks its connections",
+}
+
 
 def list_refusals(document: model.Document, replaced: frozenset[str], file: str) -> list[str]:
     """An error for each `acquire`. replaced: the instances that have a notify_master for keepalived in its place."""
@@ -22,10 +27,11 @@ def list_refusals(document: model.Document, replaced: frozenset[str], file: str)
 
 
 def list_warnings(document: model.Document, file: str) -> list[str]:
-    """A warning for each `reset_connections`."""
+    """A warning for each `reset_connections` and `finish_timeout`."""
     return [
-        f"{file}: warning[agent-only]: keepalived ignores reset_connections, so idle clients of {block.name} do not"
-        " notice a move\n  help: use director_engine: agent, or remove reset_connections"
+        f"{file}: warning[agent-only]: keepalived ignores {keyword}, so {effect.format(block.name)}\n"
+        f"  help: use director_engine: agent, or remove {keyword}"
         for block in document.vrrp_instances
-        if block.reset_connections
+        for keyword, effect in _EFFECTS.items()
+        if getattr(block, keyword)
     ]

@@ -38,7 +38,7 @@ from lvs_agent.link import netlink_io
 from lvs_agent.notify import scripts
 from lvs_agent.parent import child, stop_signals_io
 from lvs_agent.peers import takeover_filter_io
-from lvs_agent.peers_process import exchange, nodes_io, sharing_io
+from lvs_agent.peers_process import exchange, moves_io, nodes_io, sharing_io
 from lvs_agent.shares import lease_io
 from lvs_agent.system import liveness, open_files_io, process_start_io, processes_io, title_io
 from lvs_agent.vrrp import listener_io, socket_io
@@ -280,6 +280,7 @@ def _list_models():
         (local_node_io.KERNEL, local_node.Kernel()),
         (exchange.Exchange, kernel.Exchange),
         (takeover_filter_io.Rules, kernel.Rules),
+        (moves_io.MovesKernel, kernel.MovesKernel),
         (sharing_io.Kernel, sharing.SharingKernel),
         (sharing_io.receive_too, sharing.BeaconSocket),
         (lease_io.delete_tables, sharing.delete_tables),

@@ -16,7 +16,7 @@ from lvs_agent.link import state as link
 from lvs_agent.link.netlink_io import ALREADY_ABSENT, Failure
 from lvs_agent.peers import partition_filter, takeover_filter
 from lvs_agent.peers.partition_filter import PartitionFilter
-from lvs_agent.peers_process import exchange, wire
+from lvs_agent.peers_process import exchange, moves_io, wire
 
 from .processes import Descriptor, running
 
@@ -243,6 +243,25 @@ class Worker:
         while self._pending:
             self._finish()
         self._loop.cancel(self)
+
+
+class MovesKernel:
+    """No program of a simulated director has connections to a VIP, so there are none to finish."""
+
+    def survey(self, _vips):
+        return moves_io.Survey({}, ())
+
+    def release(self, _addresses, _kept):
+        pass
+
+    def run_nft(self, _commands):
+        return running.process.director.nft_error or ""
+
+    def find_obstacle(self):
+        return self.run_nft("")
+
+    def has_lost_table(self):
+        return False
 
 
 def lacks_rules(_family, table, _count):

@@ -18,6 +18,7 @@ from lvs_agent.checker_process import dns_doubt
 from lvs_agent.checks.protocols import dialogue, grpc, http, ldap, match, pgsql, simpletcp, sip, smtp
 from lvs_agent.config import prepared_table
 from lvs_agent.control import client, logs, recent, unix
+from lvs_agent.finishing import messages as finishing
 from lvs_agent.monitoring import http_io, routes_io
 from lvs_agent.monitoring.page import markup, services, view
 from lvs_agent.notify import mail, output, scripts
@@ -35,6 +36,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("included files", [expand._MAX_FILES, expand._MAX_DEPTH]),
         ("lines produced by variables and sequences", [expand._MAX_LINES]),
         ("a line", [tree.MAX_LINE_LENGTH]),
+        ("connections of a floating IP that its former master finishes", [finishing.MAX_LISTED]),
         ("nested blocks", [tree._MAX_DEPTH]),
         ("reported mistakes", [positions._MAX_FINDINGS]),
         ("the IPVS table that is kept for the next start", [prepared_table.MAX_FILE_SIZE >> 20]),

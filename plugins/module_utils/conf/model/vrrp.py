@@ -208,6 +208,12 @@ class VrrpInstance(Declared):
     reset_connections: bool | None = key(
         Flag(), "reset the TCP connections to this host's own programs when the VIPs leave it", agent=True
     )
+    finish_timeout: float | None = key(
+        Seconds(0, 86400),
+        "seconds in which this host finishes its TCP connections after the VIPs have moved to a linked one (0: none)",
+        default=0,
+        agent=True,
+    )
     smtp_alert: bool | None = key(OnOff(), "send mail at every state change")
     notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
     lvs_sync_daemon_interface: str | None = key(

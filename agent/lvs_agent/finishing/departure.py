@@ -1,0 +1,125 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides what a host does with the open connections of a VIP that has left it. Times are seconds."""
+
+from __future__ import annotations
+
+import enum
+import math
+from typing import NamedTuple
+
+FAILING_TIMEOUT = 30.0
+"""The longest time for which a host finishes connections while its check fails. Clients that keep their connection
+for many requests would otherwise stay with a broken application."""
+HUNG_TIMEOUT = 5.0
+"""An application hangs if its check fails, and it has served none of its connections for so long."""
+PROBE_DELAY, SILENCE_TIMEOUT = 2.0, 7.0
+"""Without any packet of a client, the times after which some are asked for one, and after which none is expected."""
+
+
+class Action(enum.Enum):
+    """The steps that reset nobody."""
+
+    WAIT = "no linked host has the VIP, so it may still come back"
+    FINISH = "keep the VIP for the connections, and have their packets passed on"
+    END = "nothing is left to do"
+
+
+class Reset(enum.Enum):
+    """Why the remaining connections are reset."""
+
+    DEADLINE = "finish_timeout is over"
+    FAULT = "this host is in FAULT"
+    NOT_PASSED = "the new master cannot pass their packets on"
+    SILENCE = "their packets do not arrive here"
+    HUNG = "the application hangs"
+    FAILING = "its check still fails"
+    NOT_RETAINED = "this host cannot keep the VIP for them"
+    REMOVED = "the file has no finish_timeout for this VIP any more"
+
+
+class Successor(enum.Enum):
+    """The linked host that has the VIP now."""
+
+    UNKNOWN = "none is known"
+    ABLE = "it passes packets on"
+    UNABLE = "it lacks the means for that"
+
+
+class Situation(NamedTuple):
+    """is_failing: a tracked check fails, and no operator has asked for the move."""
+
+    successor: Successor
+    is_fault: bool = False
+    is_failing: bool = False
+
+
+class Traffic(NamedTuple):
+    """What the kernel says of a VIP's connections."""
+
+    connections: int
+    silence: float = math.inf
+    """Since any client has sent a packet."""
+    idleness: float = math.inf
+    """Since the application has sent or read anything."""
+    is_back: bool = False
+    """The host has the VIP again."""
+
+
+class Departure(NamedTuple):
+    """A VIP that has left this host. All times are those of the monotonic clock."""
+
+    left_at: float
+    deadline: float
+    began_at: float | None = None
+    """When a successor was first seen."""
+    expected_since: float | None = None
+    """Since when a successor has been known, so that packets should arrive."""
+    failing_since: float | None = None
+
+
+def follow(departure: Departure, situation: Situation, now: float) -> Departure:
+    """Return the departure with the times at which the parts of this situation began."""
+
+    def since(before: float | None, *, holds: bool) -> float | None:
+        return (now if before is None else before) if holds else None
+
+    has_successor = situation.successor is not Successor.UNKNOWN
+    return departure._replace(
+        began_at=since(departure.began_at, holds=has_successor or departure.began_at is not None),
+        expected_since=since(departure.expected_since, holds=has_successor),
+        failing_since=since(departure.failing_since, holds=situation.is_failing),
+    )
+
+
+def decide(departure: Departure, situation: Situation, traffic: Traffic, now: float) -> Action | Reset:
+    """Return the next step. departure: as `follow` has returned it."""
+    if traffic.is_back or not traffic.connections:
+        return Action.END
+    # After a short fault on all hosts the VIP returns, and its connections go on as if nothing had happened.
+    if departure.began_at is None:
+        return Action.WAIT if now < departure.deadline else Action.END
+    failing_for = -math.inf if departure.failing_since is None else now - departure.failing_since
+    reasons = (
+        # A check that fails closed asks for a role, and clients must not go on writing to a former primary.
+        (situation.is_fault, Reset.FAULT),
+        (situation.successor is Successor.UNABLE, Reset.NOT_PASSED),
+        (now >= departure.deadline, Reset.DEADLINE),
+        (situation.is_failing and traffic.idleness >= HUNG_TIMEOUT, Reset.HUNG),
+        (failing_for >= FAILING_TIMEOUT, Reset.FAILING),
+        (_measure_silence(departure, traffic, now) >= SILENCE_TIMEOUT, Reset.SILENCE),
+    )
+    return next((reason for applies, reason in reasons if applies), Action.FINISH)
+
+
+def needs_probe(departure: Departure, traffic: Traffic, now: float) -> bool:
+    """Return whether clients should be asked for a packet.
+
+    A network with anti-spoofing drops what the new master passes on, and the clients would then hang until the
+    deadline. From here that looks like idle connections, so the clients have to be made to send something.
+    """
+    return _measure_silence(departure, traffic, now) >= PROBE_DELAY
+
+
+def _measure_silence(departure: Departure, traffic: Traffic, now: float) -> float:
+    return 0.0 if departure.expected_since is None else min(traffic.silence, now - departure.expected_since)

@@ -1,0 +1,300 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The former master's side of `finish_timeout`: keeps each VIP that has left, lists its connections, and ends them.
+
+finishing/departure.py decides. The departures are in a memory, from which the next process continues.
+"""
+
+from __future__ import annotations
+
+import functools
+import logging
+import math
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Any, Callable
+
+from ..finishing.departure import Action, Departure, Reset, Situation, Traffic, decide, follow, needs_probe
+from ..finishing.messages import Flow, Listing
+from ..finishing.retention import FloatingIp
+from ..text import format_count
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Finishing, ResetConnections
+
+    from ..link.connections import Connection
+    from ..loop import Loop
+    from ..memory import Memory
+    from ..worker_io import Worker
+    from .moves_io import MovesKernel, Survey
+
+log = logging.getLogger("peers")
+
+SURVEY_INTERVAL = 1.0
+SETTLE_TIME = 0.5
+"""Seconds after a move in which clients that have not learned the new MAC may still open connections here."""
+SUCCESSOR_TIMEOUT = 3.0
+"""Seconds after a move in which a linked host is expected to report that it has the VIP."""
+RETURN_DELAY = 2.0
+"""Seconds for which the others go on passing packets when the VIP is back, because some are still on their way."""
+RESET_ROUNDS = (0.2, 0.8, 1.5, 3.0)
+"""Seconds after a reset at which the clients are tickled. It works once the new master passes nothing on."""
+_PROBED = 50
+_LISTED_PER_SECOND = 2000
+"""A list that has only become shorter is sent less often the longer it is, because nft must load all of it."""
+
+
+@dataclass
+class _FormerVip:
+    floating: FloatingIp
+    departure: Departure
+    count: int | None = None
+    is_retained: bool = False
+    listed_at: float = -math.inf
+    """When the connections were last compared with the listing."""
+    published_at: float = -math.inf
+
+
+def _parse_record(value: Any) -> _FormerVip:
+    address, instance, interface, timeout, left_at, deadline, began_at = value
+    floating = FloatingIp(bytes.fromhex(address), str(instance), str(interface), str(interface), float(timeout))
+    return _FormerVip(floating, Departure(float(left_at), float(deadline), began_at and float(began_at)))
+
+
+class Finisher:
+    """The owner sets `find_situation`, which gives None for a VIP that has left the file, and `on_change`."""
+
+    def __init__(self, loop: Loop, kernel: MovesKernel, worker: Worker, memory: Memory) -> None:
+        self._loop, self._kernel, self._worker, self._memory = loop, kernel, worker, memory
+        self.find_situation: Callable[[FloatingIp], Situation | None] = lambda _floating: None
+        self.on_change: Callable[[], None] = lambda: None
+        self.listings: dict[bytes, Listing] = {}
+        self.version = 0
+        """It changes when the others need the listings again."""
+        self.failure = ""
+        """Why the connections of the last move could not be finished."""
+        self.last_resets: dict[str, ResetConnections] = {}
+        """By VIP, until it leaves again."""
+        self._vips = {vip.floating.address: vip for vip in memory.recall(_parse_record).values()}
+        self._is_surveying = self._is_survey_due = self._is_paused = False
+        self._resets_end_at = -math.inf
+        if self._vips:  # this tells a lingering process that it has a successor
+            self._save()
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether it has connections to finish, or is still resetting some."""
+        has_begun = any(vip.departure.began_at is not None for vip in self._vips.values())
+        return has_begun or self._loop.now() <= self._resets_end_at
+
+    def depart(self, floating: FloatingIp) -> None:
+        """A VIP has just left this host."""
+        now = self._loop.now()
+        self._vips[floating.address] = _FormerVip(floating, Departure(now, now + floating.timeout))
+        self.last_resets.pop(str(ip_address(floating.address)), None)
+        self._loop.cancel(("returned", floating.address))
+        self._save()
+        self.survey()
+
+    def list_unlisted(self) -> list[FloatingIp]:
+        """Return the VIPs that have just left, and may have connections of which the others do not know."""
+        now = self._loop.now()
+        return [
+            vip.floating
+            for vip in self._vips.values()
+            if vip.listed_at < vip.departure.left_at + SETTLE_TIME
+            and (vip.departure.began_at is not None or now < vip.departure.left_at + SUCCESSOR_TIMEOUT)
+        ]
+
+    def report(self) -> dict[str, Finishing]:
+        """Return the status. A VIP without a linked successor is left out, because nobody need wait for it."""
+        now = self._loop.now()
+        return {
+            str(ip_address(address)): {
+                "connections": vip.count,
+                "seconds_left": round(max(0.0, vip.departure.deadline - now), 3),
+            }
+            for address, vip in self._vips.items()
+            if vip.departure.began_at is not None or now < vip.departure.left_at + SUCCESSOR_TIMEOUT
+        }
+
+    def release_leftovers(self, addresses: Collection[bytes]) -> None:
+        """Remove what a process may have set for these VIPs, unless it has left a record."""
+        self._release([address for address in addresses if address not in self._vips])
+
+    def pause(self) -> None:
+        """Take no further step, also not for a survey that is under way. The records stay as they are."""
+        self._is_paused = True
+
+    def abandon(self) -> None:
+        """Remove all that was set. The connections then break, as without `finish_timeout`."""
+        for address in list(self._vips):
+            self._end(address)
+
+    def survey(self, _now: float = 0.0) -> None:
+        """Read the connections, and take the next step for each VIP."""
+        self._is_survey_due = self._is_surveying
+        if self._vips and not self._is_surveying:
+            self._is_surveying = True
+            surveyed, now = dict(self._vips), self._loop.now()
+            work = functools.partial(self._kernel.survey, frozenset(surveyed))
+            self._worker.run(work, functools.partial(self._on_surveyed, surveyed, now))
+
+    def _on_surveyed(self, surveyed: dict[bytes, _FormerVip], asked_at: float, survey: Survey | str) -> None:
+        self._is_surveying = False
+        if self._is_paused:
+            return
+        for address, vip in surveyed.items():
+            if self._vips.get(address) is not vip:  # it has returned and left again meanwhile
+                continue
+            if isinstance(survey, str):
+                self._record_failure(vip, survey)
+                self._end(address)
+            else:
+                self._advance(vip, survey, asked_at)
+        self._save()
+        self.on_change()
+        if self._is_survey_due:
+            self.survey()
+        elif self._vips:
+            interval = SETTLE_TIME if self.list_unlisted() else SURVEY_INTERVAL
+            self._loop.wake(self, self._loop.now() + interval, self.survey)
+
+    def _advance(self, vip: _FormerVip, survey: Survey, asked_at: float) -> None:
+        address, now = vip.floating.address, self._loop.now()
+        rows = [row for row in survey.connections if row[0].address == address]
+        # This host's own programs now send to the new master, which cannot pass their packets back to their source.
+        own_clients = [row[0] for row in rows if row[0].peer == address or row[0].peer in survey.addresses]
+        rows = [row for row in rows if row[0].peer != address and row[0].peer not in survey.addresses]
+        connections = [connection for connection, _activity in rows]
+        traffic = Traffic(
+            sum(activity.is_open for _connection, activity in rows),
+            min((activity.silence for _connection, activity in rows), default=math.inf),
+            min((activity.idleness for _connection, activity in rows), default=math.inf),
+            is_back=address in survey.addresses,
+        )
+        vip.count, situation = traffic.connections, self.find_situation(vip.floating)
+        if situation is None:
+            self._reset(vip, connections, Reset.REMOVED)
+            return
+        vip.departure = follow(vip.departure, situation, now)
+        if own_clients and vip.departure.began_at is not None and not (traffic.is_back or vip.is_retained):
+            self._abort(own_clients)
+        step = decide(vip.departure, situation, traffic, now)
+        if isinstance(step, Reset):
+            self._reset(vip, connections, step)
+        elif step is Action.END:
+            if vip.is_retained and not traffic.is_back:
+                log.info("(%s) has finished the connections of %s", vip.floating.instance, ip_address(address))
+            self._end(address, delay=RETURN_DELAY if traffic.is_back else 0.0)
+        elif step is Action.FINISH:
+            self._finish(vip, connections, _choose_next_hop(vip.floating, survey), asked_at)
+            if needs_probe(vip.departure, traffic, now):
+                probed = connections[:: math.ceil(len(connections) / _PROBED)]
+                self._worker.run(functools.partial(self._kernel.tickle, probed), _ignore)
+
+    def _finish(self, vip: _FormerVip, connections: Sequence[Connection], next_hop: bytes, asked_at: float) -> None:
+        address, seconds = vip.floating.address, math.ceil(vip.departure.deadline - self._loop.now())
+        flows = tuple(Flow(connection.peer, connection.peer_port, connection.port) for connection in connections)
+        listing = Listing(address, next_hop, max(1, seconds), flows)
+
+        def on_retained(failure: str) -> None:
+            if self._vips.get(address) is not vip:
+                return
+            if failure:
+                self._record_failure(vip, failure)
+                self._reset(vip, connections, Reset.NOT_RETAINED)
+            else:
+                self.failure = ""
+                self._publish(vip, listing, asked_at)
+            self.on_change()
+
+        if not next_hop:
+            on_retained(f"{vip.floating.interface} has no address of its own to which packets could be passed")
+        elif vip.is_retained:
+            self._publish(vip, listing, asked_at)
+        else:
+            vip.is_retained = True
+            count = format_count(vip.count or 0, "connection")
+            log.info("(%s) finishes %s of %s within %d s", vip.floating.instance, count, ip_address(address), seconds)
+            self._worker.run(functools.partial(self._kernel.retain, vip.floating, seconds), on_retained)
+
+    def _publish(self, vip: _FormerVip, listing: Listing, asked_at: float) -> None:
+        before, now = self.listings.get(listing.address), self._loop.now()
+        vip.listed_at = asked_at
+        if before is not None and vip.published_at > -math.inf and set(before.flows).issuperset(listing.flows):
+            is_due = now >= vip.published_at + len(listing.flows) / _LISTED_PER_SECOND
+            if len(before.flows) == len(listing.flows) or not is_due:
+                self.listings[listing.address] = before._replace(seconds=listing.seconds)
+                return
+        self.listings[listing.address], vip.published_at = listing, now
+        self.version += 1
+
+    def _reset(self, vip: _FormerVip, connections: Sequence[Connection], reason: Reset) -> None:
+        address = vip.floating.address
+        if vip.count:
+            count = format_count(vip.count, "connection")
+            log.warning(
+                "(%s) resets %s of %s, because %s", vip.floating.instance, count, ip_address(address), reason.value
+            )
+            self.last_resets[str(ip_address(address))] = {"connections": vip.count, "reason": reason.value}
+            self._abort(connections)
+        self._end(address)
+
+    def _abort(self, connections: Sequence[Connection]) -> None:
+        """The kernel resets the clients if it can abort a socket whose VIP is still kept. Otherwise tickles do."""
+        self._worker.run(functools.partial(self._kernel.destroy, connections), _ignore)
+        tickle, now = functools.partial(self._kernel.tickle, connections), self._loop.now()
+        for delay in RESET_ROUNDS:
+            self._loop.wake((tickle, delay), now + delay, lambda _now: self._worker.run(tickle, _ignore))
+        self._resets_end_at = now + RESET_ROUNDS[-1]
+
+    def _end(self, address: bytes, delay: float = 0.0) -> None:
+        """delay: seconds after which the others stop passing its packets on."""
+        vip = self._vips.pop(address)
+        if vip.departure.began_at is not None or address in self.listings:
+            self._release([address])
+        self._memory.forget(address.hex())
+        self._save()
+        if delay:
+            self._loop.wake(("returned", address), self._loop.now() + delay, lambda _now: self._withdraw(address))
+        else:
+            self._withdraw(address)
+
+    def _withdraw(self, address: bytes) -> None:
+        if self.listings.pop(address, None) is not None:
+            self.version += 1
+            self.on_change()
+
+    def _release(self, addresses: Collection[bytes]) -> None:
+        kept = [address for address, vip in self._vips.items() if vip.departure.began_at is not None]
+        if addresses:
+            self._worker.run(functools.partial(self._kernel.release, addresses, kept), _ignore)
+
+    def _record_failure(self, vip: _FormerVip, failure: str) -> None:
+        self.failure = failure
+        log.error("(%s) cannot finish its connections: %s", vip.floating.instance, failure)
+
+    def _save(self) -> None:
+        for address, vip in self._vips.items():
+            floating, departure = vip.floating, vip.departure
+            times = (departure.left_at, departure.deadline, departure.began_at)
+            record = (address.hex(), floating.instance, floating.interface, floating.timeout, *times)
+            self._memory.keep(address.hex(), record)
+        self._memory.save()
+
+
+def _choose_next_hop(floating: FloatingIp, survey: Survey) -> bytes:
+    """Return an address of this host on the VIP's interface, or b"". For IPv6 a link-local one is always on link."""
+    own = [
+        address
+        for address, interfaces in survey.addresses.items()
+        if floating.interface in interfaces and len(address) == len(floating.address)
+    ]
+    link_local = [address for address in own if len(address) == 16 and ip_address(address).is_link_local]
+    return next(iter(link_local or own), b"")
+
+
+def _ignore(_result: object) -> None:
+    """Take the result of work that has no next step."""

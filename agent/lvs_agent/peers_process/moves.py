@@ -1,0 +1,201 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`finish_timeout` on the link: tells the other hosts what this one finishes, and follows what they tell."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from ..finishing import messages as finishing
+from ..finishing.departure import Situation, Successor
+from ..ipc import messages
+from ..peers.takeover import MAX_HANDOVER_DURATION
+from ..plan import finishing as plan_finishing
+from ..vrrp.reasons import RULES, Condition, Reason
+from ..worker_io import Worker
+from . import lingering_io, wire
+from .finishing import Finisher
+from .moves_io import MovesKernel
+from .passing import Passer
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..finishing.retention import FloatingIp
+    from ..loop import Loop
+    from ..peers.stream_io import Stream
+    from .handover import Cluster
+    from .streams import Streams
+
+CLAIM_INTERVAL, AUDIT_INTERVAL = 1.0, 5.0
+CLAIM_LIFETIME = 1.6
+"""Seconds. A crashed master's claim ends before the failover, so that its clients get their resets at once."""
+HOST_TIMEOUT = 5.0
+"""Seconds without a sign of life after which a host is no longer expected to finish its connections."""
+
+
+class Moves:
+    """Takes its messages from `streams`, and passes all others on."""
+
+    def __init__(self, loop: Loop, cluster: Cluster, streams: Streams, handover_path: str) -> None:
+        self._loop, self._cluster, self._streams, self._handover_path = loop, cluster, streams, handover_path
+        self._pass_on, streams.on_message = streams.on_message, self._on_message
+        self._workers, kernel = (Worker(loop), Worker(loop)), MovesKernel()
+        departures, tables = lingering_io.open_memories(handover_path)
+        self._finisher = Finisher(loop, kernel, self._workers[0], departures)
+        self._finisher.find_situation, self._finisher.on_change = self._find_situation, self._update
+        self._passer = Passer(loop, kernel, self._workers[1], tables)
+        self._floating: Mapping[bytes, FloatingIp] = {}
+        self._states: Mapping[str, str] = {}
+        self._standings: Mapping[str, messages.Standing] = {}
+        self._held: set[bytes] = set()
+        """The VIPs of which this host is master."""
+        self._claims: dict[str, tuple[finishing.Claims, float]] = {}
+        self._parts: dict[str, tuple[Stream, list[finishing.Listing]]] = {}
+        self._sent: dict[str, tuple[Stream, int, finishing.Claims]] = {}
+        """By linked host: the connection, the version of the listings, and the claims that it has got."""
+        self._started_at, self._audited_at = loop.now(), -math.inf
+
+    def configure(self, document: model.Document) -> None:
+        """Use this file."""
+        before, self._floating = self._floating, plan_finishing.plan(document)
+        self._held &= self._floating.keys()
+        self._finisher.release_leftovers(self._floating.keys() - before.keys())
+        if self._floating and not before:
+            self._passer.start(self._cluster.peers)
+        elif not self._floating:
+            self._passer.clear()
+        self.on_states(self._states)
+        self._turn(self._loop.now())
+
+    def on_states(self, states: Mapping[str, str]) -> None:
+        """Take the states of the virtual routers. After a reload they may still have their former names."""
+        self._states = states
+        for address, floating in self._floating.items():
+            if states.get(floating.instance) == "MASTER":
+                self._held.add(address)
+            elif floating.instance in states and address in self._held:
+                self._held.remove(address)
+                self._finisher.depart(floating)
+        self._finisher.survey()
+        self._update()
+
+    def on_standings(self, standings: messages.Standings) -> None:
+        """Take the reasons for the priorities of the virtual routers."""
+        self._standings = standings.instances
+
+    def report(self) -> status_types.Moves:
+        """Return the status."""
+        obstacle = (self._passer.obstacle or self._finisher.failure) if self._floating else ""
+        return {
+            "finishing": self._finisher.report(),
+            "reset": self._finisher.last_resets,
+            "passing": self._passer.report(),
+            "obstacle": obstacle,
+        }
+
+    def hand_over(self, send: messages.Send) -> None:
+        """The agent stops: keep the link until the VIPs have left, and the others know their connections."""
+        if self._list_claimed() and self._cluster.find_answering(self._loop.now()):
+            send(messages.MayYield())
+            self._loop.run_until(lambda: not self._list_claimed() and self._is_sent(), MAX_HANDOVER_DURATION)
+
+    def close(self, *, is_stop: bool) -> None:
+        """End the work. Unless the agent stops, packets are passed on until the next process continues."""
+        self._floating = {}
+        self._passer.withhold_resets(frozenset())
+        if is_stop:
+            self._passer.clear()
+        self._finisher.pause()
+        for worker in self._workers:
+            worker.close()
+        if self._finisher.is_busy:
+            lingering_io.start(self._handover_path)
+
+    def _find_situation(self, floating: FloatingIp) -> Situation | None:
+        current = self._floating.get(floating.address)
+        if current is None:
+            return None
+        rivals = [claims for claims in self._list_claims() if floating.address in claims.addresses]
+        successor = Successor.UNKNOWN
+        if rivals:
+            successor = Successor.ABLE if any(claims.can_pass for claims in rivals) else Successor.UNABLE
+        standing = self._standings.get(current.instance)
+        is_fault = self._states.get(current.instance) == "FAULT"
+        return Situation(successor, is_fault, standing is not None and _has_failed_by_itself(standing))
+
+    def _list_claims(self) -> list[finishing.Claims]:
+        return [claims for claims, heard_at in self._claims.values() if self._loop.now() < heard_at + CLAIM_LIFETIME]
+
+    def _list_claimed(self) -> frozenset[bytes]:
+        """A host in FAULT finishes nothing, so its clients need not wait for their resets."""
+        unlisted = (vip for vip in self._finisher.list_unlisted() if self._states.get(vip.instance) != "FAULT")
+        return frozenset((*self._held, *(vip.address for vip in unlisted)))
+
+    def _is_sent(self) -> bool:
+        return not any(stream.backlog for stream, _version, _claims in self._sent.values())
+
+    def _is_alive(self, peer: str) -> bool:
+        """A host whose agent has stopped still finishes its connections, and its kernel refuses the link."""
+        known = self._cluster.peers.get(peer)
+        if known is None:
+            return False
+        return self._loop.now() < max(known.heard_at, self._started_at) + HOST_TIMEOUT or self._streams.is_refused(peer)
+
+    def _turn(self, now: float) -> None:
+        self._update(repeats=bool(self._floating))
+        self._passer.expire(self._is_alive)
+        if now >= self._audited_at + AUDIT_INTERVAL:
+            self._audited_at = now
+            self._passer.audit()
+        self._loop.wake(self, self._loop.next_round(CLAIM_INTERVAL) if self._floating else None, self._turn)
+
+    def _update(self, *, repeats: bool = False) -> None:
+        """Send what has changed, and follow the others' claims. repeats: send the claims in any case."""
+        claimed = frozenset(address for claims in self._list_claims() for address in claims.addresses)
+        self._passer.withhold_resets(claimed.intersection(self._floating))
+        if not self._floating and not self._sent:
+            return
+        own, version, before = (
+            finishing.Claims(self._list_claimed(), not self._passer.obstacle),
+            self._finisher.version,
+            self._sent,
+        )
+        self._sent = {}
+        for peer in self._cluster.peers:
+            stream = self._streams.find_stream(peer)
+            if stream is None or not stream.proved:
+                continue
+            self._sent[peer] = (stream, version, own)
+            if before.get(peer, ())[:2] != (stream, version):
+                stream.send(*map(wire.encode, finishing.split(self._finisher.listings.values())))
+            if before.get(peer) != self._sent[peer] or (repeats and own.addresses):
+                stream.send(wire.encode(own))
+
+    def _on_message(self, peer: str, stream: Stream, message: wire.Message) -> None:
+        if isinstance(message, finishing.Claims):
+            is_new = message not in self._list_claims()
+            self._claims[peer] = (message, self._loop.now())
+            if is_new:
+                self._finisher.survey()
+                self._update()
+        elif isinstance(message, finishing.ListingPart):
+            began_on, parts = self._parts.pop(peer, (stream, []))
+            parts = parts if began_on is stream else []
+            if message.listing is None:
+                self._passer.pass_packets(peer, finishing.join(parts), self._floating)
+            else:
+                parts.append(message.listing)
+                self._parts[peer] = (stream, parts)
+        else:
+            self._pass_on(peer, stream, message)
+
+
+def _has_failed_by_itself(standing: messages.Standing) -> bool:
+    """During a standby the operator may stop the application gently, which fails its check too."""
+    if not standing.reasons.isdisjoint((Reason.STANDBY, Reason.STOPPING)):
+        return False
+    return bool(standing.penalty) or any(RULES[reason].condition is Condition.FAILING for reason in standing.reasons)

@@ -1,0 +1,36 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What became of the connections of floating IPs that have left a host, by its agent's status; pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ..text import format_count
+
+if TYPE_CHECKING:
+    from ..status_types import Moves, Status
+
+
+def read_moves(status: Status | None) -> Moves:
+    """Return that part of the status. An earlier agent, and one without a peer link, finishes nothing."""
+    peers = status.get("peers") if status else None
+    return (peers.get("moves") if peers else None) or {"finishing": {}, "reset": {}, "passing": {}, "obstacle": ""}
+
+
+def list_unfinished(status: Status | None) -> list[str]:
+    """Return a sentence for each VIP whose connections the host still finishes."""
+    sentences = []
+    for vip, row in read_moves(status)["finishing"].items():
+        count = "the connections" if row["connections"] is None else format_count(row["connections"], "connection")
+        sentences.append(f"it finishes {count} of {vip}, for at most {row['seconds_left']:.0f} s more")
+    return sentences
+
+
+def list_resets(status: Status | None) -> list[str]:
+    """Return a sentence for each VIP whose connections were reset when it last left the host."""
+    return [
+        f"it has reset {format_count(row['connections'], 'connection')} of {vip}, because {row['reason']}"
+        for vip, row in read_moves(status)["reset"].items()
+    ]
