@@ -69,5 +69,5 @@
 
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ ['maintained: ' ~ lvs_maintain_order | join(', then ')] + lvs_maintain_judged.lines }}"
+        msg: "{{ ['maintained: ' ~ lvs_maintain_order | join(', then ')] + lvs_maintain_resets + lvs_maintain_judged.lines }}"
       when: inventory_hostname == lvs_maintain_order[-1]

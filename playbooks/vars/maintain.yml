@@ -15,3 +15,6 @@ lvs_maintain_turn: >-
   | default({'refusal': lvs_maintain_lost, 'handicaps': [lvs_maintain_lost], 'faults': [lvs_maintain_lost], 'outages': []}) }}
 lvs_maintain_new_faults: "{{ lvs_maintain_turn.faults | difference(lvs_maintain_known_faults) }}"
 lvs_maintain_lost: "{{ inventory_hostname }} could not be examined"
+lvs_maintain_resets: >-
+  {{ lvs_maintain_order | zip(lvs_maintain_order | map('extract', hostvars, ['lvs_maintain_finishing', 'resets']) | map('join', '; '))
+  | selectattr('1') | map('join', ': ') | list }}

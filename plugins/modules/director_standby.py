@@ -29,13 +29,15 @@ options:
       - V(standby) waits until other directors have the clients and their connections. If none takes over, it fails and
         the director goes on serving.
       - V(idle) changes nothing. It waits until the director has no clients, which it gets again if the others fail.
+      - V(finished) changes nothing. It waits until the host has finished the connections of its former floating IPs.
+        That takes at most their C(finish_timeout), whatever O(timeout) is.
       - V(ready) changes nothing. It waits until the agent runs, and has the results of its checks and the connections
         of the master.
       - V(serving) ends the standby, and waits until the failback is done, if there is one.
       - V(master) runs C(lvs-agent takeover), and fails unless the director becomes master.
       - V(elected) ends a standby or a takeover, and does not wait for the election.
     type: str
-    choices: [standby, idle, ready, serving, master, elected]
+    choices: [standby, idle, finished, ready, serving, master, elected]
     required: true
   routers:
     description: For V(standby), V(master) and V(elected), the virtual routers. The default is all of them.
@@ -95,6 +97,12 @@ linked:
   type: list
   elements: str
   returned: success
+resets:
+  description: For V(finished), a sentence for each VIP whose connections were reset instead, with the reason.
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.4.0
 """
 
 import time
@@ -103,14 +111,14 @@ from typing import TYPE_CHECKING, Callable
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent, extract_status
-from ansible_collections.lvs.cluster.plugins.module_utils.health import readiness
+from ansible_collections.lvs.cluster.plugins.module_utils.health import moves, readiness
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
 
 POLL_INTERVAL = 0.5
-STATES = ["standby", "idle", "ready", "serving", "master", "elected"]
+STATES = ["standby", "idle", "finished", "ready", "serving", "master", "elected"]
 
 
 def read_status() -> Status | None:
@@ -125,9 +133,11 @@ def run_standby(module: AnsibleModule, *words: str, command: str = "standby") ->
     return str(errors or output or f"exit status {code}").strip() if code else ""
 
 
-def wait_until_none(module: AnsibleModule, list_reasons: Callable[[Status | None], list[str]]) -> str:
+def wait_until_none(
+    module: AnsibleModule, list_reasons: Callable[[Status | None], list[str]], extra_seconds: float = 0.0
+) -> str:
     """Return '' as soon as there are no reasons, or those that remain when the time is over."""
-    deadline = time.monotonic() + module.params["timeout"]
+    deadline = time.monotonic() + module.params["timeout"] + extra_seconds
     while (reasons := list_reasons(read_status())) and time.monotonic() < deadline:
         time.sleep(POLL_INTERVAL)
     return "; ".join(reasons)
@@ -165,6 +175,13 @@ def end_requests(module: AnsibleModule) -> None:
 def stay_idle(module: AnsibleModule) -> None:
     if duties := wait_until_none(module, readiness.list_known_duties):
         module.fail_json(msg=f"the director has clients although it should stand by: {duties}")
+
+
+def finish_connections(module: AnsibleModule, status: Status | None) -> None:
+    """The agent resets what is left at its own deadline, so the timeout is only for an agent that fails to."""
+    seconds_left = max((row["seconds_left"] for row in moves.read_moves(status)["finishing"].values()), default=0.0)
+    if unfinished := wait_until_none(module, moves.list_unfinished, seconds_left):
+        module.fail_json(msg=f"the director still has clients: {unfinished}")
 
 
 def become_ready(module: AnsibleModule, *, ends_standby: bool) -> None:
@@ -208,7 +225,7 @@ def main() -> None:
     )
     module.run_command_environ_update = C_LOCALE
     state, status = module.params["state"], read_status()
-    if status is None and state not in ("idle", "ready"):
+    if status is None and state not in ("idle", "finished", "ready"):
         module.fail_json(msg="lvs-agent does not respond on this host; see journalctl -u lvs-agent")
     changed = bool(status and would_change(module, status))
     before = {"mastered": readiness.list_mastered(status), "had_clients": bool(readiness.list_known_duties(status))}
@@ -222,10 +239,13 @@ def main() -> None:
         end_requests(module)
     elif state == "idle":
         stay_idle(module)
+    elif state == "finished":
+        finish_connections(module, status)
     else:
         become_ready(module, ends_standby=changed)
     status = read_status()
-    module.exit_json(changed=changed, linked=readiness.list_answering(status) if status else [], **before)
+    linked = readiness.list_answering(status) if status else []
+    module.exit_json(changed=changed, linked=linked, resets=moves.list_resets(status), **before)
 
 
 if __name__ == "__main__":

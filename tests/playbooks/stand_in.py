@@ -95,7 +95,7 @@ class ActionModule(ActionBase):
             return {"failed": True, "msg": "no director took over {{ 1 + 1 }}"}
         self.state["is_missed"] = self.fault == "is-needed" and args["state"] == "standby"
         self.state["reclaimed"] = args.get("reclaim")
-        return {"linked": [], "had_clients": self.host.endswith("1"), "mastered": ["V"]}
+        return {"linked": [], "had_clients": self.host.endswith("1"), "mastered": ["V"], "resets": []}
 
     def read_standing(self):
         history = self.state["history"]

@@ -341,6 +341,7 @@
         version: 3
         advert_int: 1
         nopreempt: true
+        finish_timeout: 300
         track_check: [service]
         virtual_ipaddress: [192.0.2.80/auto]
 - engine: keepalived
@@ -386,6 +387,7 @@
         version: 3
         advert_int: 1
         nopreempt: true
+        finish_timeout: 300
         virtual_ipaddress: [192.0.2.80/auto]
       - name: VIP_2001:db8::80
         interface: auto
@@ -393,6 +395,7 @@
         version: 3
         advert_int: 1
         nopreempt: true
+        finish_timeout: 300
         virtual_ipaddress: ['fe80::5e:e52d:3ee', '2001:db8::80/auto preferred_lft 0']
       - name: VIP_10.0.0.1
         interface: auto
@@ -400,6 +403,7 @@
         version: 3
         advert_int: 1
         nopreempt: true
+        finish_timeout: 300
         virtual_ipaddress: [10.0.0.1/auto]
     vrrp_sync_groups:
       - name: VIPS

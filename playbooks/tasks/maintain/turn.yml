@@ -42,6 +42,11 @@
 
 - name: Maintain the director, and return it to service
   block:
+    - name: Wait until the director has finished the connections of its floating IPs
+      lvs.cluster.director_standby:
+        state: finished
+      register: lvs_maintain_finishing
+
     - name: Run your tasks
       ansible.builtin.include_tasks: "{{ lvs_maintain_file }}"
       when: maintain_tasks | default('') | length > 0

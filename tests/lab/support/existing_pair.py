@@ -66,7 +66,9 @@ def write(cluster: Cluster, name: str, files: dict[str, str]) -> None:
 
 def holders(cluster: Cluster) -> list[str]:
     """The hosts that have the address."""
-    return [name for name in cluster.hosts if f" {VIP}/" in cluster.ssh(name, "ip -o -4 address").stdout]
+    return [
+        name for name in cluster.hosts if f" {VIP}/" in cluster.ssh(name, "ip -o -4 address show scope global").stdout
+    ]
 
 
 def run(cluster: Cluster, folder: os.PathLike[str], command: str) -> subprocess.CompletedProcess[str]:

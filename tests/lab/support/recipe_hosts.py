@@ -36,10 +36,10 @@ ROLES = "CREATE ROLE vip LOGIN PASSWORD 'secret'; ALTER ROLE postgres PASSWORD '
 
 
 @contextmanager
-def paste_recipe(check):
+def paste_recipe(check, topology=PAIR):
     """A user of two new hosts, with the page's inventory and the description that has this check."""
     with tempfile.TemporaryDirectory(prefix="page") as name:
-        cluster = Cluster.up(Path(name, "lab"), PAIR)
+        cluster = Cluster.up(Path(name, "lab"), topology)
         try:
             user = installed(cluster, Path(name, "home"), blocks(PAGE)[0].text)
             recipe = find_recipe(check)

@@ -45,6 +45,8 @@ _FAST_ADVERTS, _USUAL_ADVERTS = 0.2, 1
 """Seconds. Fast adverts cause needless failovers, which are harmless only while the agents hand connections over."""
 _LINK_DELAYS = {"down": 1.8 * _USUAL_ADVERTS, "up": 0}
 """Seconds. No more than two adverts are lost in that time, and a backup waits for three."""
+_FINISH_TIMEOUT = 300
+"""Seconds. Most downloads are shorter. Connections that never end make each host's maintenance wait this long."""
 _KEEPALIVED_REFRESH = 10
 """Seconds between two announcements. After a pause of its host, keepalived does not notice that a backup has drawn the
 clients to itself meanwhile."""
@@ -133,6 +135,8 @@ def _add_routers(reading: Reading, config: Block, description: Block, addresses:
         tracked = tracking.add_trackers(
             reading, config, group.tracks, name, may_yield=not is_shared, is_service_address=is_one_service
         )
+        if not balances and not reading.has_keepalived and is_on(config["peer_link"]):
+            defaults["finish_timeout"] = _FINISH_TIMEOUT
         instances = vips.add_instances(reading, config, members, {**defaults, **tracked})
         for word in tracked.keys() & _TRACKED_LISTS:  # a list of the user's has replaced it
             for instance in instances:

@@ -149,4 +149,7 @@ def _adapt_defaults(defaults: Block, written: Block) -> Block:
     if str(written.get("priority")) == _OWNER:  # the owner of the address always starts as master, and preempts
         adapted.pop("nopreempt", None)
         adapted["state"] = "MASTER"
+    # A database's clients must leave at once. A cloud lets only one host send from the VIP.
+    if not {"reset_connections", "acquire", "active_active"}.isdisjoint((*defaults, *written)):
+        adapted.pop("finish_timeout", None)
     return adapted
