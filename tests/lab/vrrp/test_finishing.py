@@ -97,16 +97,17 @@ def test_the_former_master_is_not_found_by_arp_and_its_own_programs_reach_the_ne
 
 
 def test_a_client_that_uses_its_port_again_reaches_the_new_master(site):
-    d1, _d2 = site.start()
+    d1, d2 = site.start()
     staying, client = site.connect(), site.connect(source_port=4000)
     stand_by(d1)
     assert ask(client) == "1"
     peers = d1.ask()["processes"]["peers"]["pid"]
     os.kill(peers, signal.SIGSTOP)  # so that no shorter list arrives first
-    site.callback(os.kill, peers, signal.SIGCONT)
     client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, b"\1\0\0\0\0\0\0\0")
     client.close()
     assert ask(site.connect(source_port=4000)) == "2"
+    assert read_moves(d2)["passing"] == {"10.0.0.1": 2}
+    os.kill(peers, signal.SIGCONT)
     assert ask(staying) == "1"
 
 
