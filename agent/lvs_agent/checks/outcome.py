@@ -41,6 +41,8 @@ class Outcome(NamedTuple):
     """How the attempt has failed. It means nothing after a success."""
     status: int = 0
     """The HTTP status code, if it is the reason of the failure."""
+    is_equal: bool = False
+    """After a success: the server is one of a cluster of equals, such as Galera, in which all may get writes."""
 
 
 NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)
