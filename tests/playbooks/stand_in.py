@@ -3,8 +3,8 @@
 """An action plugin that stands in for every module that needs a host, so that the real playbooks run in seconds.
 
 A host's state is a JSON file in `stand_in_folder`, and each call is a line in the file `calls` there. The host variable
-`stand_in_fault` is dead, broken, breaks-when-settled, rejects, harms, fails-requests, is-needed, serves-again
-or cannot-move.
+`stand_in_fault` is dead, broken, breaks-when-settled, rejects, harms, fails-requests, is-needed, serves-again,
+cannot-move or cuts.
 """
 
 from __future__ import annotations
@@ -159,6 +159,8 @@ class ActionModule(ActionBase):
                 del history[0]
             self.state["hold"] = None
             return {"standing": self.read_standing()}
+        if args.get("state") == "finished":
+            return self.wait_for_removed(change.get("seconds"))
         if args.get("state") == "previous":
             entry = next(one for one in history if one["id"] == change["revision"])
         elif self.fault == "rejects":
@@ -169,7 +171,14 @@ class ActionModule(ActionBase):
             entry["real_servers"] = change["real_servers"]
         kept = history[1:] if change["discard"] else history
         self.state.update(history=[entry, *(one for one in kept if one["id"] != entry["id"])], hold=change["hold"])
-        return {"changed": True, "standing": self.read_standing(), "pending": {"witnesses": change["witnesses"]}}
+        result = {"changed": True, "standing": self.read_standing(), "pending": {"witnesses": change["witnesses"]}}
+        return {**result, "drain_time": 9 if self.fault == "cuts" else 0}
+
+    def wait_for_removed(self, seconds):
+        if self.fault != "cuts":
+            return {"removed": [], "seconds_left": 0}
+        server = {"service": "web", "name": "[192.0.2.5]:tcp:80", "connections": 3, "sessions": 0}
+        return {"removed": [{**server, "cut_by": "timeout" if seconds else ""}], "seconds_left": 0 if seconds else 9}
 
     def real_server(self, args):
         before, only = self.state["addresses"], args.get("only")

@@ -3,6 +3,8 @@
 """The real playbooks site, upgrade, rollback and verify, on stand-ins for the hosts (stand_in.py).
 
 The cluster `a` has the directors a1 and a2 and the servers r1 and r2; `b` has b1, b2, r2 and r3. a1 and b1 are master.
+
+Long because all tests begin from one first play, which takes as long as any of them.
 """
 
 from __future__ import annotations
@@ -111,7 +113,7 @@ class Site:
         return [
             f"{host} {state}"
             for host, module, state in self.calls
-            if module == "director_commit" and state != "confirmed"
+            if module == "director_commit" and state not in ("confirmed", "finished")
         ]
 
     def list_tasks(self):
@@ -290,6 +292,16 @@ def test_a_server_is_restored_only_when_no_director_uses_it(site):
     assert site.list_vips()[0] == []
 
 
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_the_play_waits_for_a_server_that_has_left_the_inventory(site, oldest):
+    site.oldest = oldest
+    del site.variables["r1"]
+    site.set("a", servers=["r2"])
+    site.set("a1", stand_in_fault="cuts")
+    assert site.play("site") == 0
+    assert "a1: cut 3 connections of the removed server 192.0.2.5:80" in " ".join(site.output.split())
+
+
 def test_a_rollback_of_several_changed_clusters_needs_a_name(site):
     site.set("a", port=81)
     site.set("b", port=81)
@@ -327,7 +339,9 @@ def list_turns(site):
     """Return the commits of cluster a, and the requests to move its VIPs."""
     calls = [(host, state) for host, module, state in site.calls if module in ("director_commit", "director_standby")]
     return [
-        f"{host} {state}" for host, state in calls if host.startswith("a") and state not in ("confirmed", "settled")
+        f"{host} {state}"
+        for host, state in calls
+        if host.startswith("a") and state not in ("confirmed", "settled", "finished")
     ]
 
 
