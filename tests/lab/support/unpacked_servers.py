@@ -10,6 +10,8 @@ import subprocess
 from pathlib import Path
 
 FOLDER = Path(os.environ.get("LVS_LAB_CACHE", "/var/cache/lvs-lab"), "servers")
+CONDA = FOLDER.parent / "conda"
+"""`tools/setup conda` makes a folder here for each of its servers. A test that uses one needs `micromamba`."""
 CHECKOUT = Path(__file__).resolve().parents[3]
 CLONE_NEWNS = 0x20000
 OVERLAY = """mount --make-rslave /; mount -t tmpfs tmpfs "$0/layers"
