@@ -119,14 +119,13 @@ def _list_new_problems(before: View, after: View) -> Iterator[Finding]:
     """List the agent's problems that came with the change, and that are declared to revert it."""
     if before.problems is None:
         return  # nothing shows that they are new
-    known = {(problem.code, problem.subject) for problem in before.problems}
     # A backup cannot know what the kernel will refuse it as master.
     switched = {name for name, state in before.instances.items() if after.instances.get(name) != state}
-    for problem in after.problems or ():
+    for problem in drop_covered(after.problems or (), before.problems):
         declared = look_up(problem.code)
         if declared.patience is None or Source.GUARD in declared.sources:
             continue  # the second kind is observed for both engines, with regard to holds and elections
-        if (problem.code, problem.subject) not in known and problem.subject not in switched:
+        if problem.subject not in switched:
             yield problem
 
 

@@ -25,6 +25,7 @@ CODES = (
         Source.AGENT,
         "Adverts do not reach a backup. Only their copies on the peer link prevent a split brain.",
         "let IP protocol 112 pass between the directors, or use unicast_peer; `lvs-agent segment` shows more",
+        covered_by=("two-masters", "vrrp-adverts-dropped", "vrrp-adverts-discarded"),
         patience=1.0,  # without the link, the same change would cause two masters
     ),
     Code(

@@ -175,15 +175,18 @@ def test_clients_return_to_a_master_that_never_heard_the_second_one(pair, gatewa
     def reaches(director: Director) -> bool:
         return director.run("ip", "-br", "link", "show", "eth0").split()[2] in gateway.run("ip", "neigh", "show", VIP)
 
-    d1.up(peer="10.0.0.2", priority=150)
+    # The link is routed. In the VIP's subnet, it would carry the adverts and prevent the second master.
+    for director, own, other in ((d1, "10.7.0.1", "10.7.0.2"), (d2, "10.7.0.2", "10.7.0.1")):
+        director.batch(f"address add {own}/32 dev lo", f"route add {other} via 10.0.0.{other[-1]} src {own}")
+    d1.up(peer="10.7.0.2", priority=150)
     assert wait(lambda: d1.has(VIP), 30) is not None
-    d2.up(peer="10.0.0.1", priority=100)
+    d2.up(peer="10.7.0.1", priority=100)
     assert wait(lambda: d2.vrrp() == "BACKUP" and d1.other().get("answers"), 30, 0.2) is not None
     gateway.run("ping", "-c1", "-w10", VIP)
     for each in pair:
         drop(each, "ip protocol vrrp")
     assert wait(lambda: reaches(d2), 30, 0.2) is not None
-    problem = "the director 10.0.0.2 is MASTER of VI_1 too"
+    problem = "the director 10.7.0.2 is MASTER of VI_1 too"
     assert wait(lambda: problem in " ".join(status_text.list_problems(d1.status())), 20, 0.2) is not None
     drop(d2, "")
     assert wait(lambda: reaches(d1) and not d2.has(VIP), 20, 0.2) is not None

@@ -12,11 +12,14 @@ import pytest
 from netns import wait
 from test_drill import VIP, Lab
 
+from lvs_agent.network import PEER_PORT
+
 pytestmark = pytest.mark.hosts
 
 CONF = "/etc/keepalived/keepalived.conf"
 KEEP_JOURNAL = "mkdir -p /var/log/journal; systemctl unmask systemd-journal-flush; journalctl --flush"
-DEAF = "INPUT -p 112 -j DROP"
+DEAF = [f"INPUT {match} -j DROP" for match in ("-p 112", f"-p tcp --dport {PEER_PORT}", f"-p tcp --sport {PEER_PORT}")]
+"""The peer link would carry the adverts."""
 FLAPS = 3
 FAULTS = (
     ("d2", "d2 became master", "d1's adverts stopped reaching d2"),
@@ -49,9 +52,9 @@ def cause_faults(cluster, unit):
         assert wait(lambda: cluster.ssh(name, condition, check=False).returncode == 0, 60, 1) is not None, condition
 
     master, served = f"ip -o address | grep -q ' {VIP}/'", "grep -q C0A88C89 /proc/net/ip_vs"
-    cluster.ssh("d2", f"iptables-legacy -I {DEAF}")
+    cluster.ssh("d2", "; ".join(f"iptables-legacy -I {rule}" for rule in DEAF))
     until("d2", master)
-    cluster.ssh("d2", f"iptables-legacy -D {DEAF}")
+    cluster.ssh("d2", "; ".join(f"iptables-legacy -D {rule}" for rule in DEAF))
     until("d2", f"! {master}")
     cluster.ssh("d2", "date -s '+40 seconds'")
     for order, condition in (("stop", f"! {served}"), ("start", served)) * FLAPS:

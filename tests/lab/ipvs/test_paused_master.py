@@ -18,6 +18,8 @@ import pytest
 from failover_pair import FLUSH, GATE, VIP, Lab
 from netns import wait
 
+from lvs_agent.network import PEER_PORT
+
 pytestmark = pytest.mark.uml(limit=1200)
 
 CLIENTS = "198.18.0.0/16"
@@ -86,9 +88,13 @@ def pause(master):
 
 @contextlib.contextmanager
 def lose_adverts(master):
-    master.run("iptables-legacy", "-A", "OUTPUT", "-p", "112", "-j", "DROP")
+    """The peer link is lost too, or it would carry the adverts and prevent the failover."""
+    matches = ("-p 112", f"-p tcp --dport {PEER_PORT}", f"-p tcp --sport {PEER_PORT}")
+    for match in matches:
+        master.run("iptables-legacy", "-A", "OUTPUT", *match.split(), "-j", "DROP")
     yield
-    master.run("iptables-legacy", "-D", "OUTPUT", "-p", "112", "-j", "DROP")
+    for match in matches:
+        master.run("iptables-legacy", "-D", "OUTPUT", *match.split(), "-j", "DROP")
 
 
 @contextlib.contextmanager

@@ -114,3 +114,10 @@ def test_a_service_that_was_nat_and_is_dr_now_does_not_answer_its_own_director(h
 def test_expected_survives_json() -> None:
     for one in (WANTED, replace(WANTED, direct=WANTED.probes)):
         assert ExpectedState.of(one.as_json()) == one
+
+
+@pytest.mark.parametrize(("earlier", "codes"), [((), ["adverts-relayed"]), (("two-masters",), [])])
+def test_lost_adverts_revert_a_change_unless_it_has_ended_their_split_brain(earlier, codes):
+    before = replace(HEALTHY, problems=tuple(make_finding(code, "V", "text") for code in earlier))
+    after = replace(HEALTHY, problems=(make_finding("adverts-relayed", "V", "text"),))
+    assert [complaint.code for complaint in complaints(before, after, after, ExpectedState("agent"))] == codes
