@@ -30,6 +30,7 @@ ONLY_IN_PLAYS = {
         " unknown-network vrid-changes"
     ),
     "it judges a key of the short form": "track-fails-closed track-without-tls tracks-differ",
+    "it judges a guess of the short form, for which doctor has probe-inconclusive": "client-port-unknown",
     "it judges the choice of keepalived as engine": "agent-only announced-engine",
     "it judges the sysctls that the role sets": "udp-weakens-tcp",
     "it judges the play itself": "include-not-read not-root probe-host-failed yaml-syntax",
