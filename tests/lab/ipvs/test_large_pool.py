@@ -30,7 +30,7 @@ def test_ten_dead_servers_of_fifty_leave_forty():
 
         def list_unhindered():
             rows = (line.split() for line in director.run("ipvsadm", "-Ln", "--thresholds").splitlines())
-            limited = {row[1] for row in rows if row[0] == "->" and row[2] != "0"}
+            limited = {row[1] for row in rows if row[0] == "->" and row[1][0].isdigit() and row[2] != "0"}
             return tuple(
                 sorted(server.partition(":")[0] for server in director.real_servers() if server not in limited)
             )
