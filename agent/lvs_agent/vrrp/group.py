@@ -58,6 +58,7 @@ def step(members: Members, name: str, event: Event | Regrouped, now: float) -> t
     progress = _Progress(members)
     if isinstance(event, (PlannedTakeOver, PlannedStandBy, PlannedEnd)):  # a request to one member applies to all
         progress.each(members, event, now)
+        _follow_master(progress, members, now)
         return progress.members, tuple(progress.effects)
     if isinstance(event, Regrouped):
         _share_faults(progress, now)
@@ -139,6 +140,17 @@ def _share_faults(progress: _Progress, now: float) -> None:
         for cause, is_held in held.items():
             if not is_held and cause in router.faults:
                 progress.apply_event(name, FaultCleared(cause), now)
+
+
+def _follow_master(progress: _Progress, before: Members, now: float) -> None:
+    """One member preempts at the end of a request, while another has lost the adverts and sees no master to preempt.
+
+    The old master gives up its whole group, so that member must not wait for its timer.
+    """
+    members = progress.members
+    if any(before[name].state is State.BACKUP and members[name].state is State.MASTER for name in members):
+        waiting = [name for name, router in members.items() if router.state is State.BACKUP and router.wants_master]
+        progress.each(waiting, TakeOver(), now)
 
 
 def _follow_backup(progress: _Progress, others: Iterable[str], now: float) -> None:

@@ -142,5 +142,15 @@ REGRESSIONS = {
         Fault(10, "fail_health", 1, 0, duration=5),
         Fault(14.3, "cut_link"),
     ),
+    "only the member with copies of adverts preempts": Schedule(
+        507,
+        Site("nat_groups", 3, 3, ("back_link", "health")),
+        (
+            Fault(0.76, "fail_health", 1, 1),
+            Fault(1.16, "fail_health", 2, 1),
+            Fault(1.33, "drop_all_adverts"),
+            Fault(1.46, "fail_all_health", duration=14.18),
+        ),
+    ),
     "borrower keeps the gateway": _make(Site("nat", features=("nopreempt",)), _LEASE, Fault(8, "unplug", 2)),
 }
