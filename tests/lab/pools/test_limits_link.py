@@ -18,6 +18,7 @@ from limit_trials import Row, edge_and_beyond, rest, trying
 from netns import wait
 
 from lvs_agent.checker_process import dns_doubt
+from lvs_agent.finishing import messages as finishing
 from lvs_agent.loop import Loop
 from lvs_agent.peers import session, stream_io
 from lvs_agent.peers.ability import Health
@@ -148,6 +149,16 @@ def test_records_of_another_director(times):
             receiver.on_part(PEER, stream, part, accepted=True)
         receiver.on_part(PEER, stream, wire.LedgerPart(ledger.Ledger({})), accepted=True)
         assert [len(message.ledger.records) for message in passed_on] == ([100_000] if times == 1 else [])
+
+
+@edge_and_beyond
+def test_finished_connections(times):
+    vip = bytes([192, 0, 2, 80])
+    flows = tuple(finishing.Flow(number.to_bytes(4, "big"), 40000, 443) for number in range(100_000 * times))
+    with trying(Row("link", "connections of a floating IP that its former master finishes"), times):
+        bodies = map(wire.encode, finishing.split([finishing.Listing(vip, vip, 300, flows)]))
+        (listing,) = finishing.join([wire.decode(body).listing for body in bodies][:-1])
+        assert listing.flows == flows[:100_000]
 
 
 @pytest.mark.parametrize("count", [4000, 4001])
