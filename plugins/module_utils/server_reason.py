@@ -16,6 +16,7 @@ class ServerReason(enum.Enum):
     KEPT = "kept"
     NO_QUORUM = "no-quorum"
     WAITS = "waits"
+    NOT_PRIMARY = "not-primary"
     CHECK_WEIGHT = "check-weight"
     RUNTIME_WEIGHT = "runtime-weight"
     LOAD = "load"
@@ -36,9 +37,10 @@ class ServerReason(enum.Enum):
 
 
 EXPLANATIONS = {
-    ServerReason.KEPT: "kept by floor or fail_open",
+    ServerReason.KEPT: "kept by floor, fail_open or one_primary",
     ServerReason.NO_QUORUM: "the sorry server serves",
     ServerReason.WAITS: "the other pool serves",
+    ServerReason.NOT_PRIMARY: "it passes too, but another server is the primary",
     ServerReason.CHECK_WEIGHT: "a check sets its weight",
     ServerReason.LOAD_DRAIN: "drained by its load agent",
     ServerReason.LOAD_LIMIT: "its load agent limits its connections",

@@ -293,6 +293,7 @@ class Pool(_Pool, total=False):
     dns_pool: DnsPool
     key: str
     """The ServiceKey as text; that of the first member for a group."""
+    one_primary: bool
     suspended: bool
     """Its checks rest because of ha_suspend."""
     ports: str

@@ -145,6 +145,7 @@
           url:
             - {path: /primary}
         standby_status: 503
+        one_primary: true
         real_servers: pool
       - address: 192.0.2.80
         port: 5433
@@ -160,7 +161,7 @@
         TCP_CHECK: {connect_timeout: 1}
         PGSQL_CHECK: {login: lvs, request: select 1 where not pg_is_in_recovery(), database: postgres}
         no_row_is_standby: true
-        floor: 1
+        one_primary: true
         real_servers: pool
       - address: 192.0.2.80
         port: 3306
@@ -176,7 +177,7 @@
         connect_timeout: 3
         MYSQL_CHECK: {login: lvs, request: 'select 1 from dual where concat(@@global.read_only) in (''0'', ''OFF'')'}
         no_row_is_standby: true
-        floor: 1
+        one_primary: true
         real_servers: pool
       - address: 192.0.2.80
         port: 5353
@@ -439,4 +440,35 @@
         check_first: true
         drain_timeout: 300
         TCP_CHECK: {connect_timeout: 1}
+        real_servers: pool
+- engine: agent
+  short:
+    vip: 192.0.2.80
+    services:
+      - {type: redis, password: secret, real_servers: pool}
+  long:
+    peer_link: true
+    global_defs: {lvs_timeouts: {tcp: 7800}}
+    vrrp_instances:
+      - name: VIP_192.0.2.80
+        interface: auto
+        virtual_router_id: 80
+        version: 3
+        advert_int: 0.2
+        virtual_ipaddress: [192.0.2.80/auto]
+    virtual_servers:
+      - address: 192.0.2.80
+        port: 6379
+        protocol: TCP
+        lvs_method: DR
+        lvs_sched: fo
+        weight: by_order
+        sloppy_tcp: true
+        alpha: true
+        delay_loop: 1
+        delay_before_retry: 1
+        reset_connections: true
+        one_primary: true
+        TCP_CHECK: {connect_timeout: 1}
+        REDIS_CHECK: {passwd: secret}
         real_servers: pool

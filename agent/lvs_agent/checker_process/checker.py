@@ -110,7 +110,7 @@ class Checker:
             drains=self.drains,
             dns=self.dns,
             removed=self.removed,
-            stalls=self.checks.stalls,
+            checks=self.checks,
             local_node=self.settings.local_node,
         )
         self.verdicts = Verdicts(
@@ -122,6 +122,9 @@ class Checker:
             on_applied=self._on_applied,
             on_verdicts=observers.on_verdicts,
         )
+        primaries = self.checks.primaries
+        primaries.is_serving, primaries.find_drained = self.is_serving, self.drains.find_drained
+        primaries.on_changed, primaries.on_elected = self.verdicts.review, self._publish_primaries
         self.methods = MethodChanges(lambda: self.document.net_namespace_ipvs)
         self.repairs = Repairs()
         self._route_watch = RouteWatch(loop, self._repair_routes)
@@ -165,6 +168,7 @@ class Checker:
         self.settings.inherit(inheritance)
         self.writer.broken_paths.update(inheritance.broken_paths)
         self.writer.corrections.update(inheritance.corrections)
+        self.checks.primaries.inherit(inheritance.primaries)
         self.host.load_module()
         current = self.table.dump()
         self.dns.configure(self.document, lambda: current)
@@ -180,6 +184,8 @@ class Checker:
         checked = {} if inheritance.is_prepared or current is None else current
         self.pools.start(checked, self.drains, lambda: self.writer.write_first(current))
         self.writer.resume_slow_starts()
+        if inheritance.primaries:
+            self._publish_primaries()
         self.settings.reconcile()
         self.settings.update_local_node()
         self._announce()
@@ -240,11 +246,16 @@ class Checker:
             announces=self.announcements is not None,
             broken_paths=self.writer.broken_paths,
             corrections=self.writer.corrections,
+            primaries=self.checks.primaries.list_primaries(),
         ).encode()
 
     def send_inheritance(self) -> None:
         """Let the parent keep the present `handover`."""
         self._observers.send(messages.States(self.handover()))
+
+    def _publish_primaries(self) -> None:
+        self._observers.send(messages.OwnPrimaries(self.checks.primaries.list_primaries()))
+        self.send_inheritance()
 
     def settled(self) -> bool:
         """Whether DNS has responded, and every check that is not suspended has a result."""

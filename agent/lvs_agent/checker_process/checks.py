@@ -13,6 +13,7 @@ from ..checks.protocols.track_file import FileCheck
 from ..plan import checks as plan_checks
 from ..plan import track_checks
 from ..system.watched_files_io import initialise, read
+from .primaries import Primaries
 from .stall_watch import StallWatch
 
 if TYPE_CHECKING:
@@ -31,6 +32,7 @@ class Checks:
     def __init__(self, loop: Loop, runner: Runner, on_stalls_changed: Callable[[list[str]], None]) -> None:
         self._loop, self.runner = loop, runner
         self.stalls = StallWatch(loop, runner.context, on_stalls_changed)
+        self.primaries = Primaries(loop, runner.context)
         self.inherited: set[CheckKey] = set()
         """Checks whose verdict was reported before they began, so that a first result which agrees is no news."""
         self.presence: Presence | None = None
@@ -48,6 +50,7 @@ class Checks:
     def stop(self) -> None:
         """End all checks."""
         self.stalls.configure(())
+        self.primaries.configure(dict, {})
         self.runner.stop()
         if self.presence is not None:
             self.presence.close()

@@ -171,6 +171,7 @@ def run(
             *list_stuck_clients(checker.document, checker.plan.services, checker.states),
             *checker.pools.notices.notifier.list_problems(),
             *checker.repairs.list_problems(loop.now()),
+            *checker.checks.primaries.list_problems(),
             *piles.list_problems(),
             *levels.list_problems(),
             *resets.list_problems(),
@@ -184,6 +185,9 @@ def run(
             messages.Request: commands.handle_request,
             messages.DrainJudged: commands.on_judged,
             messages.JudgeDrain: commands.judge_for_peer,
+            messages.PeerPrimaries: lambda message: checker.checks.primaries.on_opinions(
+                message.peer, message.opinions
+            ),
             messages.PeerLedger: keeper.on_peer_ledger,
             messages.VrrpStates: lambda message: checker.settings.on_vrrp_states(message.states),
             messages.AskSettled: examiner.answer_settled,

@@ -173,7 +173,7 @@ class Examiner:
     def _measure_reach(self, service: Service) -> Reach | None:
         """A service with one primary needs no second server, and each director has its own list from DNS."""
         block = service.block
-        has_primary = block.lvs_sched == "fo" or block.no_row_is_standby or block.standby_status
+        has_primary = block.one_primary or block.lvs_sched == "fo" or block.no_row_is_standby or block.standby_status
         if has_primary or block.dns_pool or service.suspend_addresses or len(service.pool.servers) < 2:
             return None
         drained = self._checker.drains.find_drained(service)

@@ -40,6 +40,8 @@ class Inheritance(NamedTuple):
     broken_paths: Mapping[ServiceKey, frozenset[str]] = MappingProxyType({})
     corrections: Mapping[ServiceKey, Correction] = MappingProxyType({})
     """Both as in TableWriter. Clients would have to suffer again for the next process to find them."""
+    primaries: Mapping[str, tuple[str, float]] = MappingProxyType({})
+    """As `Primaries.list_primaries` gives them."""
 
     @classmethod
     def parse(cls, texts: Mapping[str, str]) -> Inheritance:
@@ -53,6 +55,9 @@ class Inheritance(NamedTuple):
             owns_backup_only=bool(texts.get("backup_only")),
             announces=bool(texts.get("announces")),
             is_prepared="prepared" in texts,
+            primaries={
+                name: (server, since) for name, (server, since) in json.loads(texts.get("primaries", "{}")).items()
+            },
             is_first="prepared" in texts or "services" not in texts,
             broken_paths={key: frozenset(names) for key, names in _parse_items(texts.get("broken_paths", "[]"))},
             corrections={
@@ -70,6 +75,7 @@ class Inheritance(NamedTuple):
             "sync": "asked" if self.has_sync_daemons else "",
             "backup_only": "set" if self.owns_backup_only else "",
             "local_services": _encode_keys(self.local_services),
+            "primaries": json.dumps(dict(self.primaries)),
             "announces": "yes" if self.announces else "",
             "broken_paths": _encode_items({key: sorted(names) for key, names in self.broken_paths.items()}),
             "corrections": _encode_items({key: known for key, known in self.corrections.items() if known.factors}),

@@ -72,7 +72,7 @@ class Pools:
             self._checks.read_verdict,
         )
         now = self._loop.now()
-        effects = {}
+        effects: dict[str, tuple[pool_events.Effect, ...]] = {}
         for name, service in self.plan.services.items():
             if name in records:
                 self.states[name], effects[name] = adoption.begin_pool(service)
@@ -80,6 +80,7 @@ class Pools:
             else:
                 state, effects[name] = adoption.adopt_table(service, table, drains.find_state)
                 self.states[name] = self.loads.resume(service, state, plan_checks.known_shares(service, table), now)
+            self._resume_primary(service, effects)
         write_table()
         for name, service in self.plan.services.items():  # after the table is set: logging may take long
             self._report(service, _split_removals(service, effects[name])[1])
@@ -89,6 +90,7 @@ class Pools:
             self._checks.inherited |= {key for key, up in adoption.verdicts.items() if up and key.check.name in mailed}
         self.history.adopt_pools(self.states, self.states, now)
         self._checks.load(self.document, self.plan, adoption, continues=bool(records))
+        self._follow_primaries()
         self.save(self.states)
 
     def reload(self, before: Mapping[str, plan_checks.Service], changed: Sequence[str]) -> None:
@@ -103,10 +105,15 @@ class Pools:
         )
         begun = {name: adoption.begin_pool(services[name]) for name in changed}
         self.states = {name: begun[name][0] if name in begun else old[name] for name in services}
+        resumed = {name: effects for name, (_state, effects) in begun.items()}
+        for name in changed:
+            self._resume_primary(services[name], resumed)
+        begun = {name: (self.states[name], resumed[name]) for name in changed}
         self.history.adopt_pools(self.states, changed, self._loop.now())
         self._checks.inherited = (self._checks.inherited & self.plan.checks.keys()) | adoption.reported_down
         self._recorder = Recorder(self._checks.has_result)
         self._checks.load(self.document, self.plan, adoption, continues=True)
+        self._follow_primaries()
         for name in records:
             if name in services:
                 self._report_removed(before[name], _split_removals(services[name], begun[name][1])[0])
@@ -116,6 +123,19 @@ class Pools:
         for name, (_state, effects) in begun.items():
             self._report(services[name], _split_removals(services[name], effects)[1])
         self.save(changed)
+
+    def _resume_primary(self, service: plan_checks.Service, effects: dict[str, tuple[pool_events.Effect, ...]]) -> None:
+        """Records do not tell which of two servers that are up was the primary. effects: by pool; it adds to them."""
+        name = service.name
+        primary, _since = self._checks.primaries.list_primaries().get(name, ("", 0.0))
+        if service.pool.has_one_primary and primary in service.pool.by_key:
+            self.states[name], more = pool_state.step(service.pool, self.states[name], (), self._loop.now(), primary)
+            effects[name] += more
+
+    def _follow_primaries(self) -> None:
+        names = (name for name, service in self.plan.services.items() if service.pool.has_one_primary)
+        primaries = {name: str(self.states[name].primary) for name in names}
+        self._checks.primaries.configure(lambda: self.plan.services, primaries)
 
     def stop(self) -> None:
         """Record the pools for a later start, end their checks, and report their removal."""
@@ -133,7 +153,8 @@ class Pools:
     ) -> bool:
         """Update one pool and report what follows; return whether its entries in the table have to change."""
         service, before = self.plan.services[name], self.states[name]
-        self.states[name], effects = pool_state.step(service.pool, before, verdicts, self._loop.now())
+        primary = self._checks.primaries.elect(service) if service.pool.has_one_primary else None
+        self.states[name], effects = pool_state.step(service.pool, before, verdicts, self._loop.now(), primary)
         if self.states[name].slow_starts:
             self.slow_starting.add(name)
         if verdicts:
@@ -147,7 +168,7 @@ class Pools:
         self.notices.mail_check_changes(service, changes, self.states[name], effects)
         if self.states[name] != before:
             self.unsaved.add(name)
-        return bool(effects)
+        return bool(effects) or service.pool.has_one_primary
 
     def begin_slow_starts(self, is_restored: IsRestored) -> None:
         """Begin the slow start of servers that serve again after a drain."""

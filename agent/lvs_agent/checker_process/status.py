@@ -165,6 +165,8 @@ def _service(
         head["label"] = service.label
     if dns_pool is not None:
         head["dns_pool"] = dns_pool
+    if pool.has_one_primary:
+        head["one_primary"] = True
     if is_suspended:
         head["suspended"] = True
     block = service.block
@@ -247,6 +249,8 @@ def describe(service: Service, effect: pool_events.Effect) -> tuple[object, ...]
     if isinstance(effect, pool_events.ServerDown):
         return events.SERVER_DOWN, effect.server, name
     if isinstance(effect, pool_events.ServerHeld):
+        if service.pool.has_one_primary:
+            return events.PRIMARY_KEPT, effect.server, name
         if not service.pool.floor_count:
             return events.SERVER_FAILS_OPEN, effect.server, name
         return events.SERVER_HELD, effect.server, name, service.pool.floor_count

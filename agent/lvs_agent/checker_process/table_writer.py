@@ -22,17 +22,18 @@ from ..plan import checks as plan_checks
 from ..plan.services import hashes_idle_servers
 from ..pool.decision import Circumstances, Decisions, decide
 from ..pool.levels import Correction
+from ..pool.primary import Election
 
 if TYPE_CHECKING:
     from ..ipvs.table import Entry, ServiceKey, Table
     from ..loop import Loop
+    from .checks import Checks
     from .dns_pools import DnsPools
     from .drains import Drains
     from .kernel_table_io import KernelTable
     from .local_node import LocalNode
     from .pools import Pools
     from .removed_servers import RemovedServers
-    from .stall_watch import StallWatch
 
 UPDATE_BACKOFF_FACTOR = 4.0
 """After a table update that took t seconds the next waits this factor times t; verdicts are collected meanwhile."""
@@ -50,12 +51,12 @@ class TableWriter:
         drains: Drains,
         dns: DnsPools,
         removed: RemovedServers,
-        stalls: StallWatch,
+        checks: Checks,
         local_node: LocalNode,
     ) -> None:
         self._loop, self._table, self._pools = loop, table, pools
-        self._drains, self._dns, self._stalls, self._local_node = drains, dns, stalls, local_node
-        self._removed = removed
+        self._drains, self._dns, self._stalls, self._local_node = drains, dns, checks.stalls, local_node
+        self._removed, self._primaries = removed, checks.primaries
         self.next_update = 0.0
         """The time until which verdicts are collected."""
         self.weights_time = 0.0
@@ -189,7 +190,10 @@ class TableWriter:
             service = replace(service, destinations={**idle, **removed, **service.destinations})
         is_sticky_drain = bool(effective.global_defs(self._pools.document).sticky_drain)
         stalled = self._stalls.list_stalled(service)
+        election = self._primaries.elections.get(service.name, Election())
         return service, Circumstances(
+            rivals=election.rivals,
+            equals=election.equals,
             left_dns=idle,
             removed=removed,
             keeps_sessions=is_sticky_drain and any(place.timeout for place in service.services),

@@ -120,6 +120,12 @@ class Verdicts:
             self._loop.wake("verdicts", max(self._loop.now(), self._writer.next_update), self.apply_certain)
         return verdict_unchanged
 
+    def review(self, names: Iterable[str]) -> None:
+        """Evaluate these pools again, although no verdict has changed."""
+        for name in names:
+            self.waiting.setdefault(name, [])
+        self.apply_certain(self._loop.now())
+
     def end_backoff(self, now: float) -> None:
         """Apply the next verdicts at once, however long the last update of the table took."""
         self._writer.next_update = now

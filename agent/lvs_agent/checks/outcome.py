@@ -54,11 +54,15 @@ class StandbySigns(NamedTuple):
 
     no_row: bool = False
     status: int = 0
+    any_response: bool = False
+    """With one_primary alone, a standby is known only by giving another response than the primary."""
 
     def match(self, outcome: Outcome) -> bool:
         """Return whether an outcome is one of them."""
         if outcome.ok:
             return False
+        if self.any_response:
+            return outcome.kind in (FailureKind.STANDBY, FailureKind.BAD_RESPONSE)
         return (self.no_row and outcome.kind is FailureKind.STANDBY) or 0 < outcome.status == self.status
 
 

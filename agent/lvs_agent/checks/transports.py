@@ -18,6 +18,7 @@ from .protocols.nntp import NntpCheck
 from .protocols.pgsql import PgsqlCheck
 from .protocols.ping import PingCheck
 from .protocols.radius import RadiusCheck
+from .protocols.redis import RedisCheck
 from .protocols.simpletcp import SimpletcpCheck
 from .protocols.sip import SipCheck, SipStreamCheck
 from .protocols.smtp import SmtpCheck
@@ -25,7 +26,16 @@ from .protocols.tcp import TcpCheck
 from .protocols.udp import UdpCheck
 
 SecuredCheck = Union[
-    HttpCheck, SimpletcpCheck, FtpCheck, ImapCheck, PopCheck, LdapCheck, NntpCheck, SipStreamCheck, GrpcCheck
+    HttpCheck,
+    SimpletcpCheck,
+    FtpCheck,
+    ImapCheck,
+    PopCheck,
+    LdapCheck,
+    NntpCheck,
+    SipStreamCheck,
+    GrpcCheck,
+    RedisCheck,
 ]
 StreamCheck = Union[SecuredCheck, TcpCheck, SmtpCheck, MysqlCheck, PgsqlCheck, AgentCheck]
 DatagramCheck = Union[DnsCheck, UdpCheck, PingCheck, RadiusCheck, SipCheck]

@@ -99,6 +99,12 @@ SERVER_FAILS_OPEN = _event(
     "%s of %s fails and gets clients all the same, because no server passes its checks",
     "real_server virtual_server",
 )
+PRIMARY_KEPT = _event(
+    "primary-kept",
+    "26db350b1c4b4f4fbbae9b53e8461bca",
+    "%s of %s fails and keeps its clients, because it has not denied that it is the primary",
+    "real_server virtual_server",
+)
 SERVER_FREE = _event(
     "server-free",
     "0dd6a32cc059453497bfc82d73d9c869",

@@ -19,7 +19,9 @@ if TYPE_CHECKING:
     from ..control.recent import Entry
     from ..peers.ability import Health, Masters, Reach
     from ..peers.relay import Relay
+    from ..pool.primary import Opinion
     from ..problem import Finding
+    from ..server_role import TrackedRole
     from ..vrrp.fitness import Fitness
     from ..vrrp.reasons import Reason
     from .events import StateEvent
@@ -193,6 +195,8 @@ class TrackedChecks(Fact):
     standbys: frozenset[str] = frozenset()
     failing_open: frozenset[str] = frozenset()
     fitness: Mapping[str, Fitness] = field(default_factory=dict)
+    roles: Mapping[str, TrackedRole] = field(default_factory=dict)
+    """Of those with one_primary."""
 
 
 @dataclass(frozen=True)
@@ -383,6 +387,21 @@ class PeerLedger(Message):
 
     peer: str
     ledger: Ledger
+
+
+@dataclass(frozen=True)
+class OwnPrimaries(Fact):
+    """By service with one_primary: its primary, and when the checker has elected it."""
+
+    primaries: Mapping[str, tuple[str, float]]
+
+
+@dataclass(frozen=True)
+class PeerPrimaries(Message):
+    """The primaries of another director, by service."""
+
+    peer: str
+    opinions: Mapping[str, Opinion]
 
 
 @dataclass(frozen=True)

@@ -217,7 +217,10 @@ def _of_service(service: Service) -> Iterator[Finding]:
         yield make_finding("backup-pool-serves", name, text)
     elif kept and len(kept) == len(weighted):
         up = sum(server["alive"] and not server.get("held") for server in service["servers"])
-        text = f"{title}: {up} of {len(service['servers'])} up; it fails open, so servers that are down get its clients"
+        effect = (
+            "the last primary keeps" if service.get("one_primary") else "it fails open, so servers that are down get"
+        )
+        text = f"{title}: {up} of {len(service['servers'])} up; {effect} its clients"
         finding = make_finding("all-servers-down", name, text)
         yield finding if any(map(is_unreachable, kept)) else lower_to_warning(finding)
     elif primaries and not any(primaries):

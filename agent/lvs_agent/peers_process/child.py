@@ -19,6 +19,7 @@ from . import planned_stop, status
 from .directors import Directors, Host
 from .dns_servers import StoredServers
 from .moves import Moves
+from .primaries import PrimaryExchange
 from .probes import Probes
 
 if TYPE_CHECKING:
@@ -41,9 +42,12 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
     directors = Directors(loop, channel.send, line, Host.open(loop), first)
     directors.comparison.resume(resume)
     stored = StoredServers(loop, lambda quiet: directors.configure(replace(directors.cluster.plan, quiet=quiet)))
-    passes = memory_io.open_memory(channel.handover_path, "probes")  # no child has this name, so it outlasts a stop
-    probes = Probes(loop, directors.cluster, directors.host.streams, passes)
+    # No child has the name of this memory, so it outlasts a stop.
+    probes = Probes(
+        loop, directors.cluster, directors.host.streams, memory_io.open_memory(channel.handover_path, "probes")
+    )
     moves = Moves(loop, directors.cluster, directors.host.streams, channel.handover_path)
+    primaries = PrimaryExchange(loop, directors.cluster, directors.host.streams, channel.send)
     stops: list[messages.Stop] = []
     releases: list[messages.Released] = []
 
@@ -102,6 +106,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
             messages.VrrpStates: on_states,
             messages.Settled: lambda message: directors.on_settled(settled=message.settled),
             messages.OwnLedger: lambda message: directors.on_ledger(message.ledger),
+            messages.OwnPrimaries: primaries.on_own,
             messages.ProposeDrain: directors.propose_drain,
             messages.DrainOpinion: directors.drain_polls.send_opinion,
             messages.ServiceHealth: on_health,

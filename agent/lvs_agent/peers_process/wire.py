@@ -174,7 +174,15 @@ class Proof:
     services: frozenset[str]
 
 
+@dataclass(frozen=True)
+class Primaries:
+    """By service with one_primary: the sender's primary, and the seconds since its election."""
+
+    primaries: Mapping[str, tuple[str, float]]
+
+
 Message = Union[
+    Primaries,
     AskProof,
     Proof,
     Report,
@@ -278,6 +286,7 @@ _SCHEMA = vol.Schema(
         "ledger": ledger.load,
         "probing": probing.SCHEMA,
         **finishing.SCHEMA,
+        "primaries": {str: vol.All(list, vol.ExactSequence([_TEXT, vol.Any(int, float)], msg="expected a primary"))},
         "more": bool,
         "judges": bool,
         "drain": vol.All(list, vol.ExactSequence([_COUNT, _TEXT, _PORT, _COUNT], msg="expected a drain")),
@@ -342,6 +351,8 @@ def decode(body: bytes) -> Message | None:
         message = probing.load(fields["probing"])
     elif "claims" in fields or "finishes" in fields:
         message = fields["claims" if "claims" in fields else "finishes"]
+    elif "primaries" in fields:
+        message = Primaries({name: (server, tenure) for name, (server, tenure) in fields["primaries"].items()})
     elif "sample" in fields:
         message = Sample(tuple(tuple(row) for row in fields["sample"]))
     return message
@@ -446,6 +457,8 @@ def encode(message: Message) -> bytes:
         fields = {"probing": probing.dump(message)}
     elif isinstance(message, (finishing.Claims, finishing.ListingPart)):
         fields = finishing.dump(message)
+    elif isinstance(message, Primaries):
+        fields = {"primaries": message.primaries}
     else:
         fields = {"sample": message.keys}
     return json.dumps(fields, separators=(",", ":")).encode()

@@ -384,6 +384,7 @@ def _service(
         (block.failover_threshold or 100) if servers and servers[-1].backup else None,
         floor_percent=int(block.floor[:-1]) if isinstance(block.floor, str) else 0,
         classify_failure=_classify_failure if block.fail_open and not block.floor else None,
+        has_one_primary=bool(block.one_primary),
         has_relative_weights=effective.has_relative_weights(block),
     )
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths), leaving=leaving)

@@ -20,6 +20,7 @@ from ..checks.protocols.mysql import MysqlCheck
 from ..checks.protocols.nntp import NntpCheck
 from ..checks.protocols.pgsql import PgsqlCheck
 from ..checks.protocols.radius import RadiusCheck
+from ..checks.protocols.redis import RedisCheck
 from ..checks.protocols.simpletcp import SimpletcpCheck
 from ..checks.protocols.sip import SipCheck, SipStreamCheck
 from ..checks.tls_settings import Tls
@@ -108,6 +109,10 @@ def _pgsql(declared: model.PgsqlCheck, end: Endpoint) -> Check:
     return PgsqlCheck(end, declared.login, declared.passwd or "", declared.database, declared.request)
 
 
+def _redis(declared: model.RedisCheck, end: Endpoint) -> Check:
+    return RedisCheck(end, declared.login, declared.passwd, _tls(declared))
+
+
 def _radius(declared: model.RadiusCheck, end: Endpoint) -> Check:
     return RadiusCheck(end, declared.login or "", declared.passwd or "", declared.secret or "")
 
@@ -121,5 +126,6 @@ _MAKERS: dict[type, Callable[[Any, Endpoint], Check]] = {
     model.NntpCheck: _nntp,
     model.MysqlCheck: _mysql,
     model.PgsqlCheck: _pgsql,
+    model.RedisCheck: _redis,
     model.RadiusCheck: _radius,
 }

@@ -9,11 +9,15 @@ from dataclasses import dataclass, replace
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, NamedTuple, Union
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
 from ..checks.outcome import StandbySigns
 from ..checks.protocols.mysql import MysqlCheck
 from ..checks.protocols.pgsql import PgsqlCheck
+from ..checks.protocols.redis import RedisCheck
+from ..checks.protocols.tcp import TcpCheck
+from ..failure_kind import FailureKind
+from ..server_role import Role, classify_failure
 from ..vrrp.fitness import NO_PATIENCE, Patience, make_patience
 from .checkers import Real, checks_of, unsupported_settings
 from .checks import service_name, service_numbers
@@ -37,6 +41,8 @@ class NetworkCondition:
     @property
     def has_query(self) -> bool:
         """Whether it asks a database a question, to which "no" is a regular answer."""
+        if isinstance(self.check, RedisCheck):
+            return True
         return isinstance(self.check, (MysqlCheck, PgsqlCheck)) and self.check.query is not None
 
     @property
@@ -44,6 +50,11 @@ class NetworkCondition:
         """The port to which it connects, or 0."""
         endpoint: Endpoint | None = getattr(self.check, "endpoint", None)
         return 0 if endpoint is None else endpoint.port
+
+    def read_role(self, kind: FailureKind) -> Role:
+        """Return what a failure says of the role. A database that has closed its port has no clients to keep."""
+        is_database = self.has_query or isinstance(self.check, TcpCheck)
+        return Role.DENIES if is_database and kind is FailureKind.REFUSED else classify_failure(kind)
 
     def redirect(self, address: str) -> Check:
         """Return its check with another address."""
@@ -99,6 +110,8 @@ class TrackCheck:
     """The failures by which a condition says that this host is a working standby."""
     patience: Patience = NO_PATIENCE
     places: Places = NO_PLACES
+    primary_timeout: float | None = None
+    """Only with one_primary."""
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
@@ -113,6 +126,7 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             read_standby_signs(block),
             make_patience(block.yield_after, track_check.timeout(block)),
             _list_places(document, block),
+            effective.primary_timeout(block) if block.one_primary else None,
         )
         for block in track_check.list_tracked_checks(document)
     }
@@ -120,7 +134,8 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
 
 def read_standby_signs(block: model.VrrpTrackCheck | model.VirtualServer) -> StandbySigns:
     """Return the failures by which a server says that it is a healthy standby."""
-    return StandbySigns(bool(block.no_row_is_standby), block.standby_status or 0)
+    no_row, status = bool(block.no_row_is_standby), block.standby_status or 0
+    return StandbySigns(no_row, status, any_response=bool(block.one_primary) and not (no_row or status))
 
 
 def list_tracked_services(document: model.Document) -> frozenset[str]:

@@ -35,6 +35,8 @@ class TrackScript:
     fall: int
     init_fail: bool
     patience: Patience = NO_PATIENCE
+    primary_timeout: float | None = None
+    """Only with one_primary."""
 
 
 @dataclass(frozen=True)
@@ -157,6 +159,7 @@ def _track_script(document: model.Document, block: model.VrrpScript) -> TrackScr
         fall=block.fall or 1,
         init_fail=bool(block.init_fail),
         patience=make_patience(block.yield_after, effective.script_timeout(block)),
+        primary_timeout=effective.primary_timeout(block) if block.one_primary else None,
     )
 
 

@@ -70,6 +70,9 @@ class Circumstances(NamedTuple):
     """They have left the file, and keep their connections for a while."""
     keeps_sessions: bool = False
     """The service has sticky clients, and they stay with a server of weight 0."""
+    rivals: Collection[str] = ()
+    equals: Collection[str] = ()
+    """Both as in primary.py."""
 
 
 class _Case(NamedTuple):
@@ -101,7 +104,7 @@ _FINE_WEIGHT = 10
 """From this weight on, a slow start has enough steps."""
 _CORRECTED_WEIGHT = 10_000
 """The largest weight is raised to about this before a correction, which has to tell 1,000 connections from 1,001."""
-_UNUSED = frozenset((ServerReason.DOWN, ServerReason.NO_QUORUM, ServerReason.WAITS))
+_UNUSED = frozenset((ServerReason.DOWN, ServerReason.NO_QUORUM, ServerReason.WAITS, ServerReason.NOT_PRIMARY))
 
 
 def decide(pool: Pool, state: State, now: float = 0.0, circumstances: Circumstances = _ORDINARY) -> Decisions:
@@ -150,6 +153,14 @@ def _give_way_to_other_pool(case: _Case) -> _Changes:
     backup_in = case.state.backup_in
     for key, _weight in case.list_chosen(server.key for server in case.pool.servers if server.backup is not backup_in):
         yield key, _find_idle_weight(case, case.pool.by_key[key])
+
+
+def _give_way_to_primary(case: _Case) -> _Changes:
+    """Until it is known to be a rival, a server keeps the connections that it has."""
+    allowed = {case.state.primary, *case.circumstances.equals}
+    for key, _weight in case.list_chosen(case.pool.by_key if case.pool.has_one_primary else ()):
+        if key not in allowed:
+            yield key, None if key in case.circumstances.rivals and not case.pool.by_key[key].drained else 0
 
 
 def _rest_sorry_server(case: _Case) -> _Changes:
@@ -291,6 +302,7 @@ RULES: tuple[tuple[ServerReason, Callable[[_Case], _Changes]], ...] = (
     (ServerReason.KEPT, _keep_held),
     (ServerReason.NO_QUORUM, _give_way_to_sorry_server),
     (ServerReason.WAITS, _give_way_to_other_pool),
+    (ServerReason.NOT_PRIMARY, _give_way_to_primary),
     (ServerReason.WAITS, _rest_sorry_server),
     # Their shares
     (ServerReason.CHECK_WEIGHT, _follow_dynamic_checks),

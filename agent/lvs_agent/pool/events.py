@@ -21,7 +21,7 @@ class ServerDown(NamedTuple):
 
 
 class ServerHeld(NamedTuple):
-    """A server failed but stays in the table, because of floor or fail_open."""
+    """A server failed but stays in the table, because of floor, fail_open or one_primary."""
 
     server: Hashable
 

@@ -14,6 +14,8 @@ seconds in which the weight of a server that recovers or is undrained grows from
 
 With fail_open, failed servers are held while no other one can serve; fail_open.py chooses them.
 
+With one_primary, the server that primary.py has elected is held while it fails.
+
 Backup servers count for neither quorum nor floor. While they take over (backup.py), the table has only them.
 
 decision.py turns this state into the weights of the table.
@@ -104,11 +106,17 @@ class Pool:
     """Only with fail_open: takes the key of a failed check."""
     has_relative_weights: bool = False
     """Whether the scheduler goes only by the ratios of the weights."""
+    has_one_primary: bool = False
+
+    @property
+    def chooses_held(self) -> bool:
+        """Whether the held servers are chosen anew after each batch of verdicts, and not by the floor."""
+        return self.classify_failure is not None or self.has_one_primary
 
     @property
     def has_fallback(self) -> bool:
         """Whether a drain or a weight of 0 can bring other servers into the table."""
-        return self.failover_threshold is not None or self.classify_failure is not None
+        return self.failover_threshold is not None or self.chooses_held
 
     @cached_property
     def floor_count(self) -> int:
@@ -160,6 +168,8 @@ class State:
     slow_starts: Mapping[Hashable, float] = field(default_factory=dict)
     loads: Mapping[Hashable, LoadEffect] = field(default_factory=dict)
     backup_in: bool = False
+    primary: Hashable = ""
+    """Only with one_primary."""
 
 
 class Verdict(NamedTuple):
@@ -184,18 +194,23 @@ def initial_state(
     update = _Update(pool, {server.key: ServerState(failed.get(server.key, NO_CHECKS)) for server in pool.servers})
     if pool.init_notifies:
         update.effects += [ServerUp(key) for key, server_state in update.server_states.items() if server_state.up]
-    update.follow_fail_open()
+    update.choose_held()
     update.update_quorum(at_start=True, had_quorum=had_quorum)
     return update.result()
 
 
-def step(pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0) -> tuple[State, tuple[Effect, ...]]:
-    """The pool after these verdicts, applied in order. now: seconds of any monotonic clock."""
+def step(
+    pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0, primary: Hashable | None = None
+) -> tuple[State, tuple[Effect, ...]]:
+    """The pool after these verdicts, applied in order. now: seconds of any monotonic clock.
+
+    primary: the elected server, or "". Without an election, the heaviest server that is up follows a failed one.
+    """
     update = _Update(pool, state.server_states, state, now)
     for verdict in verdicts:
         update.apply_verdict(verdict)
-    if pool.classify_failure is not None:
-        update.follow_fail_open()
+    if pool.chooses_held:
+        update.choose_held(primary)
         update.update_quorum()
     return update.result()
 
@@ -237,7 +252,7 @@ def reload(
         deltas = tuple(delta for delta in before.deltas if delta[0] in server.checks)
         server_states[server.key] = ServerState(failed_checks.get(server.key, NO_CHECKS), deltas)
     sorry_in = old.sorry_in and pool.sorry is not None and (old_pool is None or old_pool.sorry == pool.sorry)
-    can_hold = pool.floor_count or pool.classify_failure is not None
+    can_hold = pool.floor_count or pool.chooses_held
     held = tuple(key for key in old.held if can_hold and key in server_states and not server_states[key].up)
     held = tuple(key for key in held if not pool.by_key[key].backup)
     successors = _choose_successors(old, pool, server_states, held) if pool.floor_percent else ()
@@ -262,7 +277,7 @@ def reload(
             update.update_quorum()
     update.effects += map(ServerHeld, successors)
     update.release_held()
-    update.follow_fail_open()
+    update.choose_held(next((key for key in (old.primary, *held) if key in pool.by_key), None))
     update.update_quorum(at_start=pool.sorry is not None)
     return update.result()
 
@@ -342,7 +357,7 @@ class _Update:
         primaries = (server.key for server in pool.servers if not server.backup)
         self.up_count = sum(self.server_states[key].up for key in primaries) if pool.floor_count else 0
         self.slow_starts = dict(finish_slow_start(pool, state, now).slow_starts)
-        self.loads = state.loads
+        self.loads, self.primary = state.loads, state.primary
         self.effects: list[Effect] = []
         self.sum = (
             state.sum if server_states is state.server_states else sum(self.share(key) for key in self.server_states)
@@ -359,7 +374,7 @@ class _Update:
 
     def release_held(self) -> None:
         """Release held servers that the floor no longer needs, the longest held first."""
-        if self.pool.classify_failure is not None:
+        if self.pool.chooses_held:
             return
         while self.held and self.up_count + len(self.held) > self.pool.floor_count:
             key = next(iter(self.held))
@@ -367,12 +382,18 @@ class _Update:
             del self.held[key]
             self.effects.append(ServerDown(key))
 
-    def follow_fail_open(self) -> None:
-        """Hold the servers that fail_open needs now, and release the others. It reads the whole pool."""
-        if self.pool.classify_failure is None:
+    def choose_held(self, primary: Hashable | None = None) -> None:
+        """Hold the servers that fail_open or one_primary needs now, and release the others. It reads the whole pool."""
+        chosen: OrderedDict[Hashable, None]
+        if self.pool.has_one_primary:
+            self.primary = self._presume_primary() if primary is None else primary
+            is_failing = self.primary in self.servers and not self.server_states[self.primary].up
+            chosen = OrderedDict.fromkeys([self.primary] if is_failing else ())
+        elif self.pool.classify_failure is not None:
+            failures, has_sorry_server = self._list_failures(self.pool.classify_failure), self.pool.sorry is not None
+            chosen = OrderedDict.fromkeys(fail_open.choose_servers(failures, has_sorry_server=has_sorry_server))
+        else:
             return
-        failures = self._list_failures(self.pool.classify_failure)
-        chosen = OrderedDict.fromkeys(fail_open.choose_servers(failures, has_sorry_server=self.pool.sorry is not None))
         added = [key for key in chosen if key not in self.held]
         released = [key for key in self.held if key not in chosen]
         self.sum -= sum(map(self.share, released))
@@ -385,6 +406,11 @@ class _Update:
             else:
                 self.effects += (ServerUp(key), ServerHeld(key))
         self.effects += map(ServerDown, released)
+
+    def _presume_primary(self) -> Hashable:
+        up = [server for server in self.pool.servers if self.server_states[server.key].up]
+        best = max(up, key=lambda server: (server.key == self.primary, server.full_weight), default=None)
+        return "" if best is None else best.key
 
     def _list_failures(self, classify: Callable[[Any], fail_open.Failure]) -> dict[Hashable, fail_open.Failure]:
         """Return the failure of each primary server that could take clients; nothing if a healthy server does."""
@@ -442,7 +468,7 @@ class _Update:
             self.effects.append(ServerDown(key))
         if self.counts_as_up(key) and before.weight(server) != after.weight(server):
             self.effects.append(WeightChanged(key, after.weight(server)))
-        if self.pool.classify_failure is None:  # else `step` decides after the last verdict
+        if not self.pool.chooses_held:  # else `step` decides after the last verdict
             self.release_held()
             self.update_quorum()
 
@@ -476,6 +502,8 @@ class _Update:
         }
         loads = self.loads and {key: load for key, load in self.loads.items() if key in self.server_states}
         state = State(self.server_states, self.sum, self.quorum_up, self.sorry_in, tuple(self.held), slow_starts, loads)
+        if self.pool.has_one_primary:
+            state = replace(state, primary=self.primary)
         if self.pool.failover_threshold is None and not self.before.backup_in:
             return state, tuple(self.effects)
         return _choose_servers(self.pool, self.before, state, self.effects)

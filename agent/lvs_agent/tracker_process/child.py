@@ -201,6 +201,8 @@ class Tracker:
                 unchecked=key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.STANDBY,
                 is_standby=self._plans[key.service].standby_signs.match(outcome),
                 is_refusal=outcome.kind is FailureKind.REFUSED,
+                role=key.condition.read_role(outcome.kind),
+                is_equal=outcome.is_equal,
             )
 
     def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
@@ -223,7 +225,7 @@ class Tracker:
         self._verdicts.record_not_made(key.service, key.condition, f"cannot be made: {error.strerror or error}")
         self._report()
 
-    def _record(self, name: str, condition: track_checks.Condition, text: str, **result: bool) -> None:
+    def _record(self, name: str, condition: track_checks.Condition, text: str, **result: Any) -> None:
         """result: the flags of Verdicts.record."""
         self._unanswered.discard((name, condition))
         self._verdicts.record(name, condition, text, self._loop.now(), **result)
@@ -234,7 +236,9 @@ class Tracker:
         unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
         failing_open = frozenset(name for name, up in self._without_floor.verdicts.items() if not up)
         verdicts, fitness = dict(self._verdicts.verdicts), self._verdicts.list_fitness()
-        report = messages.TrackedChecks(verdicts, texts, unchecked, standbys, failing_open, fitness)
+        report = messages.TrackedChecks(
+            verdicts, texts, unchecked, standbys, failing_open, fitness, self._verdicts.list_roles()
+        )
         if report != self._reported:
             self._send(report)
             if self._reported is None or report.verdicts != self._reported.verdicts:

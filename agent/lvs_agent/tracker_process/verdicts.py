@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..memory import match_predecessors
+from ..server_role import Role, TrackedRole
 from ..vrrp import track
 from ..vrrp.fitness import Attempt, Fitness, Grade, begin_grade, grade_attempt
 
@@ -33,6 +34,10 @@ class Result(NamedTuple):
     unchecked: bool = False
     is_stale: bool = False
     is_standby: bool = False
+    role: Role = Role.UNKNOWN
+    """What the last failure says of the role."""
+    passed_at: float = 0.0
+    is_equal: bool = False
 
 
 class Verdicts:
@@ -59,7 +64,7 @@ class Verdicts:
                 grade = self._carried_grades.get(identify_condition(name, plan, condition))
                 if grade is None or first.verdict is None:
                     grade = begin_grade(now, is_up=first.verdict)
-                result = results.get((old_name, condition)) or Result(first, "", now, grade)
+                result = results.get((old_name, condition)) or Result(first, "", now, grade, passed_at=now)
                 self._results[name, condition] = result._replace(
                     score=track.carry_over(result.score, plan.rise, plan.fall)
                 )
@@ -76,15 +81,27 @@ class Verdicts:
         unchecked: bool = False,
         is_standby: bool = False,
         is_refusal: bool = False,
+        role: Role = Role.DENIES,
+        is_equal: bool = False,
     ) -> None:
-        """Count a result. is_refusal: the failure shows that the application does not run."""
+        """Count a result. is_refusal: the failure shows that the application does not run. role: of a failure."""
         before = self._results.get((name, condition))
         if before is None:
             return  # removed by a reload
         score = track.after_result(before.score, success=success)
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
         grade = grade_attempt(before.grade, attempt, self._plans[name].patience, now, is_up=score.up)
-        self._results[name, condition] = Result(score, text, now, grade, unchecked, is_standby=is_standby)
+        self._results[name, condition] = Result(
+            score,
+            text,
+            now,
+            grade,
+            unchecked,
+            is_standby=is_standby,
+            role=before.role if success else role,
+            passed_at=now if success else before.passed_at,
+            is_equal=is_equal if success else before.is_equal,
+        )
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
@@ -93,7 +110,7 @@ class Verdicts:
         """Note that there was no answer, which is a failure only after SILENCE_LIMIT."""
         before = self._results[name, condition]
         if now - before.answered >= SILENCE_LIMIT:
-            self.record(name, condition, text, before.answered, success=False, unchecked=True)
+            self.record(name, condition, text, before.answered, success=False, unchecked=True, role=Role.NOT_ASKED)
         else:
             self._results[name, condition] = before._replace(text=text)
 
@@ -119,6 +136,19 @@ class Verdicts:
         results = (self._results[name, each] for each in self._plans[name].conditions)
         failures = [result for result in results if not result.score.verdict]
         return bool(failures) and all(result.is_standby for result in failures)
+
+    def list_roles(self) -> dict[str, TrackedRole]:
+        """Return the role that each check with one_primary and a verdict has found."""
+        roles = {}
+        for name in self.verdicts:
+            timeout = self._plans[name].primary_timeout
+            if timeout is not None:
+                results = [self._results[name, condition] for condition in self._plans[name].conditions]
+                failed = [result for result in results if result.score.verdict is False]
+                role = max((result.role for result in failed), default=Role.CLAIMS)
+                passed_at = min((result.passed_at for result in failed), default=0.0)
+                roles[name] = TrackedRole(role, timeout, passed_at, any(result.is_equal for result in results))
+        return roles
 
     def list_fitness(self) -> dict[str, Fitness]:
         """Return the worst grade among the conditions of each check that has a verdict."""

@@ -35,6 +35,8 @@ class Reason(enum.Enum):
     FEWER_PING_NODES = "fewer-ping-nodes"
     TRACKED_FAILS = "tracked-fails"
     FAILS_OPEN = "fails-open"
+    ROLE_IN_DOUBT = "role-in-doubt"
+    SECOND_PRIMARY = "second-primary"
     PREEMPT_DELAY = "preempt-delay"
 
 
@@ -163,6 +165,14 @@ RULES: Mapping[Reason, Rule] = {
         failback=Failback.DELAYED,
         condition=Condition.FAILING,
     ),
+    Reason.ROLE_IN_DOUBT: Rule(
+        "its application does not tell whether it is the primary",
+        is_urgent=True,
+        offer=Offer.FULL,
+        declines=Decline.LAST_RESORT,
+        condition=Condition.FAILING,
+    ),
+    Reason.SECOND_PRIMARY: Rule("it is a second primary", declines=Decline.LAST_RESORT, condition=Condition.DEMOTED),
     Reason.PREEMPT_DELAY: Rule("it waits for preempt_delay, or for the master's first advert", is_planned=True),
 }
 """In their order. The lease (SERVES_MORE) comes before some faults because it is granted in view of them, by a director

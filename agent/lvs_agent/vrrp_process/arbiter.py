@@ -128,6 +128,11 @@ class Arbiter:
         first.timers = replace(first.timers, asked_at=min(due, first.timers.asked_at))
         self.update(name)
 
+    def take_missed_offer(self, name: str) -> None:
+        """Let a backup take the VIPs from a master with priority 1 that has offered them while it was in FAULT."""
+        self._find_entry(self._ports.members(name)[0]).declined = Decline.LAST_RESORT
+        self.update(name)
+
     @contextlib.contextmanager
     def gather(self) -> Iterator[None]:
         """Apply several changes together, so that no state between them moves a VIP."""

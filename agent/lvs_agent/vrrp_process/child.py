@@ -131,6 +131,7 @@ def run(
         problems=lambda: [
             *problems.find(routers),
             *routers.last_resort.list_problems(),
+            *routers.primary_role.list_problems(),
             *routers.acquisitions.list_problems(),
             *routers.resets.list_problems(),
             *routers.notices.notifier.list_problems(),

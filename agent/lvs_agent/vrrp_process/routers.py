@@ -50,6 +50,7 @@ from .link_reasons import LinkReasons
 from .mastership import Mastership, Ports
 from .notices import Notices
 from .packet_filter import TRACKED_AS, Filter
+from .primary_role import PrimaryRole
 from .refresh import Refresh
 from .repairs import Repairs
 from .resets import Resets
@@ -123,6 +124,7 @@ class Routers:
         )
         self.returning = Returning(loop, self.routers, self.arbiter, send_to_parent, self._save_soon)
         self.last_resort = LastResort(self.routers, self.tracking, self.arbiter)
+        self.primary_role = PrimaryRole(loop, self.routers, self.tracking, self.arbiter, self._apply_tracking)
         self.link_reasons = LinkReasons(loop, self.routers, self.arbiter, self.returning, self.advertise)
         self.mastership = Mastership(
             loop,
@@ -172,7 +174,7 @@ class Routers:
     def start(self, plan: plan_vrrp.Plan, resume: Mapping[str, str], wait: float = 0.0) -> None:
         """Prepare everything for `begin` from the kernel's links; no router becomes MASTER for `wait` seconds."""
         self.not_before = self.loop.now() + max(wait, plan.process.startup_delay)
-        states = states_of(resume)
+        states = self.primary_role.former_states = states_of(resume)
         self.sysctls = Sysctls(resume, self._report)
         self.loop.watch(self.scripts.fileno(), _READ, lambda _events: self._on_scripts())
         self.plan, self.members = plan, plan.members
@@ -446,6 +448,7 @@ class Routers:
         priority, faults = self._effective(router)
         with self.arbiter.gather():
             self.last_resort.detect(name)
+            self.primary_role.detect(name)
             if self.arbiter.set_tracked(name, priority):
                 self.arbiter.update(name)
         self._report_standings_soon()
@@ -459,6 +462,9 @@ class Routers:
                 self._deliver(name, FaultCleared(cause))
         if last is not None and last.is_resignation and router.machine.state is State.BACKUP:
             self._deliver(name, last.advert)  # as if it came now: a promoted standby waits only for Skew_Time
+        elif last is not None and self.tracking.roles and router.machine.state is State.BACKUP:
+            self._deliver(name, last.advert)  # or for nothing, if it shows a master whose role is in doubt
+            self.primary_role.detect(name)
 
     def _raise_faults(self, router: VirtualRouter, causes: tuple[Cause, ...]) -> None:
         """Raise the faults that are not raised yet."""
@@ -470,7 +476,9 @@ class Routers:
             self._deliver(router.plan.name, FaultRaised(cause))
 
     def _effective(self, router: VirtualRouter) -> tuple[int, tuple[Cause, ...]]:
-        return track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
+        return track.effective(
+            router.plan.settings.priority, router.plan.tracked, self.primary_role.list_verdicts(router)
+        )
 
     def _track_interfaces(self) -> None:
         """Pass the state of tracked interfaces to the tracking."""

@@ -69,7 +69,7 @@ def _is_standby(routers: Routers, name: str, now: float) -> bool:
         return False
     members = (routers.routers[each] for each in routers.members.get(name, (name,)))
     causes = {cause for each in members for cause in each.causes}
-    return bool(causes) and causes <= {Cause(CauseKind.CHECK, each) for each in routers.tracking.standbys}
+    return bool(causes) and causes <= {Cause(CauseKind(kind), each) for kind, each in routers.tracking.list_standbys()}
 
 
 def instance(

@@ -20,6 +20,7 @@ from ..control import keepalived_log
 from ..link import state as link
 from ..memory import match_predecessors
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
+from ..server_role import Role, TrackedRole
 from ..vrrp import track
 from ..vrrp.fitness import Attempt, Fitness, Grade, begin_grade, grade_attempt
 from .watching import Files, Processes
@@ -32,6 +33,9 @@ if TYPE_CHECKING:
     from ..plan.tracking import LeftOut, Tracks, TrackScript
 
 log = logging.getLogger("lvs-agent")
+
+_SCRIPT_ROLES = {TIMED_OUT: Role.SILENT, 126: Role.NOT_ASKED, 127: Role.NOT_ASKED}
+"""By exit status. A shell gives these two if it cannot run a program."""
 
 
 class Tracking:
@@ -53,6 +57,9 @@ class Tracking:
         self._on_score = on_score
         self.failing_open: frozenset[str] = frozenset()
         """The checks that are up only because `floor` keeps failed servers."""
+        self.roles: dict[tuple[str, str], TrackedRole] = {}
+        """Of the checks and scripts with one_primary, by kind and name."""
+        self._passed_at: dict[str, float] = {}
         self._traits: Mapping[tuple[str, str], Hashable] = {}
         self._plans: dict[str, TrackScript] = {}
         self.scores: dict[str, track.Hysteresis] = {}
@@ -115,8 +122,11 @@ class Tracking:
         self._check_verdicts, self._check_texts, self._unchecked = message.verdicts, message.texts, message.unchecked
         is_graded_anew = (message.failing_open, message.fitness) != (self.failing_open, self._check_fitness)
         self.standbys, self.failing_open, self._check_fitness = message.standbys, message.failing_open, message.fitness
+        before = self.roles
+        self.roles = {key: role for key, role in before.items() if key[0] != "check"}
+        self.roles.update((("check", name), role) for name, role in message.roles.items())
         self._apply_checks()
-        if is_graded_anew:
+        if is_graded_anew or self.roles != before:
             self._changed()
 
     def find_fitness(self, each: track.Tracked) -> Fitness:
@@ -156,6 +166,7 @@ class Tracking:
             self._exit_statuses.pop(name, None)
             self._outputs.pop(name, None)
             self._late.discard(name)
+            self.roles.pop(("script", name), None)
         self.scores = {name: score for name, score in self.scores.items() if name in plans}
         self.grades = {name: grade for name, grade in self.grades.items() if name in plans}
         for name, plan in plans.items():
@@ -202,6 +213,7 @@ class Tracking:
             has_passed = status in (0, NOT_STARTED)
             score = track.after_result(self.scores[name], success=has_passed)
             changed |= self._grade_script(name, has_passed=has_passed, is_up=score.up)
+            changed |= self._follow_role(name, status, is_up=score.up)
             if score != self.scores[name]:
                 self.scores[name] = score
                 self._on_score()
@@ -212,6 +224,24 @@ class Tracking:
             changed = changed or self.verdicts["script", name] != before
         if changed:
             self._changed()
+
+    def _follow_role(self, name: str, status: int, *, is_up: bool) -> bool:
+        """Take the exit status of a script with one_primary, and return whether its role has changed."""
+        timeout, now = self._plans[name].primary_timeout, self._loop.now()
+        if timeout is None:
+            return False
+        if status == 0 or name not in self._passed_at:
+            self._passed_at[name] = now
+        role = TrackedRole(Role.CLAIMS, timeout)
+        if not is_up:
+            role = TrackedRole(_SCRIPT_ROLES.get(status, Role.DENIES), timeout, self._passed_at[name])
+        before, self.roles["script", name] = self.roles.get(("script", name)), role
+        return role != before
+
+    def list_standbys(self) -> set[tuple[str, str]]:
+        """Return the kind and name of each object that is down only because this host is a standby."""
+        scripts = (key for key, found in self.roles.items() if key[0] == "script" and found.role is Role.DENIES)
+        return {*scripts, *(("check", name) for name in self.standbys)}
 
     def _grade_script(self, name: str, *, has_passed: bool, is_up: bool) -> bool:
         """Return whether its fitness has changed. An exit status does not tell a dead application from a slow one."""

@@ -131,7 +131,7 @@ def _check_scheduler(service: model.VirtualServer, *, is_agent: bool) -> Iterato
 
 
 def _check_primary(service: model.VirtualServer) -> Iterator[Advice]:
-    if not (service.standby_status or service.no_row_is_standby):
+    if not (service.one_primary or service.standby_status or service.no_row_is_standby):
         return
     checks = list(_list_timed_checks(service))
     if checks and not any(effective.timing(service, server, check).alpha for server, check in checks):

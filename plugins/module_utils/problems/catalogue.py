@@ -9,12 +9,12 @@ tools/write-reference.
 
 from __future__ import annotations
 
-from . import engine_codes, host_codes, peer_codes, probe_codes, service_codes, vrrp_codes
+from . import engine_codes, host_codes, peer_codes, primary_codes, probe_codes, service_codes, vrrp_codes
 from .declaration import WARNING, Code, Source
 
 SECTIONS = {
     "VIPs and virtual routers": vrrp_codes.CODES,
-    "Services and real servers": probe_codes.CODES + service_codes.CODES,
+    "Services and real servers": probe_codes.CODES + service_codes.CODES + primary_codes.CODES,
     "Interfaces, kernel and firewall": host_codes.CODES,
     "Peer link, shared VIPs and BGP": peer_codes.CODES,
     "Engine, configuration and plays": engine_codes.CODES,

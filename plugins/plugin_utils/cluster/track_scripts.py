@@ -53,6 +53,7 @@ def _commands(check: object, timeout: float) -> list[str]:
     others = {
         model.PgsqlCheck: f"pg_isready -q -h {address} -p {port}",
         model.MysqlCheck: f"mysqladmin -h {address} -P {port} ping",
+        model.RedisCheck: f"redis-cli -h {address} -p {port} info replication | grep -q role:master",
         model.PingCheck: f"ping -c 1 {address}",
         model.UdpCheck: f"nc -zu {address} {port}",
         model.RadiusCheck: f"nc -zu {address} {port}",

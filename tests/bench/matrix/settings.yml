@@ -56,6 +56,7 @@ recommended:
     HTTP_GET: {connect_port: 8008, url: [{path: /primary}]}
     standby_status: 503
     reset_connections: true
+    one_primary: true
 
 # What `lvs_sched: mh` changes in the short form. Up to version 1.3 this was the default.
 hash:

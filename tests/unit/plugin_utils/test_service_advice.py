@@ -131,8 +131,8 @@ def test_derived_priorities_get_no_warning(interval):
 
 
 @pytest.mark.parametrize(
-    ("kind", "engine"),  # keepalived has no MYSQL_CHECK
-    [(kind, "agent") for kind in TYPES] + [(kind, "keepalived") for kind in TYPES if kind != "mysql"],
+    ("kind", "engine"),  # keepalived has no MYSQL_CHECK and no REDIS_CHECK
+    [(kind, "agent") for kind in TYPES] + [(kind, "keepalived") for kind in TYPES if kind not in ("mysql", "redis")],
 )
 def test_a_type_of_the_short_form_gets_no_advice(kind, engine):
     service = {"type": kind, "port": 5000, "real_servers": "real_servers"}

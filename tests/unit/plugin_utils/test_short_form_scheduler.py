@@ -119,7 +119,8 @@ def test_the_old_keyword_for_the_sync_daemon_stays_in_force():
         ("type: tcp, port: 22", "global_defs: {lvs_timeouts: udp 30}", IDLE_TIMEOUT),
         ("type: tcp, port: 22", "global_defs: {lvs_timeouts: tcp 60}", 60),
         ("type: tcp, port: 22, lvs_sched: mh", "", None),
-        ("type: postgresql, patroni: true", "", None),
+        ("type: postgresql, patroni: true", "", IDLE_TIMEOUT),  # a client without an entry gets no reset
+        ("type: postgresql, patroni: true, one_primary: false", "", None),
         ("", "", None),
     ],
 )

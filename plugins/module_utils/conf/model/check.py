@@ -19,6 +19,8 @@ from ..kinds.values import HttpHeader, Script, TrackWeight, UserGroup
 
 _U32 = 0xFFFFFFFF
 _U31 = 0x7FFFFFFF
+PRIMARY_TIMEOUT = 15.0
+"""Seconds. With its defaults, Patroni promotes no other server until 20 s after the primary has fallen silent."""
 PROXY_VERSION = Choice(("v1", "v2"))
 
 

@@ -17,6 +17,7 @@ from typing import TypeVar
 
 from ...network import VRRP_GROUP4, VRRP_GROUP6
 from .. import model
+from .check import PRIMARY_TIMEOUT
 
 _T = TypeVar("_T")
 _NO_GLOBALS = model.GlobalDefs()
@@ -330,6 +331,11 @@ def virtual_server_smtp_alert(document: model.Document, virtual_server: model.Vi
     """Whether mail is sent when a virtual server gains or loses its quorum."""
     glob = global_defs(document)
     return _first(virtual_server.smtp_alert, glob.smtp_alert_checker, glob.smtp_alert, otherwise=False)
+
+
+def primary_timeout(block: model.VirtualServer | model.VrrpTrackCheck | model.VrrpScript) -> float:
+    """Seconds from its last success for which a silent primary keeps its clients."""
+    return PRIMARY_TIMEOUT if block.primary_timeout is None else block.primary_timeout
 
 
 def quorum(virtual_server: model.VirtualServer) -> tuple[int, int]:

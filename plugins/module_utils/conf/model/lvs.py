@@ -27,7 +27,7 @@ from ..kinds.scalars import (
     Word,
 )
 from ..kinds.values import AddressPort, Forwarding, GroupMember, Script
-from .check import Check
+from .check import PRIMARY_TIMEOUT, Check
 
 _U32 = 0xFFFFFFFF
 _U31 = 0x7FFFFFFF
@@ -247,6 +247,15 @@ class VirtualServer(Declared):
         IntOrPercent(0, _U32),
         "fail-open: number or percentage of the servers that checks never remove; these are the last ones that fail",
         default=0,
+        agent=True,
+    )
+    one_primary: bool | None = key(
+        Flag(), "only the primary passes: it keeps its clients through a hiccup, and a second one gets none", agent=True
+    )
+    primary_timeout: float | None = key(
+        Seconds(0, 4294),
+        "with one_primary: seconds for which a silent primary keeps its clients",
+        default=PRIMARY_TIMEOUT,
         agent=True,
     )
     no_row_is_standby: bool | None = key(

@@ -138,6 +138,16 @@ class PgsqlCheck(SqlCheck):
 
 
 @declared
+class RedisCheck(TlsCheck):
+    """REDIS_CHECK { ... }: Redis or Valkey accepts a login, and is the primary."""
+
+    keyword: ClassVar[str] = "REDIS_CHECK"
+
+    login: str | None = key(Word(_MAX_NAME_LENGTH), "user (default: the server's default user)")
+    passwd: str | None = key(Word(), "password", secret=True)
+
+
+@declared
 class RadiusCheck(OwnCheck):
     """RADIUS_CHECK { ... }: a user and a password are accepted, by somebody who knows the secret."""
 
@@ -183,6 +193,7 @@ OWN_CHECKS = (
     NntpCheck,
     MysqlCheck,
     PgsqlCheck,
+    RedisCheck,
     RadiusCheck,
     SipCheck,
     GrpcCheck,

@@ -14,6 +14,7 @@ from ..kinds.items import NameList
 from ..kinds.lines import ScriptLine, UserLine, WeightLine
 from ..kinds.scalars import Address, Choice, Flag, InitFileLine, Int, Milliseconds, OnOff, Seconds, Word, Words
 from ..kinds.values import Script, TrackWeight, UserGroup
+from .check import PRIMARY_TIMEOUT
 
 
 @declared
@@ -36,6 +37,15 @@ class VrrpScript(Declared):
     )
     yield_after: float | None = key(
         Seconds(0, 4294), "with yield_on_failure: seconds without a success before the master yields", agent=True
+    )
+    one_primary: bool | None = key(
+        Flag(), "only the primary passes: it keeps its clients through a hiccup, and a second one gets none", agent=True
+    )
+    primary_timeout: float | None = key(
+        Seconds(0, 4294),
+        "with one_primary: seconds for which a silent primary keeps its clients",
+        default=PRIMARY_TIMEOUT,
+        agent=True,
     )
 
 
@@ -70,6 +80,14 @@ class VrrpTrackCheck(Declared):
     )
     client_port_guessed: bool | None = key(
         Flag(), "it is no outage if client_port has never been open on the VIPs, while another port is"
+    )
+    one_primary: bool | None = key(
+        Flag(), "only the primary passes: it keeps its clients through a hiccup, and a second one gets none"
+    )
+    primary_timeout: float | None = key(
+        Seconds(0, 4294),
+        "with one_primary: seconds for which a silent primary keeps its clients",
+        default=PRIMARY_TIMEOUT,
     )
     no_row_is_standby: bool | None = key(
         Flag(), "a database whose query gives no row is a standby: its FAULT is no problem while there is a master"

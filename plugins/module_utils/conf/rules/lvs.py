@@ -225,6 +225,12 @@ def failing_open_is_safe(context: RuleContext, server: model.VirtualServer) -> N
 
     But with alpha, a floor of 1 keeps only the last primary, and if a query calls that a standby, it is read-only.
     """
+    if server.one_primary:
+        rules = {"floor": server.floor, "fail_open": server.fail_open, "backup_real_server": server.backup_real_servers}
+        for other in (other for other, value in rules.items() if value):
+            message = f"one_primary alone decides which server gets clients, so it does not go with {other}"
+            context.error("contradiction", message, server, "one_primary", help_text="remove one of them", word=0)
+        return
     keeps_last_primary = server.floor == 1 and server.alpha and not server.standby_status
     word = "floor" if server.floor else "fail_open"
     has_standbys = server.standby_status or server.no_row_is_standby

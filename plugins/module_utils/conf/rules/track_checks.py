@@ -76,6 +76,9 @@ def patience_has_a_use(context: RuleContext) -> None:
         if block.yield_after and not block.yield_on_failure:
             message, help_text = "yield_after needs yield_on_failure", "add that keyword, or raise `fall`"
             context.warning("useless-option", message, block, "yield_after", help_text=help_text, word=0)
+        if block.one_primary and block.yield_on_failure:
+            message = "with yield_on_failure, a standby would get the VIPs while there is no primary"
+            context.error("contradiction", message, block, "one_primary", help_text="remove one of them", word=0)
 
 
 def _has_query(check: Declared) -> bool:

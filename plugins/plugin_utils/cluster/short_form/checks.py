@@ -36,13 +36,14 @@ _ANY_DNS_RESPONSE = {
 }
 """Asks for the address of localhost, and compares only the ID. DNS_CHECK needs a name that the server has, and
 resolvers and authoritative servers have none in common."""
+_ACCOUNT = {"login": "login", "password": "passwd"}
 _OPTIONS = {
     "path": ("HTTP_GET.url[0].path", "SSL_GET.url[0].path"),
     "status_code": ("HTTP_GET.url[0].status_code", "SSL_GET.url[0].status_code"),
     "query": ("DNS_CHECK.name",),
     "patroni": ("HTTP_GET.connect_port",),
-    "login": ("PGSQL_CHECK.login", "MYSQL_CHECK.login"),
-    "password": ("PGSQL_CHECK.passwd", "MYSQL_CHECK.passwd"),
+    "login": ("PGSQL_CHECK.login", "MYSQL_CHECK.login", "REDIS_CHECK.login"),
+    "password": ("PGSQL_CHECK.passwd", "MYSQL_CHECK.passwd", "REDIS_CHECK.passwd"),
     "database": ("PGSQL_CHECK.database", "MYSQL_CHECK.database"),
 }
 """Where each key ends up."""
@@ -69,6 +70,8 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
             _require_check_of_key(reading, "HTTP_GET" if key == "patroni" else kind.check, written, f"{path}.{key}")
     if kind.primary_query:
         _require_primary_check(reading, kind, written, path)
+    elif kind.has_primary and reading.has_keepalived and list_own_checks(written) in ([], [kind.check]):
+        _refuse_keepalived(reading, kind, path)
     return kind
 
 
@@ -89,9 +92,7 @@ def _require_primary_check(reading: Reading, kind: ServiceType, written: Block, 
     own = list_own_checks(written)
     ways = "`patroni: true`, or " if "patroni" in kind.check_keys else ""
     if reading.has_keepalived and ("login" in written or own == [kind.check]):
-        message = f"keepalived does not run {kind.check}, so a replica would get the writes"
-        remedy = f"use director_engine: agent, or {ways}a MISC_CHECK that passes only on the primary"
-        reading.refuse("agent-only", path, message, remedy)
+        _refuse_keepalived(reading, kind, path, ways)
     elif "login" not in written and ("password" in written or "database" in written):
         reading.refuse(
             "missing-keyword", f"{path}.login", "this required key is missing", "add the account's name as `login`"
@@ -102,6 +103,12 @@ def _require_primary_check(reading: Reading, kind: ServiceType, written: Block, 
             f" `{kind.check}: {{}}`"
         )
         reading.refuse("missing-keyword", path, "the check needs a way to tell the primary from a replica", remedy)
+
+
+def _refuse_keepalived(reading: Reading, kind: ServiceType, path: str, other_ways: str = "") -> None:
+    message = f"keepalived does not run {kind.check}, so a replica would get the writes"
+    remedy = f"use director_engine: agent, or {other_ways}a MISC_CHECK that passes only on the primary"
+    reading.refuse("agent-only", path, message, remedy)
 
 
 def list_own_checks(written: Block) -> list[str]:
@@ -117,6 +124,8 @@ def make_application_check(kind: ServiceType, written: Block) -> Block:
         return {}
     if kind.primary_query:
         return _make_primary_check(kind, written)
+    if kind.has_primary:
+        return {kind.check: {word: written[key] for key, word in _ACCOUNT.items() if key in written}}
     if kind.check in ("HTTP_GET", "SSL_GET"):
         return {kind.check: _make_page_check(kind, written)}
     if kind.check == "DNS_CHECK" and "query" in written:

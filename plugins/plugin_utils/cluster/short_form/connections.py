@@ -43,9 +43,11 @@ def add_settings(config: Block, services: object) -> None:
     """Complete global_defs if some TCP service depends on its entries. services: as the user has written them."""
     blocks = _list_blocks(config, "virtual_server")
     tcp_blocks = [block for block in blocks if str(block.get("protocol", "TCP")).upper() == "TCP"]
-    if not services or all(is_on(block.get("sloppy_tcp")) for block in tcp_blocks):
+    needs_entries = not all(is_on(block.get("sloppy_tcp")) for block in tcp_blocks)
+    # Only a client that has an entry can be reset when its primary fails.
+    if not services or not (needs_entries or any(is_on(block.get("one_primary")) for block in tcp_blocks)):
         return
-    if "lvs_sync_daemon" in _get_settings(config) or _derives_sync_daemon(config):
+    if needs_entries and ("lvs_sync_daemon" in _get_settings(config) or _derives_sync_daemon(config)):
         _add_options(config, "lvs_sync_daemon", {"maxlen": PROMPT_MAXLEN})
     # The timeout holds for all services, and keeps the entries of vanished clients too. Web sites have many of those.
     names = {str(service.get("type")).lower() for service in habits.as_list(services) if isinstance(service, dict)}

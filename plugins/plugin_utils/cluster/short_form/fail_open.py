@@ -54,7 +54,7 @@ def find_unknown_part(track: Block) -> str:
 def _may_ask_for_role(track: Block) -> bool:
     """A mount or a target usually stands for the one host that has the shared disk."""
     kind = TYPES.get(str(track.get("type")).lower())
-    if (kind is not None and kind.primary_query) or not _PLAIN_KEYS.issuperset(track):
+    if (kind is not None and kind.has_primary) or not _PLAIN_KEYS.issuperset(track):
         return True
     if "unit" in track and not track_check.unit_name(str(track["unit"])).endswith((".service", ".socket")):
         return True

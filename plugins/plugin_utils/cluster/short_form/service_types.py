@@ -32,6 +32,8 @@ class ServiceType(NamedTuple):
     """For a database: gives a row only on a server that accepts writes."""
     has_idle_clients: bool = False
     """Whether connections commonly stay open for hours without a packet."""
+    has_primary: bool = False
+    """Whether only one of its servers accepts writes, and its check can ask which."""
 
 
 _HASH: Keywords = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True}
@@ -60,7 +62,7 @@ _QUERIES: Keywords = {
     "fail_open": True,
     "check_first": True,
 }
-_ONE_PRIMARY: Keywords = {
+ONE_PRIMARY: Keywords = {
     "lvs_sched": "fo",
     "weight": BY_ORDER,
     "sloppy_tcp": True,
@@ -80,19 +82,29 @@ TYPES = {
     "dns": ServiceType(53, {"UDP": _QUERIES, "TCP": {**_CONNECTIONS, **_QUERY_TIMERS}}, "DNS_CHECK", ("query",)),
     "postgresql": ServiceType(
         5432,
-        {"TCP": {**_ONE_PRIMARY, **_HOST_CHECK}},
+        {"TCP": {**ONE_PRIMARY, **_HOST_CHECK}},
         "PGSQL_CHECK",
         ("patroni", *_ACCOUNT),
         "select 1 where not pg_is_in_recovery()",
         has_idle_clients=True,
+        has_primary=True,
     ),
     # It has no TCP_CHECK, because MySQL blocks a host that connects without logging in.
     "mysql": ServiceType(
         3306,
-        {"TCP": {**_ONE_PRIMARY, "connect_timeout": 3}},
+        {"TCP": {**ONE_PRIMARY, "connect_timeout": 3}},
         "MYSQL_CHECK",
         _ACCOUNT,
         "select 1 from dual where concat(@@global.read_only) in ('0', 'OFF')",
         has_idle_clients=True,
+        has_primary=True,
+    ),
+    "redis": ServiceType(
+        6379,
+        {"TCP": {**ONE_PRIMARY, **_HOST_CHECK}},
+        "REDIS_CHECK",
+        ("login", "password"),
+        has_idle_clients=True,
+        has_primary=True,
     ),
 }

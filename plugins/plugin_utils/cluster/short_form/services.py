@@ -13,7 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested, shape_of
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, connections, keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, connections, keys, primaries
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
     get_attribute,
@@ -21,7 +21,10 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.rea
     list_items,
     list_keywords,
 )
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import HASHED_CONNECTIONS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import (
+    HASHED_CONNECTIONS,
+    ONE_PRIMARY,
+)
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
@@ -30,6 +33,16 @@ if TYPE_CHECKING:
 _OF_HASH = ("mh_port", "mh_fallback")
 _HASH_FLAGS = (*_OF_HASH, "sh_port", "sh_fallback", "flag_1", "flag_2")
 """All spellings of the flags of mh."""
+_OF_EQUAL_SERVERS = (
+    "floor",
+    "fail_open",
+    "inhibit_on_failure",
+    "redispatch",
+    "bad_response_grace",
+    "check_first",
+    "drain_timeout",
+)
+"""These would let a server that is not the primary get or keep clients."""
 _ONLY_FOR = {
     "UDP": ("ops",),
     "TCP": ("TCP_CHECK", "sloppy_tcp", "redispatch", "reset_connections", "inhibit_on_failure"),
@@ -64,6 +77,9 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
         for protocol in protocols:
             own = _select_keywords(written, [other for other in protocols if other != protocol])
             defaults = {**head, **_list_defaults(kind, protocol, written, method)}
+            if primaries.has_one_primary(kind, written, has_keepalived=reading.has_keepalived):
+                _follow_one_primary(defaults, protocol)
+                defaults.update(primaries.limit_wrong_replies(written, "connect_timeout"))
             if defaults["lvs_sched"] == "wlc" and _uses_hash(config, own, has_keepalived=reading.has_keepalived):
                 defaults.update(HASHED_CONNECTIONS)
             _adapt_defaults(defaults, own, has_keepalived=reading.has_keepalived)
@@ -125,6 +141,13 @@ def _list_defaults(kind: ServiceType, protocol: str, written: Block, method: str
     ports = [int(number) for number in re.findall("[0-9]+", str(written.get("ports")))]
     port = kind.port if kind.port in ports or not ports else ports[0]
     return checks.set_port(defaults, port) if port else defaults
+
+
+def _follow_one_primary(defaults: Block, protocol: str) -> None:
+    """Change the defaults of any type into those of a database."""
+    for word in _OF_EQUAL_SERVERS:
+        defaults.pop(word, None)
+    defaults.update(ONE_PRIMARY if protocol == "TCP" else {"alpha": True}, one_primary=True)
 
 
 def _keeps_last_primary(kind: ServiceType, written: Block) -> bool:

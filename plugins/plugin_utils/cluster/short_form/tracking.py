@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, fail_open, keys
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, fail_open, keys, primaries
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, is_on
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.tracks import SCRIPT_KEYS, Track
@@ -47,6 +47,14 @@ def add_trackers(
         may_guess = is_service_address and not reading.has_keepalived and "client_port" not in track.written
         if may_guess and (port := _find_client_port(track.written)):
             defaults.update(client_port=port, client_port_guessed=True)
+        kind = TYPES.get(str(track.written.get("type")).lower())
+        is_plain = "script" not in track.written and "weight" not in track.written and not track.fails_open
+        if (
+            may_yield
+            and is_plain
+            and primaries.has_one_primary(kind, track.written, has_keepalived=reading.has_keepalived)
+        ):
+            defaults["one_primary"] = True
         written = {**track.written, **{key: value for key, value in defaults.items() if key not in track.written}}
         for word, value in _add_tracker(reading, config, written, track.path, own_name).items():
             keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
@@ -86,6 +94,8 @@ def _add_tracker(reading: Reading, config: Block, written: Block, path: str, nam
     conditions = {key: value for key, value in written.items() if key != "script"}
     keywords = {} if SCRIPT_KEYS.issuperset(conditions) else _add_conditions(reading, config, conditions, path, name)
     if "script" in written:
+        if is_on(written.get("one_primary")):
+            keywords["reset_connections"] = True
         options = {key: value for key, value in written.items() if key in SCRIPT_KEYS}
         script = {"user": "root", **_SCRIPT_TIMERS, **options, "name": f"{written.get('name', name)}_script"}
         reading.append_block(config, "vrrp_script", script, path)
@@ -105,8 +115,11 @@ def _add_conditions(reading: Reading, config: Block, written: Block, path: str, 
         conditions.pop("PING_CHECK", None)
         if not kind.check or is_on(written.get("patroni")):  # Patroni gives 503 also for a database that is down
             conditions["TCP_CHECK"] = {}
-        if kind.primary_query:
+        if kind.has_primary or is_on(written.get("one_primary")):
             defaults = {"name": name, **_DATABASE_TIMERS}
+            defaults.update(
+                primaries.limit_wrong_replies(written, "timeout") if is_on(written.get("one_primary")) else {}
+            )
             of_instance["reset_connections"] = True
         defaults.update(checks.set_port(conditions, port))
     own = {key: value for key, value in written.items() if key not in keys.OF_TRACK}

@@ -1,0 +1,97 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""REDIS_CHECK: logs in to Redis or Valkey, and passes on the primary. It sends inline commands (RESP)."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from ...failure_kind import FailureKind
+from ...text import octets
+from ..outcome import Conversation, Outcome, Step
+from ..tls_settings import TlsCheck
+from .dialogue import MAX_REPLY_SIZE
+from .excerpt import make_excerpt
+
+if TYPE_CHECKING:
+    from ..endpoint import Endpoint
+    from ..tls_settings import Tls
+
+_QUESTION = b"INFO replication\r\n"
+_ROLE = re.compile(rb"^role:(\w+)\r$", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class RedisCheck(TlsCheck):
+    """One REDIS_CHECK. login: None for the default user."""
+
+    endpoint: Endpoint
+    login: str | None = None
+    password: str | None = field(default=None, repr=False)
+    tls: Tls | None = None
+    name = "REDIS_CHECK"
+    steps = 1
+
+    def converse(self, _step: int) -> Conversation:
+        """Start one session."""
+        return _Session(self.login, self.password)
+
+
+def _quote(word: str) -> bytes:
+    return b'"%s"' % b"".join(b"\\x%02x" % octet for octet in octets(word))
+
+
+class _Session(Conversation):
+    __slots__ = ("_buffer", "_is_logging_in", "_login", "_password")
+
+    def __init__(self, login: str | None, password: str | None) -> None:
+        self._login, self._password = login, password
+        self._is_logging_in = login is not None or password is not None
+        self._buffer = b""
+
+    def opened(self) -> Step:
+        """Log in, or ask at once."""
+        if not self._is_logging_in:
+            return _QUESTION, None
+        words = [self._password or ""] if self._login is None else [self._login, self._password or ""]
+        return b"AUTH %s\r\n" % b" ".join(map(_quote, words)), None
+
+    def received(self, data: bytes) -> Step:
+        """Handle part of a reply."""
+        self._buffer += data
+        line, end, rest = self._buffer.partition(b"\r\n")
+        if len(self._buffer) > MAX_REPLY_SIZE:
+            return b"", Outcome(False, "the reply is too long")
+        if not end:
+            return b"", None
+        if self._is_logging_in and line == b"+OK":
+            self._is_logging_in, self._buffer = False, rest
+            return _QUESTION, None
+        if self._is_logging_in or not re.fullmatch(rb"\$\d{1,9}", line):
+            return b"", self._explain(line)
+        if len(rest) < int(line[1:]) + len(end):
+            return b"", None
+        return b"", _judge_role(rest)
+
+    def ended(self) -> Outcome:
+        """The server has closed the connection, as it does if it expects TLS. That tells nothing of its role."""
+        return Outcome(False, "closed without a response; if it expects TLS, add `tls`", kind=FailureKind.NOT_ASKED)
+
+    def _explain(self, line: bytes) -> Outcome:
+        """An error, such as that of a wrong password or of too many clients, tells nothing of the role either."""
+        excerpt = make_excerpt(line, 120, self._password).decode("ascii", "replace")
+        if not line.startswith(b"-"):
+            return Outcome(False, f"this is no reply of Redis: {excerpt!r}")
+        step = "AUTH" if self._is_logging_in else "INFO"
+        return Outcome(False, f"{step}: {excerpt[1:]}", kind=FailureKind.NOT_ASKED)
+
+
+def _judge_role(information: bytes) -> Outcome:
+    match = _ROLE.search(information)
+    if match is None:
+        return Outcome(False, "INFO names no role")
+    if match[1] in (b"master", b"primary"):
+        return Outcome(True, "it is the primary")
+    return Outcome(False, "it is a replica", kind=FailureKind.STANDBY)

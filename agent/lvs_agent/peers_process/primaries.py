@@ -1,0 +1,55 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carries the primaries of services with `one_primary` between this director's checker and the other directors."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from ..ipc import messages
+from ..pool.primary import Opinion
+from . import wire
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+    from ..peers.stream_io import Stream
+    from .handover import Cluster
+    from .streams import Streams
+
+INTERVAL = 1.0
+
+
+class PrimaryExchange:
+    """Takes its messages from `streams`, and passes all others on. `send` sends to the parent process."""
+
+    def __init__(self, loop: Loop, cluster: Cluster, streams: Streams, send: messages.Send) -> None:
+        self._loop, self._cluster, self._streams, self._send = loop, cluster, streams, send
+        self._pass_on, streams.on_message = streams.on_message, self._on_message
+        self._own: Mapping[str, tuple[str, float]] = {}
+
+    def on_own(self, message: messages.OwnPrimaries) -> None:
+        """Take the checker's elections."""
+        self._own = message.primaries
+        self._repeat(self._loop.now())
+
+    def _repeat(self, _now: float) -> None:
+        for peer in self._cluster.peers:
+            if (stream := self._streams.find_stream(peer)) is not None and stream.proved:
+                stream.send(self._encode_own())
+        self._loop.wake(self, self._loop.next_round(INTERVAL) if self._own else None, self._repeat)
+
+    def _encode_own(self) -> bytes:
+        now = self._loop.now()
+        return wire.encode(wire.Primaries({name: (server, now - since) for name, (server, since) in self._own.items()}))
+
+    def _on_message(self, peer: str, stream: Stream, message: wire.Message) -> None:
+        if isinstance(message, wire.Primaries):
+            is_serving = self._cluster.peers[peer].state.master
+            opinions = {name: Opinion(*row, is_serving) for name, row in message.primaries.items()}
+            self._send(messages.PeerPrimaries(peer, opinions))
+            return
+        self._pass_on(peer, stream, message)
+        # A returning director may take over within less than INTERVAL, and must not do so with another primary.
+        if isinstance(message, wire.Report) and message.state.returning and self._own:
+            stream.send(self._encode_own())

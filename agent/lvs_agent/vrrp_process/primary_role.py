@@ -1,0 +1,131 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`one_primary` in a tracked check or script: the rule of pool/primary.py for a floating IP.
+
+A master whose application is silent, or cannot be asked, keeps the VIPs and offers them. Standbys are in FAULT, so only
+a newly promoted host takes them. A backup that passes beside a working master is a second primary, and declines.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Callable
+
+from ..problem import Finding, make_finding
+from ..server_role import Role, keeps_clients
+from ..vrrp.planned import INSISTING, STANDBY
+from ..vrrp.reasons import Reason
+from ..vrrp.router import State
+from .interface import text
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+    from ..server_role import TrackedRole
+    from ..vrrp import track
+    from .arbiter import Arbiter
+    from .instance import VirtualRouter
+    from .tracking import Tracking
+
+log = logging.getLogger("lvs-agent")
+
+INTERVAL = 0.5
+RIVALRY_TIME = 5.0
+"""Seconds for which a backup must pass beside a working master. In a switchover it does so for a moment."""
+
+
+class PrimaryRole:
+    """`apply` passes the tracking of one virtual router to its state machine again."""
+
+    def __init__(
+        self,
+        loop: Loop,
+        routers: Mapping[str, VirtualRouter],
+        tracking: Tracking,
+        arbiter: Arbiter,
+        apply: Callable[[VirtualRouter], None],
+    ) -> None:
+        self._loop, self._routers, self._tracking, self._arbiter, self._apply = loop, routers, tracking, arbiter, apply
+        self.former_states: Mapping[str, str] = {}
+        """Those that the previous process has reported."""
+        self._rival_since: dict[str, float] = {}
+        self._is_reviewing = False
+
+    def list_verdicts(self, router: VirtualRouter) -> track.Verdicts:
+        """Return the verdicts that count for a virtual router."""
+        doubted = self._list_doubted(router)
+        return {**self._tracking.verdicts, **dict.fromkeys(doubted, 1)} if doubted else self._tracking.verdicts
+
+    def detect(self, name: str) -> None:
+        """Add and remove the reasons of one instance."""
+        router = self._routers[name]
+        if doubted := self._list_doubted(router):
+            self._arbiter.add(
+                name, Reason.ROLE_IN_DOUBT, f"{' '.join(doubted[0])} does not tell whether it is the primary"
+            )
+        else:
+            self._arbiter.remove(name, Reason.ROLE_IN_DOUBT)
+        if self._is_rival(router):
+            if self._arbiter.add(name, Reason.SECOND_PRIMARY):
+                log.error("(%s) this host claims to be the primary, and so does the master", name)
+        else:
+            self._arbiter.remove(name, Reason.SECOND_PRIMARY)
+        if self._claims_as_backup(router) and router.machine.master and router.machine.master_priority == STANDBY:
+            self._arbiter.take_missed_offer(name)
+        if self._tracking.roles and not self._is_reviewing:
+            self._is_reviewing = True
+            self._loop.wake(self, self._loop.now() + INTERVAL, self._review)
+
+    def list_problems(self) -> list[Finding]:
+        """One problem for each reason."""
+        problems = []
+        for name, router in self._routers.items():
+            reasons = self._arbiter.list_reasons(name)
+            if Reason.ROLE_IN_DOUBT in reasons:
+                message = f"{name} keeps its VIPs until another host passes: {reasons[Reason.ROLE_IN_DOUBT]}"
+                problems.append(make_finding("role-unchecked", name, message))
+            if Reason.SECOND_PRIMARY in reasons:
+                master = text(router.machine.master or b"\0\0\0\0")
+                message = f"{name}: {master} is the primary and has the clients, but this host accepts writes too"
+                problems.append(make_finding("two-primaries", name, message))
+        return problems
+
+    def _review(self, _now: float) -> None:
+        """Both reasons also depend on the time and on the state."""
+        self._is_reviewing = False
+        for router in list(self._routers.values()):
+            if self._list_roles(router):
+                self._apply(router)
+
+    def _list_doubted(self, router: VirtualRouter) -> list[tuple[str, str]]:
+        """Only the present holder is trusted. Any other host may have become a standby since it was last asked."""
+        state, roles = router.machine.state, self._tracking.roles
+        is_resuming = state is State.INIT and self.former_states.get(router.plan.name) == State.MASTER.value
+        if not roles or not (state is State.MASTER or is_resuming):
+            return []
+        keys = [(each.kind, each.name) for each in router.plan.tracked if not each.reverse]
+        return [
+            key
+            for key in keys
+            if key in roles
+            and self._tracking.verdicts.get(key) == 0
+            and keeps_clients(roles[key].role, self._loop.now() - roles[key].passed_at, roles[key].timeout)
+        ]
+
+    def _list_roles(self, router: VirtualRouter) -> list[TrackedRole]:
+        keys = ((each.kind, each.name) for each in router.plan.tracked if not each.reverse)
+        return [self._tracking.roles[key] for key in keys if key in self._tracking.roles]
+
+    def _claims_as_backup(self, router: VirtualRouter) -> bool:
+        roles = self._list_roles(router)
+        return router.machine.state is State.BACKUP and bool(roles) and all(each.role is Role.CLAIMS for each in roles)
+
+    def _is_rival(self, router: VirtualRouter) -> bool:
+        name, machine = router.plan.name, router.machine
+        is_known = Reason.SECOND_PRIMARY in self._arbiter.list_reasons(name)
+        has_working_master = machine.master is not None and machine.master_priority > INSISTING
+        is_alone = self._claims_as_backup(router) and not any(each.is_equal for each in self._list_roles(router))
+        if not (is_alone and (is_known or has_working_master)):
+            self._rival_since.pop(name, None)
+            return False
+        return self._loop.now() >= self._rival_since.setdefault(name, self._loop.now()) + RIVALRY_TIME

@@ -1,0 +1,27 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The run-time codes of `one_primary`."""
+
+from __future__ import annotations
+
+from .declaration import ERROR, WARNING, Code, Source
+
+CODES = (
+    Code(
+        "two-primaries",
+        ERROR,
+        Source.AGENT,
+        "With one_primary, a second server passes beside the primary. It gets no clients, but may have other data.",
+        "make it a replica or stop it. If both may accept writes, write `one_primary: false`",
+        no_outage="the clients stay with one primary",
+        no_revert="the servers' roles are no effect of a change",
+    ),
+    Code(
+        "role-unchecked",
+        WARNING,
+        Source.AGENT,
+        "With one_primary, the check does not tell a role, as after a refused login. The last known primary stays.",
+        "repair the login or the server; `lvs-agent status` shows what the check has seen",
+    ),
+)

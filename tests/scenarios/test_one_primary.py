@@ -1,0 +1,204 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`one_primary`, with the same events for a balanced service and for a floating IP: who gets the writes?"""
+
+import contextlib
+
+import pytest
+
+from lvs_agent.checks.outcome import NO_ROW, Outcome
+from lvs_agent.failure_kind import FailureKind
+
+from . import linked_site
+from .directors import files
+from .directors.files import R1, R2
+
+PRIMARY, EQUAL, STANDBY = Outcome(True, "a row"), Outcome(True, "a row", is_equal=True), NO_ROW
+SILENT = Outcome(False, "silence", kind=FailureKind.SILENT)
+EXPIRED = Outcome(False, "login refused", kind=FailureKind.NOT_ASKED)
+TIMEOUT = 15
+FAILOVER_TIME = 3
+"""Seconds for two checks and a move."""
+_CHECK = files.own("PGSQL_CHECK {\nlogin lvs\nrequest q\nconnect_port 5432\n}")
+_SERVERS = [
+    files.block(f"real_server {server} 5432", f"weight {weight}", _CHECK) for server, weight in ((R1, 100), (R2, 99))
+]
+_SETTINGS = "protocol TCP\nlvs_sched fo\nlvs_method DR\nalpha\ndelay_loop 1\ndelay_before_retry 1\nwarmup 0"
+SERVICE = files.block(f"virtual_server {files.VIP} 5432", _SETTINGS, files.own("one_primary"), *_SERVERS)
+TRACKED = files.own(
+    files.block("vrrp_track_check db", "interval 0.25\nfall 2\none_primary", _CHECK.replace("@lvs_agent ", ""))
+)
+
+
+class Databases:
+    """`responses` is by number: 1 is the first in the file, or the database on the host with the highest priority."""
+
+    def __init__(self, site, *, is_floating):
+        self.site, self.is_floating, self.responses = site, is_floating, {1: PRIMARY, 2: STANDBY}
+        for number, director in enumerate(site.directors, 1):
+            director.run_check = lambda check, own=number: self._respond(own, check)
+
+    def _respond(self, own, check):
+        outcome = self.responses[own if self.is_floating else (R1, R2).index(check.endpoint.address) + 1]
+        return 0.01, outcome
+
+    def find_receiver(self):
+        """The number of the database that gets new clients, or None."""
+        holder = self.site.find_receiver()
+        if holder is None or self.is_floating:
+            return holder and self.site.directors.index(holder) + 1
+        weighted = [one for table in holder.kernel.destinations.values() for one in table.values() if one.weight]
+        return (R1, R2).index(max(weighted, key=lambda one: one.weight).address) + 1 if weighted else None
+
+    def watch(self, seconds):
+        """Return all receivers within this time."""
+        receivers = set()
+        for _step in range(round(seconds * 10)):
+            self.site.run(0.1)
+            receivers.add(self.find_receiver())
+        return receivers
+
+    def measure_until(self, receiver):
+        began = self.site.now
+        self.site.run_until(lambda: self.find_receiver() == receiver, step=0.1)
+        return self.site.now - began
+
+    def list_problems(self):
+        return {code for director in self.site.directors for code in director.list_problems()}
+
+
+@contextlib.contextmanager
+def start(*, is_floating, **responses):
+    lines = ("nopreempt", files.own(files.block("track_check", "db"))) if is_floating else ()
+    texts = [
+        files.global_defs([3 - number], syncs=not is_floating)
+        + (TRACKED if is_floating else SERVICE)
+        + files.instance(priority, *lines)
+        for number, priority in enumerate(linked_site.PAIR, 1)
+    ]
+    with linked_site.Site(*texts, seed=1, started=False) as site:
+        databases = Databases(site, is_floating=is_floating)
+        databases.responses.update({int(name[-1]): outcome for name, outcome in responses.items()})
+        for director in site.directors:
+            director.start()
+            site.run(6)
+        yield databases
+
+
+@pytest.fixture(params=["service", "floating IP"])
+def databases(request):
+    with start(is_floating=request.param != "service") as databases:
+        assert databases.find_receiver() == 1
+        yield databases
+
+
+def fail_over(databases):
+    databases.responses = {1: SILENT, 2: PRIMARY}
+    assert databases.measure_until(2) < FAILOVER_TIME
+
+
+def test_a_healthy_replica_raises_no_alarm(databases):
+    assert databases.list_problems() == set()
+
+
+def test_a_hiccup_moves_nobody(databases):
+    databases.responses[1] = SILENT
+    assert databases.watch(TIMEOUT - 2) == {1}
+    databases.responses[1] = PRIMARY
+    assert databases.watch(TIMEOUT) == {1}
+    assert databases.list_problems() == set()
+
+
+def test_a_lasting_silence_ends_its_service(databases):
+    databases.responses[1] = SILENT
+    assert databases.measure_until(None) == pytest.approx(TIMEOUT, abs=1.5)
+
+
+def test_a_primary_that_denies_its_role_loses_its_clients_although_no_other_has_it(databases):
+    databases.responses[1] = STANDBY
+    assert databases.measure_until(None) < FAILOVER_TIME
+
+
+@pytest.mark.parametrize("delay", [0, 2, 3.5, 5, 7, 9, 12])
+@pytest.mark.parametrize("response", [SILENT, EXPIRED, STANDBY], ids=lambda outcome: outcome.text)
+def test_a_promoted_replica_gets_the_clients_at_once(databases, response, delay):
+    databases.responses[1] = response
+    databases.site.run(delay)
+    databases.responses[2] = PRIMARY
+    assert databases.measure_until(2) < FAILOVER_TIME
+    assert databases.watch(TIMEOUT) == {2}
+
+
+def test_a_refused_login_changes_nothing_and_warns(databases):
+    databases.responses = {1: EXPIRED, 2: EXPIRED}
+    assert databases.watch(3 * TIMEOUT) == {1}
+    assert "role-unchecked" in databases.list_problems()
+
+
+@pytest.mark.parametrize("event", [linked_site.restart, lambda director: director.reload()], ids=["restart", "reload"])
+def test_a_primary_that_cannot_be_asked_outlasts_the_processes(databases, event):
+    fail_over(databases)
+    databases.responses = {1: EXPIRED, 2: EXPIRED}
+    databases.site.run(5)
+    for director in databases.site.directors:
+        event(director)
+    assert databases.watch(2 * TIMEOUT) == {2}
+
+
+def test_a_stale_primary_gets_no_clients_and_is_critical_even_in_a_hiccup(databases):
+    fail_over(databases)
+    databases.responses[1] = PRIMARY
+    assert databases.watch(20) == {2}
+    assert "two-primaries" in databases.list_problems()
+    databases.responses[2] = SILENT
+    assert databases.watch(TIMEOUT - 2) == {2}
+    databases.responses = {1: STANDBY, 2: PRIMARY}
+    assert databases.watch(10) == {2}
+    assert databases.list_problems() == set()
+
+
+def test_the_second_primary_follows_when_the_first_steps_down(databases):
+    databases.responses[2] = PRIMARY
+    assert databases.watch(20) == {1}
+    databases.responses[1] = STANDBY
+    assert databases.measure_until(2) < FAILOVER_TIME
+
+
+@pytest.mark.parametrize("is_floating", [False, True])
+def test_a_cluster_of_equals_raises_no_alarm_and_fails_over_at_once(is_floating):
+    with start(is_floating=is_floating, db1=EQUAL, db2=EQUAL) as databases:
+        assert databases.watch(20) == {1}
+        assert databases.list_problems() == set()
+        databases.responses[1] = SILENT
+        assert databases.measure_until(2) < FAILOVER_TIME
+
+
+def test_a_host_that_has_lost_the_vip_is_not_trusted_again():
+    with start(is_floating=True) as databases:
+        databases.responses = {1: EXPIRED, 2: PRIMARY}
+        databases.measure_until(2)
+        databases.site.run(2)
+        databases.site.directors[1].cut_power()
+        assert databases.watch(20) == {None}
+
+
+@pytest.mark.parametrize("responses", [{1: PRIMARY, 2: PRIMARY}, {1: EXPIRED, 2: EXPIRED}], ids=["stale", "expired"])
+def test_a_director_that_reboots_learns_the_primary_from_the_other(responses):
+    with start(is_floating=False) as databases:
+        fail_over(databases)
+        databases.responses = responses
+        databases.site.run(10)
+        first = databases.site.directors[0]
+        first.cut_power()
+        databases.site.run(10)
+        first.start()
+        assert databases.watch(30) == {2}
+        assert databases.site.find_receiver() is first
+
+
+def test_a_drain_chooses_between_two_primaries():
+    with start(is_floating=False, db2=PRIMARY) as databases:
+        master = databases.site.directors[0]
+        response = master.request("drain", server=R1, floor=0)
+        assert response["ok"], response
+        assert databases.measure_until(2) < 1
