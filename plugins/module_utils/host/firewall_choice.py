@@ -37,11 +37,12 @@ def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str, *, is_cont
         return _choose_in_container(run, needs, container_io.choose_firewall(backend))
     director.check_tunnel_types(needs.get("tunnel_types") or (), os.uname().release)
     policy = selinux.settings(run, needs.get("engine") or "agent", needs.get("check_ports") or ())
+    forbidden = selinux.list_warnings(run, needs.get("systemctl_scripts") or ())
     host = firewall_host.detect(run, backend)
     required = _require_tables(run, host, needs)
     if host.backend == "none":
         kept = nft_rules.persist(_NAME, required, units=True, systemd=linux_io.has_systemd())
-        return Choice("none", {**kept, **policy} or None, [])
+        return Choice("none", {**kept, **policy} or None, [], forbidden)
     networks, systemd = linux_io.networks(run), linux_io.has_systemd()
     passages, unknown = firewall.passages(needs, networks)
     limited = firewall.nftables(passages, systemd=systemd) if backend == "nftables" else {}
@@ -52,9 +53,8 @@ def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str, *, is_cont
         parts.append(nft_rules.Rules(firewall_host.without_ipv6_path_filter(host)))
     forwarding, warnings = _forwarding(run, host, needs)
     desired = nft_rules.persist(_NAME, [*parts, *forwarding, *required], units=True, systemd=systemd)
-    return Choice(
-        host.backend, {**limited, **desired, **policy}, unknown, [*warnings, *firewall_host.unsupported(host, needed)]
-    )
+    warnings = [*warnings, *firewall_host.unsupported(host, needed), *forbidden]
+    return Choice(host.backend, {**limited, **desired, **policy}, unknown, warnings)
 
 
 def _choose_in_container(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:

@@ -27,3 +27,17 @@ def settings(run: firewalls.Run, engine: str, ports: Iterable[int]) -> Desired:
     if engine != "keepalived" or ALLOWED_PORTS.issuperset(ports):
         return {}
     return {} if firewalls.value(run, CONNECT_ANY) is None else {CONNECT_ANY: "on"}
+
+
+def list_warnings(run: firewalls.Run, systemctl_scripts: Iterable[str]) -> list[str]:
+    """Warn of keepalived's tracked scripts that the policy forbids. No boolean lets it run systemctl."""
+    names = ", ".join(systemctl_scripts)
+    if not names or firewalls.value(run, CONNECT_ANY) is None:
+        return []
+    return [
+        (
+            f"While SELinux is enforcing, keepalived may not run systemctl, so {names} fails and this host gets no VIP."
+            " Track a port or a page instead of the unit, put a script for it into /usr/libexec/keepalived, or use"
+            " director_engine: agent"
+        )
+    ]

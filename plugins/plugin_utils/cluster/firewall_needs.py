@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -29,13 +30,15 @@ if TYPE_CHECKING:
 
 BGP_PORT = 179
 
+_PORT_IN_SCRIPT = re.compile(r"(?:/dev/tcp/[^/]+/|https?://[^/\s]+:)([0-9]{1,5})\b")
+
 
 def of_host(document: model.Document, host: str, inventory: Inventory) -> dict[str, object]:
     """The option `needs` of the module director_firewall. Raises ValueError for a wrong variable of the inventory.
 
     peers: the addresses of the other directors. routers: the interfaces and senders of VRRP. devices: its macvlans and
     ipvlans. interfaces: those with virtual addresses. sync, link: the sync daemon and the link between agents.
-    engine, check_ports: for SELinux. tunnel_types: what the kernel must be able to send.
+    engine, check_ports, systemctl_scripts: for SELinux. tunnel_types: what the kernel must be able to send.
 
     The other keys have lists of endpoints. neighbors: the senders of BFD and BGP, with the port on this host. direct,
     nat: the services with DR or TUN servers, and with NAT servers. nat_servers: those servers. data_path: what checks
@@ -58,6 +61,8 @@ def of_host(document: model.Document, host: str, inventory: Inventory) -> dict[s
     rows.update({key: [one._asdict() for one in each] for key, each in selections.items() if each})
     engine = str(inventory.variables(host).get("director_engine", "agent"))
     system = {"engine": engine, "check_ports": _check_ports(document), "tunnel_types": _tunnel_types(document)}
+    if engine == "keepalived" and (scripts := _list_systemctl_scripts(document)):
+        system["systemctl_scripts"] = scripts
     return {"peers": sorted(peers), **_vrrp(document), **_between_directors(document), **system, **rows}
 
 
@@ -188,10 +193,21 @@ def _tunnel_types(document: model.Document) -> list[str]:
     return sorted({one.forwarding.tunnel_type for one in servers if one.forwarding.tunnel_type})
 
 
+def _list_systemctl_scripts(document: model.Document) -> list[str]:
+    """The names of the tracked scripts that run systemctl."""
+    return [
+        block.name
+        for block in document.vrrp_scripts
+        if block.script and any(word.rpartition("/")[2] == "systemctl" for word in block.script.argv)
+    ]
+
+
 def _check_ports(document: model.Document) -> list[int]:
-    """The TCP ports that keepalived's health checks connect to."""
+    """The TCP ports that keepalived's health checks connect to, and those that its tracked scripts name."""
+    words = (word for block in document.vrrp_scripts if block.script for word in block.script.argv)
     return sorted(
-        {
+        {int(port) for word in words for port in _PORT_IN_SCRIPT.findall(word)}
+        | {
             effective.check_target(server, real, one)[1]
             for server in document.virtual_servers
             for real in server.server_blocks

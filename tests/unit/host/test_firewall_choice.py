@@ -142,3 +142,10 @@ def test_keepalived_may_connect_to_its_checks_under_selinux(engine, ports, has_s
     )
     assert firewalls.value(run, selinux.CONNECT_ANY) == ("off" if has_selinux else None)
     assert firewalls.plan_commands(selinux.CONNECT_ANY, "off") == [["setsebool", "-P", "keepalived_connect_any", "off"]]
+
+
+@pytest.mark.parametrize("has_selinux", [True, False])
+def test_a_tracked_unit_gets_a_warning_under_selinux(has_selinux):
+    run = host(*[("getsebool", "keepalived_connect_any --> off\n")] * has_selinux)
+    warnings = choose(run, {"engine": "keepalived", "systemctl_scripts": ["service_unit"]}, "none").warnings
+    assert any("may not run systemctl, so service_unit fails" in text for text in warnings) is has_selinux
