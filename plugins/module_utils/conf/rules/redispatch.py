@@ -82,6 +82,18 @@ def _removes_servers(server: model.VirtualServer) -> bool:
     return False
 
 
+def clients_of_udp_can_leave(context: RuleContext) -> None:
+    """A UDP client that keeps its port continues to use a removed server, unless the sysctl prevents that.
+
+    The only server of a service can be replaced too. The role leaves the sysctl off for that if it harms others.
+    """
+    flows = list(filter(effective.has_udp_flows, context.document.virtual_servers))
+    if flows and context.read_ipvs_sysctl("expire_nodest_conn") == "0" and needs_expiry(context.document):
+        message = "clients that keep their port stay with a server that is gone, as long as they send"
+        help_text = f"{_REMEDY} (director_sysctls), or ops with DR or TUN"
+        context.warning("udp-clients-stay", message, max(flows, key=has_several_servers), help_text=help_text)
+
+
 def requests_can_leave(context: RuleContext) -> None:
     """`redispatch` needs the sysctl. A director that could safely have it gets a note even without the keyword."""
     value = context.read_ipvs_sysctl("expire_nodest_conn")
@@ -121,4 +133,4 @@ def connections_stay_or_end(context: RuleContext) -> None:
             context.error("keep-or-reset", message, server, "reset_connections", help_text=help_text)
 
 
-RULES = (requests_can_leave, datagrams_are_not_repeated, connections_stay_or_end)
+RULES = (clients_of_udp_can_leave, requests_can_leave, datagrams_are_not_repeated, connections_stay_or_end)

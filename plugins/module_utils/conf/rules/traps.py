@@ -171,18 +171,6 @@ def keeps_udp_clients(virtual_server: model.VirtualServer) -> bool:
     return effective.has_udp_flows(virtual_server) and has_several_servers(virtual_server)
 
 
-def clients_of_udp_can_leave(context: RuleContext) -> None:
-    """A UDP client that keeps its port continues to use a removed server, unless a sysctl prevents that."""
-    read_sysctl: Callable[[str], str | None] | None = getattr(context.exists, "setting", None)
-    if read_sysctl is None or read_sysctl("net/ipv4/vs/expire_nodest_conn") != "0":
-        return
-    for server in filter(keeps_udp_clients, context.document.virtual_servers):
-        message = "clients that keep their port stay with a server that is gone, as long as they send"
-        help_text = "sysctl net.ipv4.vs.expire_nodest_conn=1 (director_sysctls), or ops with DR or TUN"
-        context.warning("udp-clients-stay", message, server, help_text=help_text)
-        return
-
-
 def responses_by_nat_need_an_entry(context: RuleContext) -> None:
     """`ops` leaves no entry by which NAT could give a response the VIP. One-way traffic such as syslog needs none."""
     for server in context.document.virtual_servers:
@@ -233,7 +221,6 @@ RULES = (
     mail_has_recipients,
     hashed_clients_find_a_server,
     agents_move_weights_that_can_move,
-    clients_of_udp_can_leave,
     responses_by_nat_need_an_entry,
     persistent_clients_can_leave,
 )
