@@ -19,6 +19,9 @@ PEER_PORT = 9651
 RETAINED_LABEL = "lo:finishing"
 """The label of a former VIP that a host keeps only for its open connections. The host does not have such an address."""
 
+SSH_PORTS = (22, 2222)
+"""Since 9.8, OpenSSH penalises an address for each connection without a login (PerSourcePenalties)."""
+
 
 def checksum(data: bytes) -> int:
     """RFC 1071: the ones' complement of the ones' complement sum of the 16-bit words; 0 if `data` includes it."""

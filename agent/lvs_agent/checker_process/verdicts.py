@@ -12,6 +12,7 @@ from typing import (
     cast,
 )
 
+from ..checks.protocols.upstream import UpstreamCheck
 from ..control import events
 from ..plan import mail as plan_mail
 from ..pool import state as pool_state
@@ -96,8 +97,13 @@ class Verdicts:
             if self._pools.states[key.service].server_states[key.server].up:
                 self._checks.stalls.note_failure(key.service)
             return
+        # This check is rare, and has probably failed with the other one. It must not keep a restarted server out.
+        server_checks = list_checks(service.pool.by_key[key.server])
+        rare = [each for each in server_checks if isinstance(each.check, UpstreamCheck) and each != key]
+        self._checks.runner.restart_attempts(rare)
+        self._checks.runner.repeat_failed(rare)
         if is_watched(service):  # a slower check would time out only now
-            self._checks.runner.restart_attempts(list_checks(service.pool.by_key[key.server]))
+            self._checks.runner.restart_attempts(server_checks)
         if key.service in self._checks.stalls.list_doubts():
             waiting = self.waiting.get(key.service, ())
             self._checks.runner.repeat_failed(cast("CheckKey", verdict.check) for verdict in waiting)

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     import ssl
 
     from ..loop import Loop
+    from .refusal_queue import RefusalQueue
     from .tls_settings import Tls
     from .transports import StreamCheck
 
@@ -66,6 +67,10 @@ class Context:
         """Called after every attempt that could not be made."""
         self.on_attempt: Callable[[Key, State, Outcome], None] | None = None
         """Called after every attempt, for an owner that counts the results itself."""
+        self.refusal_queues: dict[str, RefusalQueue] = {}
+        """For each address with a check that takes silence for health."""
+        self.resolving: dict[str, set[object]] = {}
+        """By service, each UPSTREAM_CHECK whose last query was answered."""
         self._contexts: dict[Tls, ssl.SSLContext] = {}
         self._warned: dict[Key, float] = {}
         self.connecting = Connecting(loop)

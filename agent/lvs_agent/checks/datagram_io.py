@@ -10,10 +10,12 @@ import random
 import select
 import socket
 import termios
+from functools import partial
 from typing import TYPE_CHECKING
 
 from ..failure_kind import FailureKind, classify_errno
 from .outcome import Outcome
+from .protocols.udp import trusts_silence
 from .route_io import explain_unreachable, find_route
 from .stream_io import bind
 from .task import Task
@@ -22,6 +24,7 @@ from .transports import DatagramCheck
 if TYPE_CHECKING:
     from .context_io import Context, Key
     from .outcome import Exchange
+    from .refusal_queue import RefusalQueue
     from .scheduler import Schedule, State
 
 _MAX_DATAGRAM_SIZE = 65535
@@ -33,21 +36,46 @@ NEIGHBOUR_TIMEOUT = 4.0
 class DatagramTask(Task[DatagramCheck]):
     """One check over datagrams."""
 
-    __slots__ = ("exchange", "sock")
+    __slots__ = ("exchange", "had_turn", "sock", "stray_size")
 
     def __init__(self, context: Context, key: Key, schedule: Schedule, check: DatagramCheck, state: State) -> None:
         self.sock: socket.socket | None = None
         self.exchange: Exchange | None = None
+        self.had_turn = False
+        self.stray_size: int | None = None
+        """The size of the last reply that did not answer this attempt's request."""
         super().__init__(context, key, schedule, check, state)
 
+    @property
+    def _queue(self) -> RefusalQueue | None:
+        """None for a ping, which causes no error, and for a host on which no check takes silence for health."""
+        return None if self.check.protocol else self.context.refusal_queues.get(self.check.endpoint.address)
+
     def start(self, now: float) -> None:
-        """Send the datagram."""
+        """Send the datagram, or wait until the host could refuse it.
+
+        A check that expects a reply needs no error to fail. Once it is down it waits too, or it would use them all up.
+        """
+        queue = self._queue
+        is_down = self.state.has_run and not self.state.up
+        if queue is not None and queue.is_needed and (is_down or trusts_silence(self.check)):
+            self._wait_for_turn(queue, now)
+        else:
+            self._send(now, had_turn=False)
+
+    def _wait_for_turn(self, queue: RefusalQueue, now: float) -> None:
+        self.started = now  # the attempt has begun, so that nothing starts another one
+        queue.join(self, partial(self._send, had_turn=True))
+
+    def _send(self, now: float, *, had_turn: bool) -> None:
+        self.had_turn, self.stray_size = had_turn, None
         endpoint = self.check.endpoint
         exchange = self.check.exchange(random.getrandbits(32))
         try:
             sock = _open(endpoint.family, self.check.protocol)
         except OSError as error:
             self.postpone(error)
+            self.wake_siblings()
             return
         try:
             # To receive ICMP errors such as "host unreachable".
@@ -77,17 +105,30 @@ class DatagramTask(Task[DatagramCheck]):
         except BlockingIOError:
             return
         except OSError as error:
-            self.close(Outcome(False, os.strerror(error.errno or 0), kind=classify_errno(error.errno)))
+            kind = classify_errno(error.errno)
+            if kind is FailureKind.REFUSED and self._queue is not None:
+                self._queue.count_refusal()
+            self.close(Outcome(False, os.strerror(error.errno or 0), kind=kind))
             return
         outcome = exchange.received(data)
         if outcome is not None:
             self.close(outcome)
+        else:
+            self.stray_size = len(data)
 
     def on_timeout(self, now: float) -> None:
         """Handle the time limit. Silence is no success while an error for a host that is off can still arrive."""
         if self.sock is None or self.exchange is None or self.started is None:
             return
         outcome = self.exchange.silence()
+        queue = self._queue
+        if outcome.ok and queue is not None and not self.had_turn and queue.last_refusal >= self.started:
+            # Other ports were asked at the same time, and may have got all the errors that the host had.
+            self.abandon()
+            self._wait_for_turn(queue, now)
+            return
+        if outcome.kind is FailureKind.SILENT and self.stray_size is not None and not self.check.protocol:
+            outcome = Outcome(False, f"a reply of {self.stray_size} bytes does not answer the request")
         if outcome.ok:
             is_queued = _has_queued_data(self.sock)
             deadline = self.started + NEIGHBOUR_TIMEOUT
@@ -106,6 +147,8 @@ class DatagramTask(Task[DatagramCheck]):
 
     def abandon(self) -> None:
         """Close the socket without an outcome."""
+        if self._queue is not None:
+            self._queue.leave(self)
         if self.sock is not None:
             self.loop.forget(self.sock.fileno(), closing=True)
             self.sock.close()

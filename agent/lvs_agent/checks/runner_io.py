@@ -15,10 +15,14 @@ from .protocols.bfd import BfdCheck, BfdTask
 from .protocols.load_agent import AgentCheck
 from .protocols.misc import MiscCheck
 from .protocols.track_file import FileCheck
+from .protocols.udp import UdpCheck, trusts_silence
+from .protocols.upstream import UpstreamCheck
+from .refusal_queue import RefusalQueue
 from .scheduler import Schedule, State, carry_over, initial_state
 from .script_io import ScriptTask
 from .stream_io import StreamTask
 from .transports import DatagramCheck, StreamCheck
+from .upstream_io import UpstreamTask
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -29,6 +33,7 @@ TASKS: dict[type, type[Task[Any]]] = {
     **dict.fromkeys(get_args(StreamCheck), StreamTask),
     **dict.fromkeys(get_args(DatagramCheck), DatagramTask),
     AgentCheck: AgentTask,
+    UpstreamCheck: UpstreamTask,
     MiscCheck: ScriptTask,
     FileCheck: FileTask,
     BfdCheck: BfdTask,
@@ -66,6 +71,7 @@ class Runner:
         self.context.texts.configure(
             {check.path for _schedule, check in checks.values() if check.__class__ is FileCheck}
         )
+        self._keep_refusal_queues(check for _schedule, check in checks.values())
         rescheduled: dict[tuple[Task[Check], Schedule], list[Key]] = {}
         for key, (schedule, check) in checks.items():
             task = self._tasks.get(key)
@@ -80,6 +86,15 @@ class Runner:
             task.schedule = schedule
             if task.started is None:
                 task.wait()
+
+    def _keep_refusal_queues(self, checks: Iterable[Check]) -> None:
+        addresses = {
+            check.endpoint.address for check in checks if isinstance(check, UdpCheck) and trusts_silence(check)
+        }
+        before = self.context.refusal_queues
+        self.context.refusal_queues = {each: before.get(each) or RefusalQueue(self.loop) for each in addresses}
+        for address in before.keys() - addresses:
+            before[address].dissolve()
 
     def _add(self, key: Key, schedule: Schedule, check: Check, state: State, now: float) -> None:
         siblings = self._siblings.get(check) if check.__class__ in self._merged else None

@@ -9,6 +9,7 @@ import errno
 import os
 import select
 import socket
+import struct
 from typing import TYPE_CHECKING, TypeVar
 
 from ..failure_kind import FailureKind, classify_errno
@@ -34,6 +35,7 @@ MAX_CHUNKS = 16
 """The number of reads by one check per loop iteration."""
 
 _CHUNK_SIZE = 16384
+_RESET_ON_CLOSE = struct.pack("ii", 1, 0)
 _KIND = socket.SOCK_STREAM | socket.SOCK_NONBLOCK
 _EPOLLRDHUP = 0x2000  # PyPy, which can run tools/simulate, lacks the name
 _READ_EVENTS = select.EPOLLIN | _EPOLLRDHUP | select.EPOLLET
@@ -54,6 +56,7 @@ class StreamTask(Task[StreamCheckT_co]):
         "conversation",
         "deadline",
         "family",
+        "half_open",
         "last_data_at",
         "outbox",
         "plain",
@@ -72,6 +75,7 @@ class StreamTask(Task[StreamCheckT_co]):
         # Computed once, because a run of a TCP check is little more than four system calls.
         self.family, self.target, self.timeout = endpoint.family, (endpoint.address, endpoint.port), endpoint.timeout
         self.sends_first = isinstance(check, HttpCheck)
+        self.half_open = isinstance(check, TcpCheck) and check.half_open
         self.accepted = CONNECTED if isinstance(check, TcpCheck) else None  # then a connection is sufficient
         self.plain = not (
             endpoint.fwmark or endpoint.bind_if or endpoint.bindto or endpoint.bind_port or endpoint.toward
@@ -92,6 +96,10 @@ class StreamTask(Task[StreamCheckT_co]):
                 # The request follows at once, so the handshake's last acknowledgement can be sent with it (tcp(7)).
                 # That saves a packet, and wakes the server only once.
                 sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 0)
+            elif self.half_open:
+                # The kernel delays that acknowledgement by up to 200 ms, and the close sends a reset before it.
+                sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 0)
+                sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, _RESET_ON_CLOSE)
             error_code = sock.connect_ex(self.target)
             if error_code and error_code != errno.EINPROGRESS:
                 raise OSError(error_code, os.strerror(error_code))

@@ -25,6 +25,9 @@ if TYPE_CHECKING:
 
 _CHUNK_SIZE = 16384
 _DAY = 86400
+_NOT_TLS = ("WRONG_VERSION_NUMBER", "PACKET_LENGTH_TOO_LONG", "RECORD_LAYER_FAILURE")
+_NO_CERTIFICATE = ("TLSV1_ALERT_INTERNAL_ERROR", "TLSV1_UNRECOGNIZED_NAME")
+"""What Caddy, and nginx with ssl_reject_handshake, send to a client that names no site."""
 
 
 class TlsConversation(Conversation):
@@ -102,13 +105,23 @@ class TlsConversation(Conversation):
         except ssl.SSLCertVerificationError as error:
             outcome = Outcome(False, f"certificate: {error.verify_message}")
         except ssl.SSLError as error:
-            outcome = Outcome(False, f"TLS: {error.reason or error}")
+            outcome = Outcome(False, f"TLS: {error.reason or error}{self._explain_error(error.reason)}")
         if outcome is not None and outcome.ok and self._tls.expiry:
             outcome = self._check_expiry(outcome)
         if outcome is not None and self._open and self._tls.compliant:
             with contextlib.suppress(ssl.SSLError):
                 self._object.unwrap()
         return self._outgoing.read(), outcome
+
+    def _explain_error(self, reason: str | None) -> str:
+        if self._open:
+            return ""
+        if reason in _NOT_TLS:
+            return "; the server does not speak TLS on this port"
+        if reason in _NO_CERTIFICATE and self._object.server_hostname is None:
+            keyword = "virtualhost, with enable_sni" if isinstance(self._inner, HttpConversation) else "tls_name"
+            return f"; the server may need the name of a site: set {keyword}"
+        return ""
 
     def _handshake(self) -> Outcome | None:
         self._object.do_handshake()

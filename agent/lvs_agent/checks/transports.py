@@ -24,6 +24,7 @@ from .protocols.sip import SipCheck, SipStreamCheck
 from .protocols.smtp import SmtpCheck
 from .protocols.tcp import TcpCheck
 from .protocols.udp import UdpCheck
+from .protocols.upstream import UpstreamCheck
 
 SecuredCheck = Union[
     HttpCheck,
@@ -38,4 +39,4 @@ SecuredCheck = Union[
     RedisCheck,
 ]
 StreamCheck = Union[SecuredCheck, TcpCheck, SmtpCheck, MysqlCheck, PgsqlCheck, AgentCheck]
-DatagramCheck = Union[DnsCheck, UdpCheck, PingCheck, RadiusCheck, SipCheck]
+DatagramCheck = Union[DnsCheck, UdpCheck, PingCheck, RadiusCheck, SipCheck, UpstreamCheck]

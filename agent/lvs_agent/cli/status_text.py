@@ -12,6 +12,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.check_name import name_check
 from ansible_collections.lvs.cluster.plugins.module_utils.health import moves
 from ansible_collections.lvs.cluster.plugins.module_utils.older_agents import read_reasons
 
@@ -305,7 +306,8 @@ def _server(server: Server, reasons: list[ServerReason]) -> list[object]:
     for check in server["checks"]:
         if "text" in check:
             rise = describe_rise(check)
-            notes.append(f"{check['check']} {check['text']}, {duration(check['age'])} ago" + (rise and f" ({rise})"))
+            result = f"{name_check(server, check)} {check['text']}"
+            notes.append(f"{result}, {duration(check['age'])} ago" + (rise and f" ({rise})"))
         else:
             waiting.append(f"{check['check']} not run yet")
     word = ("up", "good") if server["alive"] else ("down", "bad")

@@ -194,7 +194,7 @@ def _check(real: Real, declared: model.Check, part: Any) -> Check:
         return _http(real, declared)
     end = _endpoint(real, part)
     if isinstance(declared, model.TcpCheck):
-        return TcpCheck(end)
+        return TcpCheck(end, bool(declared.half_open))
     if isinstance(declared, model.SmtpCheck):
         return SmtpCheck(end, declared.helo_name) if declared.helo_name else SmtpCheck(end)
     if isinstance(declared, model.DnsCheck):
@@ -267,7 +267,7 @@ def unsupported_settings(real: Real, declared: object) -> Iterator[str]:
         yield f"{getattr(declared, 'keyword', type(declared).__name__)} is not supported by this version"
     if isinstance(declared, model.FileCheck) and _file(real.document, declared) is None:
         yield f"FILE_CHECK: there is no track_file {declared.track_file} with a file"
-    if isinstance(declared, model.DnsCheck):
+    if isinstance(declared, (model.DnsCheck, model.UpstreamCheck)):
         try:
             encode_query(0, "A", declared.name or ".")
         except (UnicodeError, ValueError):

@@ -23,6 +23,7 @@ from ..checks.protocols.radius import RadiusCheck
 from ..checks.protocols.redis import RedisCheck
 from ..checks.protocols.simpletcp import SimpletcpCheck
 from ..checks.protocols.sip import SipCheck, SipStreamCheck
+from ..checks.protocols.upstream import UpstreamCheck
 from ..checks.tls_settings import Tls
 from ..text import octets
 
@@ -50,6 +51,10 @@ def own_check(block: model.VirtualServer, server: model.RealServer, declared: mo
         return _grpc(declared, declared.virtualhost or server.virtualhost or block.virtualhost, end)
     if isinstance(declared, model.SipCheck):
         return _sip(block, declared, end)
+    if isinstance(declared, model.UpstreamCheck):
+        # Without the protocol, so that the services for UDP and TCP share one query.
+        service = f"{block.find_address() or block.group or block.fwmark} {block.port or ''}".rstrip()
+        return UpstreamCheck(end, declared.name or declared.DOMAIN, service)
     return _MAKERS[type(declared)](declared, end)
 
 

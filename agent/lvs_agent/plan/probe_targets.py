@@ -17,7 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
     make_request,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import list_floating_ports
-from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host
+from ansible_collections.lvs.cluster.plugins.module_utils.network import SSH_PORTS, format_host
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
@@ -42,7 +42,6 @@ MAX_PORTS = 4
 _PADDING = f"X-Padding: {'x' * 1500}\r\n"
 """Fills a whole packet, because a wrong MTU on the way to a server, as in a tunnel, lets small ones pass."""
 _HTTPS_PORT = 443
-_SSH_PORT = 22
 MYSQL_PORT = 3306
 _FTP_DATA_PORT = 20
 """FTP servers connect from it, and nothing listens on it."""
@@ -188,7 +187,7 @@ def _plan_tcp_request(address: str, port: int, check: ClientCheck) -> Request:
         return _make_checked_request(EXCHANGE, b"", check)
     if protocol == "mysql" or port == MYSQL_PORT:
         return make_request(HALF_OPEN)  # MySQL blocks a host after max_connect_errors connections without a login
-    if port == _SSH_PORT:
+    if port in SSH_PORTS:
         return make_request(HALF_OPEN)  # so does OpenSSH since 9.8, by PerSourcePenalties
     return make_request()
 

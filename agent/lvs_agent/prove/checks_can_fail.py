@@ -183,6 +183,8 @@ def _with_endpoint(check: Any, end: Endpoint) -> Check:
 def _untestable_reason(check: Check, secure: bool) -> str:
     if isinstance(check, PingCheck):
         return "the kernel answers pings to loopback: stop a server's network instead"
+    if check.name == "UPSTREAM_CHECK":
+        return "it fails only beside a server that answers: cut one resolver off from its upstream instead"
     if isinstance(check, FileCheck):
         return "it follows the number in a file"
     if isinstance(check, BfdCheck):

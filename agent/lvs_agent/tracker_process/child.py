@@ -20,6 +20,7 @@ from ..ipc.child_loop import follow_parent, freeze_heap
 from ..link.listeners_io import list_bound_addresses
 from ..loop import Loop
 from ..memory import Memory
+from ..network import format_endpoint
 from ..plan import track_checks
 from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
@@ -31,6 +32,7 @@ from .verdicts import Verdicts, identify_condition
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from ..checks.endpoint import Endpoint
     from ..checks.outcome import Outcome
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
@@ -196,7 +198,7 @@ class Tracker:
             self._record(
                 key.service,
                 key.condition,
-                outcome.text,
+                _add_address(key, outcome) if outcome is attempted else outcome.text,
                 success=outcome.ok,
                 unchecked=key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.STANDBY,
                 is_standby=self._plans[key.service].standby_signs.match(outcome),
@@ -280,3 +282,12 @@ def _select_quorums(plans: Mapping[str, track_checks.TrackCheck]) -> dict[str, t
         if quorums:
             selected[name] = replace(plan, conditions=quorums, init_fail=False)
     return selected
+
+
+def _add_address(key: CheckKey, outcome: Outcome) -> str:
+    """Return the outcome's text; for a failure also what was asked, which the file often does not show."""
+    endpoint: Endpoint | None = getattr(key.condition.check, "endpoint", None)
+    if outcome.ok or endpoint is None or outcome.kind is FailureKind.STANDBY:
+        return outcome.text
+    address = endpoint.address if key.address == LOCAL_ADDRESS else key.address
+    return f"{outcome.text} (asked {format_endpoint(address, endpoint.port) if endpoint.port else address})"

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from ..check_name import name_check
 from ..problems.catalogue import look_up
 from ..problems.declaration import Source
 from ..problems.finding import drop_covered, lower_to_warning, make_finding, parse_status_row
@@ -163,7 +164,11 @@ def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
     drained = {row["server"] for row in checker.get("drains") or () if not row.get("deferred")}
     for server in (server for service in checker.get("services", ()) for server in service["servers"]):
         key = ServerKey.parse(server["name"])
-        failed = [f"{one['check']}: {one.get('text', 'not run yet')}" for one in server["checks"] if not one["up"]]
+        failed = [
+            f"{name_check(server, check)}: {check.get('text', 'not run yet')}"
+            for check in server["checks"]
+            if not check["up"]
+        ]
         if failed:
             reasons[key.endpoint] = printable(failed[0])
         elif drained & {key.address, key.endpoint}:

@@ -68,12 +68,13 @@ def test_a_dead_service_is_a_fault_and_with_a_weight_a_lower_priority(pair):
     pair.moved(pair.ours)
     pair.ours.stop(server)
     pair.moved(pair.theirs)
-    assert (tracked(pair)["fault"], tracked(pair)["last"]) == (True, "HTTP_GET: Connection refused")
+    failure = "HTTP_GET: Connection refused (asked 127.0.0.1:8080)"
+    assert (tracked(pair)["fault"], tracked(pair)["last"]) == (True, failure)
 
     pair.play(config(f"weight -20\n{HTTP}"))
     assert wait(lambda: pair.status()["instances"]["VI_1"]["state"] == "BACKUP", 10) is not None
     text = pair.ours.run(*pair.agent, "status", *pair.socket, check=False)
-    assert "VI_1 tracks check web, which is down (HTTP_GET: Connection refused): it is BACKUP with priority 90" in text
+    assert f"VI_1 tracks check web, which is down ({failure}): it is BACKUP with priority 90" in text
     serve(pair)
     pair.moved(pair.ours)
 

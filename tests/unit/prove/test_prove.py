@@ -51,6 +51,7 @@ CHECKS = {
     "GRPC_CHECK": (model.GrpcCheck(), []),
     "GRPC_CHECK shop": (model.GrpcCheck(service="shop", tls=True, proxy_protocol="v1"), []),
     "PING_CHECK": (model.PingCheck(), None),
+    "UPSTREAM_CHECK": (model.UpstreamCheck(), None),
     "FILE_CHECK /run/n": (model.FileCheck(track_file="n"), None),
     "BFD_CHECK b": (model.BfdCheck(name="b"), None),
 }

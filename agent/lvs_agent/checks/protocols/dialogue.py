@@ -8,7 +8,7 @@ import re
 from typing import NamedTuple
 
 from ..outcome import Conversation, Outcome, Step
-from .excerpt import make_excerpt
+from .excerpt import describe_wrong_response, make_excerpt
 
 MAX_REPLY_SIZE = 65536
 """The longest reply in bytes, all its lines together."""
@@ -34,7 +34,7 @@ ANY = re.compile(rb"")
 class Dialogue(Conversation):
     """Runs the turns in order; it succeeds if all answers are good. With ANY the last answer does not matter."""
 
-    __slots__ = ("_buffer", "_consumed", "_index", "_password", "_turns", "_verdict")
+    __slots__ = ("_beginning", "_buffer", "_consumed", "_index", "_password", "_turns", "_verdict")
 
     def __init__(self, turns: tuple[Turn, ...], verdict: str, password: str | None = None) -> None:
         """password: is masked where an outcome quotes the server."""
@@ -42,6 +42,8 @@ class Dialogue(Conversation):
         self._turns, self._verdict = turns, verdict
         self._index = self._consumed = 0
         self._buffer = b""
+        self._beginning = b""
+        """The first piece of the answer that has not ended yet."""
 
     def opened(self) -> Step:
         """Send the first command, unless the server begins."""
@@ -50,6 +52,7 @@ class Dialogue(Conversation):
     def received(self, data: bytes) -> Step:
         """Handle part of an answer."""
         self._buffer += data
+        self._beginning = self._beginning or data
         turn, start = self._turns[self._index], 0
         while self._consumed + start <= MAX_REPLY_SIZE:
             end = self._buffer.find(b"\n", start)
@@ -62,7 +65,7 @@ class Dialogue(Conversation):
             line = self._buffer[start:end].rstrip(b"\r")
             start = end + 1
             if self._consumed + start <= MAX_REPLY_SIZE and self._ends_reply(turn, line):
-                self._buffer, self._consumed = self._buffer[start:], 0
+                self._buffer, self._consumed, self._beginning = self._buffer[start:], 0, b""
                 return self._answer(turn, line)
         return b"", Outcome(False, "the reply is too long")
 
@@ -72,6 +75,13 @@ class Dialogue(Conversation):
         if turn.good is ANY:
             return Outcome(True, self._verdict)
         return Outcome(False, f"closed without a response to {turn.name}")
+
+    def on_timeout(self) -> Outcome | None:
+        """Quote an answer that has no last line, such as the greeting of another protocol."""
+        if not self._beginning:
+            return None
+        fault = f"{self._turns[self._index].name}: an unknown or incomplete response"
+        return Outcome(False, describe_wrong_response(self._beginning, fault, self._password))
 
     def on_read_error(self, text: str) -> Outcome:
         """Fail, unless the server resets the connection in response to QUIT or LOGOUT."""

@@ -15,7 +15,8 @@ if TYPE_CHECKING:
     from ..endpoint import Endpoint
 
 TYPES = {"A": 1, "NS": 2, "CNAME": 5, "SOA": 6, "MX": 15, "TXT": 16, "AAAA": 28, "RRSIG": 46, "DNSKEY": 48}
-_CODES = {1: "FORMERR", 2: "SERVFAIL", 3: "NXDOMAIN", 4: "NOTIMP", 5: "REFUSED"}
+NXDOMAIN = 3
+_CODES = {1: "FORMERR", 2: "SERVFAIL", NXDOMAIN: "NXDOMAIN", 4: "NOTIMP", 5: "REFUSED"}
 _HEADER = struct.Struct("!HHHHHH")
 _RECURSION_DESIRED = 0x0100
 _RESPONSE = 0x8000
@@ -35,7 +36,7 @@ class DnsCheck:
 
     def exchange(self, token: int) -> Exchange:
         """Start a query with a new ID."""
-        return _Query(token & 0xFFFF, self.type, self.qname)
+        return Query(token & 0xFFFF, self.type, self.qname)
 
 
 def encode_query(number: int, kind: str, name: str) -> bytes:
@@ -55,11 +56,14 @@ def encode_query(number: int, kind: str, name: str) -> bytes:
     )
 
 
-class _Query(Exchange):
-    __slots__ = ("_kind", "_name", "_number")
+class Query(Exchange):
+    """One query. shown_name: for outcomes, in place of the name. good_code: an error code that counts as an answer."""
 
-    def __init__(self, number: int, kind: str, name: str) -> None:
-        self._number, self._kind, self._name = number, kind, name
+    __slots__ = ("_good_code", "_kind", "_name", "_number", "_title")
+
+    def __init__(self, number: int, kind: str, name: str, *, shown_name: str = "", good_code: int = 0) -> None:
+        self._number, self._kind, self._name, self._good_code = number, kind, name, good_code
+        self._title = f"{kind} {shown_name or name}"
 
     def request(self) -> bytes:
         """The query."""
@@ -73,10 +77,10 @@ class _Query(Exchange):
         if number != self._number or not flags & _RESPONSE:
             return None
         code = flags & 0xF
-        if code:
-            return Outcome(False, f"{self._kind} {self._name}: {_CODES.get(code, f'error {code}')}")
-        return Outcome(True, f"{self._kind} {self._name}: answered")
+        if code not in (0, self._good_code):
+            return Outcome(False, f"{self._title}: {_CODES.get(code, f'error {code}')}")
+        return Outcome(True, f"{self._title}: answered")
 
     def silence(self) -> Outcome:
         """No answer."""
-        return Outcome(False, f"{self._kind} {self._name}: no answer", kind=FailureKind.SILENT)
+        return Outcome(False, f"{self._title}: no answer", kind=FailureKind.SILENT)

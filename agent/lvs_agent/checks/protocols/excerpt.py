@@ -9,6 +9,7 @@ import re
 
 from ...text import octets
 
+TLS_ALERT = b"\x15\x03"
 _MASK = b"********"
 _FRAGMENT_SIZE = 6
 """So many successive bytes of a password are masked wherever they stand, because a server may cut its echo."""
@@ -32,6 +33,13 @@ def make_excerpt(response: bytes, size: int, password: str | None) -> bytes:
     for is_hidden, offsets in itertools.groupby(range(min(size, len(response))), hidden.__contains__):
         excerpt += _MASK if is_hidden else bytes(response[offset] for offset in offsets)
     return excerpt
+
+
+def describe_wrong_response(response: bytes, fault: str, password: str | None = None) -> str:
+    """Return the fault with the beginning of the response, or say that this is a TLS alert (RFC 8446, 5.1)."""
+    if response.startswith(TLS_ALERT):
+        return "the server expects TLS: add `tls` to the check"
+    return f"{fault}: {make_excerpt(response, 60, password).decode('ascii', 'backslashreplace')!r}"
 
 
 def _list_fragments(password: bytes) -> set[bytes]:

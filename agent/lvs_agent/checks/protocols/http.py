@@ -22,6 +22,7 @@ from ...network import format_endpoint
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import extract_server_name
+from .excerpt import TLS_ALERT
 from .http_body import Body, choose_body
 
 if TYPE_CHECKING:
@@ -37,11 +38,12 @@ Headers = tuple[tuple[str, str], ...]
 _USER_AGENT = "KeepAliveClient"
 _METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 _STATUS_LINE = re.compile(rb"HTTP/[0-9.]+ ([0-9]{3})(?: |\r\n)")
-_TLS_ALERT = b"\x15\x03"
 _TLS_COMPLAINT = re.compile(rb"HTTP request (?:was sent )?to (?:an )?HTTPS|speaking plain HTTP to an SSL")
 """What Go's servers, nginx and Apache write with status 400 in response to a request without TLS."""
 _COMPLAINT_SIZE = 1024
 _EXPECTS_TLS = "the server expects TLS: use type https, or SSL_GET"
+_REDIRECT_TO_TLS = re.compile(rb"\r\nlocation:[ \t]*https://", re.IGNORECASE)
+_OLD_VERSION = "the server refuses HTTP/1.0: add `http_protocol: 1.1` to the check"
 _LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*0*([0-9]{1,18})[ \t]*(?=\r\n)", re.IGNORECASE)
 
 
@@ -184,13 +186,13 @@ class HttpConversation(Conversation):
         if self._body is None:
             if self.header_size:
                 return Outcome(False, "closed after an interim response")
-            if self._header.startswith(_TLS_ALERT):
+            if self._header.startswith(TLS_ALERT):
                 return Outcome(False, _EXPECTS_TLS)
             return Outcome(False, "response is not HTTP" if self._header else "closed without a response")
         url = self._url
         outcome = evaluate_response(url, self._status, self.hexdigest(), self._content)
-        if not outcome.ok and self._status == 400 and _TLS_COMPLAINT.search(self._content):
-            return outcome._replace(text=f"{outcome.text}; {_EXPECTS_TLS}")
+        if outcome.status and (cause := self._explain_status()):
+            return outcome._replace(text=f"{outcome.text}; {cause}")
         fault = self._body.find_fault()
         if not fault:
             return outcome
@@ -198,8 +200,22 @@ class HttpConversation(Conversation):
             return Outcome(False, f"{url.path}: {fault}")
         return outcome._replace(warning=f"{url.path}: {fault}")
 
+    def _explain_status(self) -> str:
+        """Return why the server refuses this request although it may serve its clients; '' if that is not known."""
+        if self._status == 400 and _TLS_COMPLAINT.search(self._content):
+            return _EXPECTS_TLS
+        if self._status in (426, 505) and self._request.partition(b"\r\n")[0].endswith(b"/1.0"):
+            return _OLD_VERSION
+        if self._status == 421:
+            return "the server does not have this site: set virtualhost"
+        if self._status // 100 == 3 and _REDIRECT_TO_TLS.search(self._header):
+            return "it redirects to an https URL: check that page instead, or accept this status_code"
+        return ""
+
     def on_timeout(self) -> Outcome | None:
-        """Evaluate the response if it is complete."""
+        """Evaluate the response if it is complete, or if it is in another protocol."""
+        if self._body is None and not b"HTTP/".startswith(self._header[:5]):
+            return self.ended()
         return self.ended() if self._body is not None and self._body.is_complete else None
 
     def on_read_error(self, text: str) -> Outcome:
@@ -230,6 +246,7 @@ class HttpConversation(Conversation):
             if not self._is_interim():
                 break
             data = rest
+        self._header = header
         length = _LENGTH.search(header) if self._digest is not None else None  # it ends what is hashed
         self._remaining = int(length.group(1)) if length else None
         self._body = choose_body(self._url.method, self._status, header)

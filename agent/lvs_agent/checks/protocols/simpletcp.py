@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import TlsCheck
+from .excerpt import describe_wrong_response
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -63,7 +64,14 @@ class _Session(Conversation):
 
     def ended(self) -> Outcome:
         """The answer is complete and does not match."""
-        excerpt = self._answer[:60].decode("ascii", "backslashreplace")
-        return Outcome(
-            False, f"the response does not match: {excerpt!r}" if self._answer else "closed without a response"
-        )
+        return self.on_timeout() or Outcome(False, "closed without a response")
+
+    def on_timeout(self) -> Outcome | None:
+        """A server that has responded and keeps the connection open is not silent."""
+        if not self._answer:
+            return None
+        return Outcome(False, describe_wrong_response(self._answer, "the response does not match"))
+
+    def on_read_error(self, text: str) -> Outcome:
+        """Prefer the response to the reset that follows it."""
+        return self.on_timeout() or super().on_read_error(text)

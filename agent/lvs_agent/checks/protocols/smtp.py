@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
+from .excerpt import describe_wrong_response
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -38,12 +39,12 @@ class SmtpCheck:
 
 
 class _Session(Conversation):
-    __slots__ = ("_buffer", "_commands", "_consumed", "_index")
+    __slots__ = ("_beginning", "_buffer", "_commands", "_consumed", "_index")
 
     def __init__(self, helo_name: str) -> None:
         self._commands = (octets(f"HELO {helo_name}\r\n"), b"QUIT\r\n")
         self._index = self._consumed = 0
-        self._buffer = b""
+        self._buffer = self._beginning = b""
 
     def opened(self) -> Step:
         """Wait for the server's greeting."""
@@ -52,6 +53,7 @@ class _Session(Conversation):
     def received(self, data: bytes) -> Step:
         """Part of a reply."""
         self._buffer += data
+        self._beginning = self._beginning or data
         if self._consumed + len(self._buffer) > MAX_REPLY_SIZE:
             return b"", Outcome(False, "the reply is too long")
         start = 0
@@ -64,12 +66,17 @@ class _Session(Conversation):
             line = self._buffer[start:end]
             start = end + 1
             if line[3:4] != b"-":
-                self._buffer, self._consumed = self._buffer[start:], 0
+                self._buffer, self._consumed, self._beginning = self._buffer[start:], 0, b""
                 return self._answer(line.rstrip(b"\r"))
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
         return Outcome(False, f"closed without a response to {_SCRIPT[self._index][0]}")
+
+    def on_timeout(self) -> Outcome | None:
+        """Quote a reply that has no last line, such as the greeting of another protocol."""
+        fault = f"{_SCRIPT[self._index][0]}: an unknown or incomplete response"
+        return Outcome(False, describe_wrong_response(self._beginning, fault)) if self._beginning else None
 
     def _answer(self, line: bytes) -> Step:
         name, code = _SCRIPT[self._index]

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ..outcome import Conversation, Outcome, Step
@@ -17,9 +17,10 @@ CONNECTED = Outcome(True, "connected")
 
 @dataclass(frozen=True)
 class TcpCheck:
-    """One TCP_CHECK."""
+    """One TCP_CHECK. half_open: the server's SYN-ACK gets a reset in place of the last acknowledgement."""
 
     endpoint: Endpoint
+    half_open: bool = field(default=False, repr=False)
     name = "TCP_CHECK"
     steps = 1
 

@@ -45,6 +45,11 @@ class UdpCheck:
         return all(expected in ("x", actual) for expected, actual in zip(self.reply, data.hex()))
 
 
+def trusts_silence(check: object) -> bool:
+    """Return whether a check passes unless an ICMP error comes back."""
+    return isinstance(check, UdpCheck) and check.reply is None
+
+
 class _Probe(Exchange):
     __slots__ = ("_check",)
 

@@ -78,6 +78,7 @@ from .own_check import (
     SqlCheck,
     StreamCheck,
     TlsCheck,
+    UpstreamCheck,
 )
 from .track import BfdInstance, GarpGroup, Ssl, TrackFile, TrackGroup, VrrpScript, VrrpTrackCheck, VrrpTrackProcess
 from .vrrp import Authentication, AuthHmac, VrrpInstance, VrrpSyncGroup
@@ -153,6 +154,7 @@ __all__ = [
     "UdpCheck",
     "UnicastPeer",
     "UpDownDelay",
+    "UpstreamCheck",
     "UseIpvlan",
     "UseVmac",
     "UserGroup",

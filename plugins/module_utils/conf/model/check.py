@@ -71,6 +71,12 @@ class TcpCheck(NetworkCheck):
     keyword: ClassVar[str] = "TCP_CHECK"
     ip_protocol: ClassVar[str] = "tcp"
 
+    half_open: bool | None = key(
+        Flag(),
+        "reset the connection before the handshake is complete, so that the application never sees it",
+        agent=True,
+    )
+
 
 @declared
 class PingCheck(NetworkCheck):

@@ -184,6 +184,17 @@ class GrpcCheck(TlsCheck):
     proxy_protocol: str | None = key(PROXY_VERSION, "begin with the header of the PROXY protocol")
 
 
+@declared
+class UpstreamCheck(OwnCheck):
+    """UPSTREAM_CHECK { ... }: a resolver looks up a new name, unless no server of the service can."""
+
+    keyword: ClassVar[str] = "UPSTREAM_CHECK"
+    ip_protocol: ClassVar[str] = "udp"
+    DOMAIN: ClassVar[str] = "example.com"
+
+    name: str | None = key(Word(_MAX_NAME_LENGTH), "domain in which the names lie", default=DOMAIN)
+
+
 OWN_CHECKS = (
     SimpletcpCheck,
     FtpCheck,
@@ -197,4 +208,5 @@ OWN_CHECKS = (
     RadiusCheck,
     SipCheck,
     GrpcCheck,
+    UpstreamCheck,
 )

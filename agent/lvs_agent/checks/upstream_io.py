@@ -1,0 +1,70 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs UPSTREAM_CHECK, which fails only while another server of the service does better.
+
+Authoritative servers, and resolvers without a way to the Internet, all fail this query and still serve their clients.
+If the check failed on all of them, the service would fail open, and could no longer avoid a server that is dead.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, cast
+
+from .datagram_io import DatagramTask
+from .outcome import Outcome
+
+if TYPE_CHECKING:
+    from .context_io import Context, Key
+    from .protocols.upstream import UpstreamCheck
+    from .scheduler import Schedule, State
+    from .transports import DatagramCheck
+
+_ANSWER_TIME = 1.0
+"""Seconds that a working resolver needs for a name that it has not cached."""
+
+
+class UpstreamTask(DatagramTask):
+    """One UPSTREAM_CHECK."""
+
+    __slots__ = ("has_resolved", "has_waited")
+
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: DatagramCheck, state: State) -> None:
+        self.has_resolved = self.has_waited = False
+        super().__init__(context, key, schedule, check, state)
+
+    @property
+    def _service(self) -> str:
+        return cast("UpstreamCheck", self.check).service
+
+    def end(self, outcome: Outcome) -> None:
+        """Evaluate an attempt by the last attempts of the other servers."""
+        if outcome.ok:
+            self.has_resolved = True
+            self.context.resolving.setdefault(self._service, set()).add(self.check)
+            super().end(outcome)
+            return
+        self._withdraw()
+        if self._service in self.context.resolving:
+            super().end(outcome._replace(text=f"{outcome.text}, while another server answers"))
+        elif not (self.state.up or self.state.has_run or self.has_waited):
+            # A new process knows that this server was out, but has not asked the others yet.
+            self.has_waited = True
+            self.state = self.state._replace(due=self.loop.now() + self.schedule.warmup + _ANSWER_TIME)
+            self.wait()
+            self.wake_siblings()
+        else:
+            text = f"{outcome.text}, and no other server answers"
+            super().end(Outcome(True, text, warning=text if self.has_resolved else ""))
+
+    def retire(self) -> None:
+        """Remove the check."""
+        if len(self.siblings) == 1:
+            self._withdraw()
+        super().retire()
+
+    def _withdraw(self) -> None:
+        """Stop counting this server as one that answers."""
+        resolving = self.context.resolving.get(self._service, set())
+        resolving.discard(self.check)
+        if not resolving:
+            self.context.resolving.pop(self._service, None)

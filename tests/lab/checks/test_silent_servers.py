@@ -1,0 +1,149 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks against what Linux, a resolver and sshd make of them: rationed ICMP errors, errors on all servers, handshakes."""
+
+from __future__ import annotations
+
+import contextlib
+import select
+import socket
+import subprocess
+
+import pytest
+from netns import SLOWER, Host, bridge, plug
+
+from lvs_agent.checks.endpoint import Endpoint
+from lvs_agent.checks.protocols.dns import DnsCheck
+from lvs_agent.checks.protocols.tcp import TcpCheck
+from lvs_agent.checks.protocols.udp import UdpCheck
+from lvs_agent.checks.protocols.upstream import UpstreamCheck
+from lvs_agent.checks.runner_io import Runner
+from lvs_agent.checks.scheduler import Schedule
+from lvs_agent.failure_kind import FailureKind
+from lvs_agent.loop import Loop
+
+pytestmark = pytest.mark.netns(limit=120)
+
+SERVER, OTHER = "10.9.0.2", "10.9.0.3"
+QUICK = Schedule(0.1, 0.1, retry=0, warmup=0.0)
+NXDOMAIN, REFUSED = 3, 5
+
+
+class Bench:
+    """The checks of this namespace, and a server. attempts: the key and the outcome of each."""
+
+    def __init__(self, stack: contextlib.ExitStack) -> None:
+        self.stack = stack
+        bridge("br0")
+        stack.callback(subprocess.run, ["ip", "link", "del", "br0"], check=True)
+        subprocess.run(["ip", "addr", "add", "10.9.0.1/24", "dev", "br0"], check=True)
+        self.server = stack.enter_context(contextlib.closing(Host("server")))
+        plug(self.server, "eth0", "br0", f"{SERVER}/24")
+        self.server.batch(f"addr add {OTHER}/24 dev eth0")
+        self.loop = stack.enter_context(contextlib.closing(Loop()))
+        self.runner = Runner(self.loop, lambda *_result: None, lambda: 0.0, merge=True)
+        stack.callback(self.runner.stop)
+        self.attempts = []
+
+    def bind(self, address, port, kind=socket.SOCK_DGRAM):
+        with self.server:
+            sock = self.stack.enter_context(socket.socket(type=kind))
+        sock.bind((address, port))
+        return sock
+
+    def resolve(self, address, make_response):
+        sock = self.bind(address, 53)
+
+        def respond(_bits):
+            query, sender = sock.recvfrom(512)
+            sock.sendto(make_response(query), sender)
+
+        self.loop.watch(sock.fileno(), select.EPOLLIN, respond)
+
+    def start(self, checks, *, known_up=None):
+        self.runner.load({key: (QUICK, check) for key, check in checks.items()}, lambda _key: known_up)
+
+    def run_until(self, condition):
+        def note(key, _state, outcome):
+            self.attempts.append((key, outcome))
+            if condition():
+                self.loop.stop()
+
+        self.attempts.clear()
+        self.runner.context.on_attempt = note
+        self.loop.wake("limit", self.loop.now() + 15 * SLOWER, lambda _now: self.loop.stop())
+        self.loop.run()
+        assert condition(), self.attempts
+
+    def list_up(self):
+        return [key for key, state, _last in self.runner.results() if state.up]
+
+    def list_passed(self):
+        return sorted({key for key, outcome in self.attempts if outcome.ok})
+
+
+@pytest.fixture
+def bench():
+    with contextlib.ExitStack() as stack:
+        yield Bench(stack)
+
+
+def respond_with(code, query):
+    return query[:2] + bytes((0x81, 0x80 | code)) + query[4:]
+
+
+def test_closed_ports_stay_out_and_an_opened_one_returns(bench):
+    ports = range(7001, 7009)  # more than the six errors that Linux sends at once
+    bench.start({port: UdpCheck(Endpoint(SERVER, port, 0.3)) for port in ports})
+    bench.run_until(lambda: len(bench.attempts) >= len(ports) + 2 and not bench.list_up())
+    assert bench.list_passed() == []
+    bench.bind(SERVER, 7001)
+    bench.run_until(bench.list_up)
+    assert bench.list_passed() == [7001]
+
+
+def test_a_failed_query_leaves_errors_for_a_plain_check(bench):
+    bench.start({"dns": DnsCheck(Endpoint(SERVER, 53, 0.3)), "plain": UdpCheck(Endpoint(SERVER, 514, 0.3))})
+    bench.run_until(lambda: len(bench.attempts) >= 9)
+    assert bench.list_passed() == []
+
+
+def test_a_stray_reply_is_no_silence(bench):
+    bench.resolve(SERVER, lambda _query: b"what?")
+    bench.start({"dns": DnsCheck(Endpoint(SERVER, 53, 1.0))})
+    bench.run_until(lambda: bench.attempts)
+    ((_key, outcome),) = bench.attempts
+    assert (outcome.kind, outcome.text) == (FailureKind.BAD_RESPONSE, "a reply of 5 bytes does not answer the request")
+
+
+def start_resolvers(bench, codes, *, known_up=None):
+    for address in codes:
+        bench.resolve(address, lambda query, address=address: respond_with(codes[address], query))
+    checks = {address: UpstreamCheck(Endpoint(address, 53), "example.com", "dns") for address in codes}
+    bench.start(checks, known_up=known_up)
+
+
+def test_a_resolver_is_out_only_while_another_one_answers(bench):
+    codes = {SERVER: REFUSED, OTHER: REFUSED}
+    start_resolvers(bench, codes)
+    bench.run_until(lambda: len(bench.attempts) >= 6)
+    assert all(outcome.ok for _key, outcome in bench.attempts)
+    codes[OTHER] = NXDOMAIN
+    bench.run_until(lambda: bench.list_up() == [OTHER])
+    codes[OTHER] = REFUSED
+    bench.run_until(lambda: bench.list_up() == [SERVER, OTHER])
+
+
+def test_a_new_process_does_not_let_a_failed_resolver_back(bench):
+    start_resolvers(bench, {SERVER: REFUSED, OTHER: NXDOMAIN}, known_up=False)
+    bench.run_until(lambda: SERVER in dict(bench.attempts))
+    assert bench.list_passed() == [OTHER]
+
+
+def test_the_application_never_sees_a_half_open_check(bench):
+    listener = bench.bind(SERVER, 22, socket.SOCK_STREAM)
+    listener.listen()
+    bench.start({port: TcpCheck(Endpoint(SERVER, port), half_open=True) for port in (22, 23)})
+    bench.run_until(lambda: len(bench.attempts) >= 6)
+    assert bench.list_up() == [22]
+    assert select.select([listener], [], [], 0)[0] == []
