@@ -79,7 +79,7 @@
         fail_open: true
         check_first: true
         drain_timeout: 300
-        TCP_CHECK: {connect_timeout: 1}
+        TCP_CHECK: {connect_timeout: 1, half_open: true}
         real_servers: pool
       - address: 192.0.2.80
         port: 514
@@ -110,6 +110,7 @@
         fail_open: true
         check_first: true
         UDP_CHECK: {payload: 4c5601000001000000000000096c6f63616c686f73740000010001, require_reply: 4c56, max_reply_length: 512}
+        UPSTREAM_CHECK: {delay_loop: 10, warmup: 1, connect_timeout: 5, retry: 2, delay_before_retry: 1}
         real_servers: pool
       - address: 192.0.2.80
         port: 53
@@ -127,6 +128,7 @@
         connect_timeout: 2
         retry: 1
         UDP_CHECK: {payload: 4c5601000001000000000000096c6f63616c686f73740000010001, require_reply: 4c56, max_reply_length: 512}
+        UPSTREAM_CHECK: {delay_loop: 10, warmup: 1, connect_timeout: 5, retry: 2, delay_before_retry: 1}
         real_servers: pool
       - address: 192.0.2.80
         port: 5432
@@ -191,7 +193,8 @@
         retry: 1
         fail_open: true
         check_first: true
-        DNS_CHECK: {type: SOA, name: example.com}
+        DNS_CHECK: {type: A, name: example.com}
+        UPSTREAM_CHECK: {name: example.com, delay_loop: 10, warmup: 1, connect_timeout: 5, retry: 2, delay_before_retry: 1}
         real_servers: pool
 - engine: keepalived
   short:
@@ -439,7 +442,7 @@
         fail_open: true
         check_first: true
         drain_timeout: 300
-        TCP_CHECK: {connect_timeout: 1}
+        TCP_CHECK: {connect_timeout: 1, half_open: true}
         real_servers: pool
 - engine: agent
   short:

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ..network import SSH_PORTS
 from . import model
 from .findings import NOTE, WARNING
 from .model import effective
@@ -43,7 +44,7 @@ def collect_advice(
     positions: dict[Advice, list[int]] = {}
     for position, service in enumerate(document.virtual_servers):
         found = [*_check_coverage(service), *_check_timers(service, is_agent=is_agent), *_check_primary(service)]
-        found += _check_slow_start(service)
+        found += [*_check_slow_start(service), *_check_ssh(service)]
         if not is_shared and not effective.is_udp(service):  # directors that share a VIP need the hash
             found += _check_scheduler(service, is_agent=is_agent)
             if has_backup and document.vrrp_instances and not keeps_connections:
@@ -65,6 +66,13 @@ def _check_slow_start(service: model.VirtualServer) -> Iterator[Advice]:
     if service.slow_start and service.lvs_sched in ("rr", "lc", "dh"):
         harm = f"{service.lvs_sched} ignores weights, so a returning server gets its full share in spite of slow_start"
         yield Advice("slow-start-ignored", harm, "write lvs_sched wlc or wrr", WARNING)
+
+
+def _check_ssh(service: model.VirtualServer) -> Iterator[Advice]:
+    if service.snat and any((server.port or service.port) in SSH_PORTS for server in service.server_blocks):
+        harm = "with snat all clients have the director's address, so OpenSSH refuses them all after a few wrong logins"
+        remedy = "on the servers, add the directors' addresses to PerSourcePenaltyExemptList in sshd_config"
+        yield Advice("ssh-behind-snat", harm, remedy)
 
 
 def _check_coverage(service: model.VirtualServer) -> Iterator[Advice]:

@@ -168,6 +168,24 @@ def describe_lost_hash(old: model.Document, new: model.Document) -> str:
     )
 
 
+def describe_upstream_queries(old: model.Document, new: model.Document) -> str:
+    """Return a warning if a DNS service gains UPSTREAM_CHECK, as a short form of version 1.3 does without an edit."""
+    gaining = {lvs.name(block) for block in old.virtual_servers if not _checks_upstream(block)}
+    gaining &= {lvs.name(block) for block in new.virtual_servers if _checks_upstream(block)}
+    if not gaining:
+        return ""
+    return (
+        f"The servers of {', '.join(sorted(gaining))} now also get queries that a resolver passes to its upstream. A"
+        " server that fails them leaves while another one answers. To do without them, write `UPSTREAM_CHECK: false`"
+        " in the service"
+    )
+
+
+def _checks_upstream(block: model.VirtualServer) -> bool:
+    checks = (check for server in block.server_blocks for check in server.checks)
+    return any(getattr(check, "keyword", "") == "UPSTREAM_CHECK" for check in checks)
+
+
 def _count_connections(change: Change, table: Table, counts: Mapping[str, Sequence[int]]) -> TableChange:
     """Add its connections to a change. Those of a service are the sum over its real servers."""
     key = change.service.key

@@ -194,9 +194,11 @@ class Turn:
             self.old, unmasked, changes_host=bool(self.preview.diffs)
         )
 
-    def describe_lost_hash(self) -> str:
-        """Return the warning that services leave the hash which was once their default, or ''."""
-        return diffs.describe_lost_hash(self.old, self.wanted) if self.old and self.wanted else ""
+    def describe_new_defaults(self) -> list[str]:
+        """Return a warning, or '', for each default of the short form that has changed since the last play."""
+        if not (self.old and self.wanted):
+            return []
+        return [diffs.describe_lost_hash(self.old, self.wanted), diffs.describe_upstream_queries(self.old, self.wanted)]
 
     def describe_hand_edit(self, host: str) -> str:
         """Return the warning about an edit on the director that the change replaces, or ''."""

@@ -55,6 +55,11 @@ def test_keepaliveds_defaults_get_a_note(kind):
         ({}, "agent", ["no-health-check"]),
         ({**GOOD["pool"], "real_servers": ["r1", {"host": "r2", "TCP_CHECK": False}]}, "agent", ["no-health-check"]),
         (HASTY, "agent", ["short-timeout"]),
+        (
+            {"delay_loop": 1, "TCP_CHECK": {}, "port": 22, "lvs_method": "NAT", "snat": True},
+            "agent",
+            ["ssh-behind-snat"],
+        ),
         ({"delay_loop": 1, "TCP_CHECK": {}, "slow_start": 60, "lvs_sched": "rr"}, "agent", ["slow-start-ignored"]),
         ({**HASTY, "fail_open": True}, "agent", []),
         ({**HASTY, "floor": 1}, "agent", []),

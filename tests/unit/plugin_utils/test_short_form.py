@@ -186,7 +186,7 @@ def test_a_keyword_overrides_the_type(service, attribute, value):
         ("type: udp, port: 514, UDP_CHECK: {require_reply: true}", ["UDP_CHECK"]),
         ("PING_CHECK: {}", ["TCP_CHECK", "HTTP_GET", "PING_CHECK"]),
         ("type: dns, protocol: TCP", ["TCP_CHECK"]),
-        ("type: dns, protocol: TCP, query: example.com", ["TCP_CHECK", "DNS_CHECK"]),
+        ("type: dns, protocol: TCP, query: example.com", ["TCP_CHECK", "DNS_CHECK", "UPSTREAM_CHECK"]),
         ("type: dns, DNS_CHECK: {name: example.com}", ["DNS_CHECK"]),
         ("type: mysql, login: lvs, PING_CHECK: {}", ["MYSQL_CHECK", "PING_CHECK"]),
     ],

@@ -86,6 +86,29 @@ connections. With the agent, fail_open also keeps such a service up.
 +     }
 + }
 
+@ ssh-behind-snat
+Since 9.8, OpenSSH refuses an address for a while after three or four wrong logins. With snat, that is the director's
+address, which all clients share. Exempt it with PerSourcePenaltyExemptList, or let the servers see the clients.
+- virtual_server 10.0.0.1 22 {
+-     lvs_method NAT
+-     protocol TCP
+-     delay_loop 1
+-     @lvs_agent snat
+-     real_server 10.1.0.2 22 {
+-         TCP_CHECK {
+-         }
+-     }
+- }
++ virtual_server 10.0.0.1 22 {
++     lvs_method NAT
++     protocol TCP
++     delay_loop 1
++     real_server 10.1.0.2 22 {
++         TCP_CHECK {
++         }
++     }
++ }
+
 @ slow-start-ignored
 slow_start raises the weight of a returning server step by step. rr, lc and dh only ask whether a weight is 0.
 - virtual_server 10.0.0.1 80 {

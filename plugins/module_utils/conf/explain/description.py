@@ -35,6 +35,14 @@ site down. This port or page could be either, so the check fails closed until yo
 + vip: 192.0.2.80
 + track: {port: 9000, path: /check, fail_open: true}
 
+@ keyword-without-effect
+A default of the service's type, or another keyword, limits what this keyword does. Most defaults give way by
+themselves. This one stays, because clients could be lost without it. Write it or its opposite to end the warning.
+- vip: 192.0.2.80
+- services: [{type: http, real_servers: [192.0.2.11, 192.0.2.12], quorum: 2}]
++ vip: 192.0.2.80
++ services: [{type: http, real_servers: [192.0.2.11, 192.0.2.12], quorum: 2, fail_open: false}]
+
 @ track-without-tls
 A `track` with a path and without a type uses TLS only on port 443. The port and the path are those of a Kubernetes API
 server, which speaks only TLS, so the check would fail on every host.

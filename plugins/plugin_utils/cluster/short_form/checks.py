@@ -11,6 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
+from ansible_collections.lvs.cluster.plugins.module_utils.network import SSH_PORTS
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
@@ -25,8 +26,8 @@ if TYPE_CHECKING:
 
 PATRONI_PORT = 8008
 _BLOCKS = {check.keyword: check for check in model.CHECKS}
-_OF_HOST = ("TCP_CHECK", "PING_CHECK", "BFD_CHECK", "FILE_CHECK")
-"""These do not ask the application, so they cannot take the place of a check that does."""
+_OF_HOST = ("TCP_CHECK", "PING_CHECK", "BFD_CHECK", "FILE_CHECK", "UPSTREAM_CHECK")
+"""These can pass without the application, so they cannot take the place of its check."""
 _FRONT_PAGE_STATUSES = ("200-399", 401)
 """Unlike a health page, the front page of a working site may redirect, or ask for a login."""
 _ANY_DNS_RESPONSE = {
@@ -37,10 +38,12 @@ _ANY_DNS_RESPONSE = {
 """Asks for the address of localhost, and compares only the ID. DNS_CHECK needs a name that the server has, and
 resolvers and authoritative servers have none in common."""
 _ACCOUNT = {"login": "login", "password": "passwd"}
+_UPSTREAM_TIMERS = {"delay_loop": 10, "warmup": 1, "connect_timeout": 5, "retry": 2, "delay_before_retry": 1}
+"""Each of these queries goes upstream, where it can be slow or get lost."""
 _OPTIONS = {
     "path": ("HTTP_GET.url[0].path", "SSL_GET.url[0].path"),
     "status_code": ("HTTP_GET.url[0].status_code", "SSL_GET.url[0].status_code"),
-    "query": ("DNS_CHECK.name",),
+    "query": ("DNS_CHECK.name", "UPSTREAM_CHECK.name"),
     "patroni": ("HTTP_GET.connect_port",),
     "login": ("PGSQL_CHECK.login", "MYSQL_CHECK.login", "REDIS_CHECK.login"),
     "password": ("PGSQL_CHECK.passwd", "MYSQL_CHECK.passwd", "REDIS_CHECK.passwd"),
@@ -68,11 +71,22 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
             reading.refuse("unknown-keyword", f"{path}.{key}", f"the type {name} has no {key}", f"it is for {fitting}")
         elif is_on(written.get(key)):
             _require_check_of_key(reading, "HTTP_GET" if key == "patroni" else kind.check, written, f"{path}.{key}")
+    _warn_of_replaced_keys(reading, written, path)
     if kind.primary_query:
         _require_primary_check(reading, kind, written, path)
     elif kind.has_primary and reading.has_keepalived and list_own_checks(written) in ([], [kind.check]):
         _refuse_keepalived(reading, kind, path)
     return kind
+
+
+def _warn_of_replaced_keys(reading: Reading, written: Block, path: str) -> None:
+    """A `url` of the user's replaces the type's whole list, into which `path` and `status_code` go."""
+    word = TYPES[str(written["type"]).lower()].check
+    if _has_option(written, word, "url") or _has_option(written, word, "urls"):
+        for key in ("path", "status_code"):
+            if key in written:
+                message = f"it has no effect, because the url of {word} replaces the type's"
+                reading.warn("keyword-without-effect", f"{path}.{key}", message, "move it into that url")
 
 
 def _require_check_of_key(reading: Reading, word: str, written: Block, path: str) -> None:
@@ -129,12 +143,28 @@ def make_application_check(kind: ServiceType, written: Block) -> Block:
     if kind.check in ("HTTP_GET", "SSL_GET"):
         return {kind.check: _make_page_check(kind, written)}
     if kind.check == "DNS_CHECK" and "query" in written:
-        return {"DNS_CHECK": {"type": "SOA", "name": written["query"]}}
+        return {"DNS_CHECK": {"type": "A", "name": written["query"]}}
     if kind.check == "DNS_CHECK" and kind.check not in written:
         return {"UDP_CHECK": dict(_ANY_DNS_RESPONSE)}
     if kind.check == "UDP_CHECK" and not _has_option(written, "UDP_CHECK", "require_reply"):
         return {"UDP_CHECK": {}, "PING_CHECK": {}}  # a closed port refuses the datagram, but a dead host does not
     return {}
+
+
+def make_upstream_check(application_check: Block, written: Block) -> Block:
+    """Return the check that finds a resolver without an upstream, unless the user has replaced the type's query."""
+    if not application_check or "checks" in written:
+        return {}
+    options = dict(_UPSTREAM_TIMERS)
+    for word in options.keys() & written.keys():  # the service's timers can only make it gentler
+        if isinstance(written[word], (int, float)):
+            options[word] = max(options[word], written[word])
+    return {"UPSTREAM_CHECK": {"name": written["query"], **options} if "query" in written else options}
+
+
+def make_host_check(port: object) -> Block:
+    """Return the options that a TCP_CHECK of this port needs with the agent."""
+    return {"half_open": True} if str(port) in map(str, SSH_PORTS) else {}
 
 
 def _has_option(written: Block, word: str, option: str) -> bool:
@@ -148,7 +178,7 @@ def _make_page_check(kind: ServiceType, written: Block) -> Block:
         url["status_code"] = written["status_code"]
     elif "path" not in written:
         url["status_code"] = list(_FRONT_PAGE_STATUSES)
-    if kind.check == "SSL_GET" and "virtualhost" in written:
+    if kind.check == "SSL_GET" and "'virtualhost':" in str(written):  # also in the check, or in a real server
         return {"enable_sni": True, "url": [url]}
     return {"url": [url]}
 

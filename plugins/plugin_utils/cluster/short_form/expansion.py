@@ -91,7 +91,8 @@ def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
         services.add_service(reading, config, service, place, served, "NAT" if gateways else "DR")
     connections.add_settings(config, description.get("services"))
     derived = [str(vip.address) for vip in (*addresses, *gateways) if "virtual_router_id" not in vip.keywords]
-    return Expansion(config, list(dict.fromkeys(reading.findings)), reading.places, derived, reading.warnings)
+    warnings = list(dict.fromkeys(reading.warnings))
+    return Expansion(config, list(dict.fromkeys(reading.findings)), reading.places, derived, warnings)
 
 
 def _split_keywords(reading: Reading, description: Block) -> tuple[Block, Block]:

@@ -41,7 +41,7 @@ OF_VIP = {
 OF_CHECK = {
     "path": Key(("string",), "the page that the check requests"),
     "status_code": Key(("string", "integer", "array"), "the HTTP statuses of a healthy server"),
-    "query": Key(("string",), "the domain whose SOA record the check requests"),
+    "query": Key(("string",), "the name whose address the check requests"),
     "patroni": Key(("boolean", "integer"), "ask Patroni for the primary: true, or the port of its REST API"),
     "login": Key(("string",), "the account with which the check asks whether a server accepts writes"),
     "password": Key(("string",), "the password of that account"),

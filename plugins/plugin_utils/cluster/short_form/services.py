@@ -13,7 +13,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested, shape_of
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, connections, keys, primaries
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
+    checks,
+    connections,
+    keys,
+    precedence,
+    primaries,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
     get_attribute,
@@ -31,8 +37,6 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import ServiceType
 
 _OF_HASH = ("mh_port", "mh_fallback")
-_HASH_FLAGS = (*_OF_HASH, "sh_port", "sh_fallback", "flag_1", "flag_2")
-"""All spellings of the flags of mh."""
 _OF_EQUAL_SERVERS = (
     "floor",
     "fail_open",
@@ -76,13 +80,15 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
     for head, origin in _list_addresses(reading, written, path, vips):
         for protocol in protocols:
             own = _select_keywords(written, [other for other in protocols if other != protocol])
-            defaults = {**head, **_list_defaults(kind, protocol, written, method)}
+            defaults = {**head, **_list_defaults(reading, kind, protocol, written, method)}
             if primaries.has_one_primary(kind, written, has_keepalived=reading.has_keepalived):
                 _follow_one_primary(defaults, protocol)
                 defaults.update(primaries.limit_wrong_replies(written, "connect_timeout"))
             if defaults["lvs_sched"] == "wlc" and _uses_hash(config, own, has_keepalived=reading.has_keepalived):
                 defaults.update(HASHED_CONNECTIONS)
+            precedence.yield_to_keywords(defaults, own)
             _adapt_defaults(defaults, own, has_keepalived=reading.has_keepalived)
+            precedence.warn_of_defaults(reading, defaults, own, path)
             service = checks.merge_keywords(defaults, own, model.VirtualServer)
             long_path = reading.append_block(config, "virtual_server", service, path)
             for word in defaults.keys() - own.keys() - set(CHECKS):
@@ -128,11 +134,16 @@ def _select_keywords(written: Block, other_protocols: Sequence[str]) -> Block:
     return {key: value for key, value in written.items() if key not in left_out}
 
 
-def _list_defaults(kind: ServiceType, protocol: str, written: Block, method: str) -> Block:
-    defaults = {"protocol": protocol, "lvs_method": method, **kind.keywords[protocol]}
+def _list_defaults(reading: Reading, kind: ServiceType, protocol: str, written: Block, method: str) -> Block:
+    defaults: Block = {"protocol": protocol, "lvs_method": method, **kind.keywords[protocol]}
     # The check of DNS uses UDP, which the servers of a service for TCP alone may lack.
     if protocol == next(iter(kind.keywords)) or "protocol" not in written or "query" in written:
-        defaults.update(checks.make_application_check(kind, written))
+        application_check = checks.make_application_check(kind, written)
+        defaults.update(application_check)
+        if kind.check == "DNS_CHECK" and not reading.has_keepalived:
+            defaults.update(checks.make_upstream_check(application_check, written))
+    if "TCP_CHECK" in defaults and not reading.has_keepalived:
+        defaults["TCP_CHECK"] = {**defaults["TCP_CHECK"], **checks.make_host_check(written.get("port"))}
     if _keeps_last_primary(kind, written):
         defaults["floor"] = 1
     if written.keys().isdisjoint(("ports", "fwmark", "group")):
@@ -171,7 +182,7 @@ def _uses_hash(config: Block, written: Block, *, has_keepalived: bool) -> bool:
     # keepalived does not limit a server that hangs. With snat or dns_pool, a hash would not save a connection.
     if has_keepalived or is_on(values.get("snat")) or is_on(values.get("dns_pool")):
         return False
-    if not values.keys().isdisjoint(_HASH_FLAGS) or is_on(values.get("sloppy_tcp")):
+    if not values.keys().isdisjoint(precedence.HASH_FLAGS) or is_on(values.get("sloppy_tcp")):
         return True
     return connections.needs_hash(config) and not is_on(values.get("agent_check"))
 

@@ -114,7 +114,7 @@ def _add_conditions(reading: Reading, config: Block, written: Block, path: str, 
         conditions = checks.make_application_check(kind, written)
         conditions.pop("PING_CHECK", None)
         if not kind.check or is_on(written.get("patroni")):  # Patroni gives 503 also for a database that is down
-            conditions["TCP_CHECK"] = {}
+            conditions["TCP_CHECK"] = checks.make_host_check(port)
         if kind.has_primary or is_on(written.get("one_primary")):
             defaults = {"name": name, **_DATABASE_TIMERS}
             defaults.update(
