@@ -133,6 +133,13 @@ parts:
     needs: [hosts]
     setup: [image, deb]
     prints_measurements: true
+  shipped:
+    title: the types with their servers as the makers ship them
+    paths: [tests/lab/shipped]
+    lane: alone  # A starved node leaves its cluster.
+    needs: [micromamba]
+    setup: [conda, galera, patroni, newkernel]
+    prints_measurements: true
   verdict:
     title: sabotage and harmful changes, judged by a client
     paths: [tests/lab/verdict]
@@ -172,6 +179,7 @@ fast_kernel:
   tests/lab/plays/test_network_manager.py: false
   tests/lab/plays/test_readme.py: false  # as a new user
   tests/lab/safe: true
+  tests/lab/shipped: true
   tests/lab/transaction: true
   tests/lab/verdict/test_harmful_changes.py: true
   tests/lab/verdict/test_sabotage.py: true
@@ -402,6 +410,7 @@ tiers:
   tests/lab/safe: all
   tests/lab/sandbox: all
   tests/lab/sandbox/test_sandbox_isolation.py: {"*": all, test_a_floating_ip_*: ci}
+  tests/lab/shipped: all
   tests/lab/ufw: all
   tests/lab/verdict: all
   tests/lab/versions: all

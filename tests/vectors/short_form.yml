@@ -146,6 +146,7 @@
           connect_port: 8008
           url:
             - {path: /primary}
+          tls_fallback: true
         standby_status: 503
         one_primary: true
         real_servers: pool
@@ -161,7 +162,12 @@
         delay_before_retry: 1
         reset_connections: true
         TCP_CHECK: {connect_timeout: 1}
-        PGSQL_CHECK: {login: lvs, request: select 1 where not pg_is_in_recovery(), database: postgres}
+        PGSQL_CHECK:
+          login: lvs
+          request: >-
+            select 1 where not pg_is_in_recovery() and (current_setting('transaction_read_only') = 'off' or exists (select 1
+            from pg_show_all_settings() where name = 'default_transaction_read_only' and source ~ 'user|database'))
+          database: postgres
         no_row_is_standby: true
         one_primary: true
         real_servers: pool

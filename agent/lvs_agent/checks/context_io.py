@@ -18,6 +18,7 @@ from .protocols.http import HttpCheck
 from .protocols.tcp import ACCEPTED
 from .scheduler import State
 from .slots import Slots
+from .starttls import StartTls, Upgradable
 from .tls_settings import TlsCheck
 
 if TYPE_CHECKING:
@@ -103,7 +104,11 @@ class Context:
         if tls_context is None:
             tls_context = self._contexts[tls] = create_context(tls)
         name = check.server_name(step)
-        return TlsConversation(tls_context, name or (check.endpoint.address if tls.verify else None), conversation, tls)
+        name = name or (check.endpoint.address if tls.verify else None)
+        secured = TlsConversation(tls_context, name, conversation, tls)
+        if isinstance(conversation, Upgradable):
+            return StartTls(conversation, secured, is_optional=tls.is_optional)
+        return secured
 
     def warn(self, key: Key, name: str, text: str) -> None:
         """Log a warning, at most once a day for each check."""

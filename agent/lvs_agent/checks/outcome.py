@@ -43,6 +43,8 @@ class Outcome(NamedTuple):
     """The HTTP status code, if it is the reason of the failure."""
     is_equal: bool = False
     """After a success: the server is one of a cluster of equals, such as Galera, in which all may get writes."""
+    may_be_tls: bool = False
+    """After a failure inside TLS: the same request may succeed in clear text."""
 
 
 NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Callable, Union, get_args
 from .agent_io import AgentTask
 from .context_io import Context, Key, OnResult
 from .datagram_io import DatagramTask
+from .fallback_io import FallbackCheck, FallbackTask
 from .file_io import FileTask
 from .protocols.bfd import BfdCheck, BfdTask
 from .protocols.load_agent import AgentCheck
@@ -32,6 +33,7 @@ Check = Union[StreamCheck, DatagramCheck, MiscCheck, FileCheck, BfdCheck]
 TASKS: dict[type, type[Task[Any]]] = {
     **dict.fromkeys(get_args(StreamCheck), StreamTask),
     **dict.fromkeys(get_args(DatagramCheck), DatagramTask),
+    **dict.fromkeys(get_args(FallbackCheck), FallbackTask),
     AgentCheck: AgentTask,
     UpstreamCheck: UpstreamTask,
     MiscCheck: ScriptTask,

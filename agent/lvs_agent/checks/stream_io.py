@@ -176,7 +176,7 @@ class StreamTask(Task[StreamCheckT_co]):
                 self.close(Outcome(False, os.strerror(error_code), kind=classify_errno(error_code)))
                 return
         try:
-            conversation = self.conversation = self.context.converse(self.check, self.state.step)
+            conversation = self.conversation = self.converse()
         except OSError as error:  # this host's certificate or key says nothing about the server
             self.abandon()
             self.postpone(error)
@@ -196,6 +196,10 @@ class StreamTask(Task[StreamCheckT_co]):
         self.extend_deadline()
         if self.send(sock, data) and bits & _READABLE:
             self.ready(bits)
+
+    def converse(self) -> Conversation:
+        """Start the conversation for a new connection."""
+        return self.context.converse(self.check, self.state.step)
 
     def send(self, sock: socket.SocketType, data: bytes) -> bool:
         """Send as much as possible; the rest waits for the next event. Returns False if the attempt is over."""

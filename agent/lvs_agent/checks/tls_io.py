@@ -36,7 +36,7 @@ class TlsConversation(Conversation):
     sni: the server name to send, or None. tls: the settings for the expiry warning and the TLS shutdown.
     """
 
-    __slots__ = ("_expires", "_incoming", "_inner", "_object", "_open", "_outgoing", "_tls")
+    __slots__ = ("_expires", "_incoming", "_inner", "_object", "_open", "_outgoing", "_tls", "has_data")
 
     def __init__(self, context: ssl.SSLContext, sni: str | None, inner: Conversation, tls: Tls) -> None:
         self._tls = tls
@@ -46,6 +46,13 @@ class TlsConversation(Conversation):
         self._inner = inner
         self._open = False
         self._expires: object = None
+        self.has_data = False
+        """Whether the server has sent anything inside TLS."""
+
+    @property
+    def is_established(self) -> bool:
+        """Whether the handshake is complete."""
+        return self._open
 
     def opened(self) -> Step:
         """Send the client hello."""
@@ -133,7 +140,10 @@ class TlsConversation(Conversation):
         return self._write(self._inner.opened())
 
     def _pass_on(self, data: bytes) -> Outcome | None:
-        return self._write(self._inner.received(data)) if data else self._inner.ended()
+        if not data:
+            return self._inner.ended()
+        self.has_data = True
+        return self._write(self._inner.received(data))
 
     def _write(self, step: Step) -> Outcome | None:
         if step[0]:

@@ -14,7 +14,7 @@ class Tls:
     enable_sni: send sni_name or, if that is None, the virtual host of the url or the check. verify: the certificate
     must be trusted and match the server name, or else the address. expiry: warn so many days before the certificate
     expires, 0 for never. compliant: end TLS with a close_notify (tls_compliant). alpn: the
-    protocol that the server must agree to.
+    protocol that the server must agree to. is_optional: a check of a database may go on in clear text.
     """
 
     enable_sni: bool = False
@@ -27,6 +27,7 @@ class Tls:
     expiry: int = 0
     compliant: bool = False
     alpn: str | None = None
+    is_optional: bool = False
 
 
 class TlsCheck:

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
 _IF_MISSING = "correct the path, or install the file on the directors: a reload there refuses a missing one"
 
@@ -55,5 +55,9 @@ def _list_used_files(document: model.Document) -> Iterator[tuple[str, model.Ssl]
         if files.ca:
             yield "SSL ca", model.Ssl(ca=files.ca)
     for check in checks:
-        if isinstance(check, model.TlsCheck) and check.tls and check.tls_ca:
+        if not isinstance(check, model.TlsCheck) or not effective.may_use_tls(check):
+            continue
+        if check.tls_ca:
             yield f"{check.keyword} tls_ca", model.Ssl(ca=check.tls_ca)
+        if isinstance(check, model.SqlCheck) and check.tls_certificate:
+            yield f"{check.keyword} tls_certificate", model.Ssl(certificate=check.tls_certificate, key=check.tls_key)

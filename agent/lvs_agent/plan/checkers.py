@@ -229,7 +229,8 @@ def _http(real: Real, declared: model.HttpGet) -> HttpCheck:
             "h2" if declared.http2 else None,
         )
     protocol = "2" if declared.http2 else (declared.http_protocol or "1.0").upper()
-    return HttpCheck(_endpoint(real, declared), urls, host, protocol, tls, declared.proxy_protocol)
+    tls_fallback = bool(declared.tls_fallback) and tls is None
+    return HttpCheck(_endpoint(real, declared), urls, host, protocol, tls, declared.proxy_protocol, tls_fallback)
 
 
 def _url(url: model.HttpUrl) -> Url:

@@ -55,11 +55,13 @@ def own_check(block: model.VirtualServer, server: model.RealServer, declared: mo
         # Without the protocol, so that the services for UDP and TCP share one query.
         service = f"{block.find_address() or block.group or block.fwmark} {block.port or ''}".rstrip()
         return UpstreamCheck(end, declared.name or declared.DOMAIN, service)
+    if isinstance(declared, model.MysqlCheck):
+        return _mysql(block, declared, end)
     return _MAKERS[type(declared)](declared, end)
 
 
 def _tls(declared: model.TlsCheck) -> Tls | None:
-    if not declared.tls:
+    if not effective.may_use_tls(declared):
         return None
     verify = bool(declared.tls_verify)
     expiry = effective.tls_expiry(declared) if verify else 0
@@ -106,12 +108,22 @@ def _nntp(declared: model.NntpCheck, end: Endpoint) -> Check:
     return NntpCheck(end, declared.request, _tls(declared))
 
 
-def _mysql(declared: model.MysqlCheck, end: Endpoint) -> Check:
-    return MysqlCheck(end, declared.login, declared.passwd or "", declared.database, declared.request)
+def _database_tls(declared: model.SqlCheck) -> Tls | None:
+    """A check that verifies the certificate must not go on in clear text, or an impostor would just offer no TLS."""
+    tls, is_optional = _tls(declared), not (declared.tls or declared.tls_verify)
+    return tls and replace(tls, certificate=declared.tls_certificate, key=declared.tls_key, is_optional=is_optional)
+
+
+def _mysql(block: model.VirtualServer, declared: model.MysqlCheck, end: Endpoint) -> Check:
+    """A query for the primary is one for writes. Other services may be content with a node that only serves reads."""
+    words = (declared.login, declared.passwd or "", declared.database, declared.request)
+    needs_quorum = bool(block.one_primary or block.no_row_is_standby)
+    return MysqlCheck(end, *words, _database_tls(declared), needs_quorum)
 
 
 def _pgsql(declared: model.PgsqlCheck, end: Endpoint) -> Check:
-    return PgsqlCheck(end, declared.login, declared.passwd or "", declared.database, declared.request)
+    words = (declared.login, declared.passwd or "", declared.database, declared.request)
+    return PgsqlCheck(end, *words, _database_tls(declared))
 
 
 def _redis(declared: model.RedisCheck, end: Endpoint) -> Check:
@@ -129,7 +141,6 @@ _MAKERS: dict[type, Callable[[Any, Endpoint], Check]] = {
     model.PopCheck: _pop,
     model.LdapCheck: _ldap,
     model.NntpCheck: _nntp,
-    model.MysqlCheck: _mysql,
     model.PgsqlCheck: _pgsql,
     model.RedisCheck: _redis,
     model.RadiusCheck: _radius,

@@ -22,7 +22,7 @@ from .other_tools import MAX_FILE_SIZE, text_of
 
 FOLDER = "/etc/keepalived"
 MAIN = f"{FOLDER}/keepalived.conf"
-_KEY_FILE_WORDS = ("ca", "certificate", "key", "tls_ca", "smtp_ca_file")
+_KEY_FILE_WORDS = ("ca", "certificate", "key", "tls_ca", "tls_certificate", "tls_key", "smtp_ca_file")
 _PACKAGED = ("/usr/", "/bin/", "/sbin/", "/lib/", "/etc/ssl/certs/", "/etc/pki/ca-trust/")
 _NOT_PACKAGED = ("/usr/local/", "/usr/libexec/keepalived/")
 _SCRIPT_SUFFIXES = (".sh", ".bash", ".py", ".pl", ".rb")

@@ -8,20 +8,22 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import lvs
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey, format_destination
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.guard import build_expected_state
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Weight
 
     from lvs_agent.ipvs.diff import Change
     from lvs_agent.ipvs.table import Table
+
+_QUERY_OF_1_3 = "select 1 where not pg_is_in_recovery()"
 
 
 def compare_documents(old: model.Document | None, new: model.Document) -> dict[str, str]:
@@ -184,6 +186,23 @@ def describe_upstream_queries(old: model.Document, new: model.Document) -> str:
 def _checks_upstream(block: model.VirtualServer) -> bool:
     checks = (check for server in block.server_blocks for check in server.checks)
     return any(getattr(check, "keyword", "") == "UPSTREAM_CHECK" for check in checks)
+
+
+def describe_stricter_query(old: model.Document, new: model.Document) -> str:
+    """Return a warning if the query of `type: postgresql` changes, as in a short form of 1.3 without an edit."""
+    if _QUERY_OF_1_3 not in _list_queries(old) or TYPES["postgresql"].primary_query not in _list_queries(new):
+        return ""
+    return (
+        "The check of PostgreSQL now takes a server with default_transaction_read_only in its configuration files for a"
+        f" standby. To send it clients all the same, write `PGSQL_CHECK: {{request: {_QUERY_OF_1_3}}}` beside `type`"
+    )
+
+
+def _list_queries(document: model.Document) -> set[str | None]:
+    servers = [server for block in document.virtual_servers for server in block.server_blocks]
+    checks = [check for server in servers for check in server.checks]
+    checks += [check for block in document.vrrp_track_checks for check in block.checks]
+    return {check.request for check in checks if isinstance(check, model.PgsqlCheck)}
 
 
 def _count_connections(change: Change, table: Table, counts: Mapping[str, Sequence[int]]) -> TableChange:

@@ -198,7 +198,8 @@ class Turn:
         """Return a warning, or '', for each default of the short form that has changed since the last play."""
         if not (self.old and self.wanted):
             return []
-        return [diffs.describe_lost_hash(self.old, self.wanted), diffs.describe_upstream_queries(self.old, self.wanted)]
+        changes = (diffs.describe_lost_hash, diffs.describe_upstream_queries, diffs.describe_stricter_query)
+        return [describe(self.old, self.wanted) for describe in changes]
 
     def describe_hand_edit(self, host: str) -> str:
         """Return the warning about an edit on the director that the change replaces, or ''."""

@@ -53,7 +53,7 @@ recommended:
     delay_loop: 1
     delay_before_retry: 1
     TCP_CHECK: {connect_timeout: 1}
-    HTTP_GET: {connect_port: 8008, url: [{path: /primary}]}
+    HTTP_GET: {connect_port: 8008, url: [{path: /primary}], tls_fallback: true}
     standby_status: 503
     reset_connections: true
     one_primary: true

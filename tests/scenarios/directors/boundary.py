@@ -251,7 +251,7 @@ def _list_modules():
 def _list_models():
     tasks = dict(runner_io.TASKS)
     for check, task in tasks.items():
-        if task in (runner_io.StreamTask, runner_io.DatagramTask, runner_io.ScriptTask):
+        if task in (runner_io.StreamTask, runner_io.FallbackTask, runner_io.DatagramTask, runner_io.ScriptTask):
             tasks[check] = servers.Attempts
     return [
         # processes

@@ -23,6 +23,6 @@ def test_a_check_runs_over_its_declared_protocol(kind, service_protocol):
     service = model.VirtualServer(address="192.0.2.80", port=80, protocol=service_protocol)
     ((_key, (_schedule, check)),) = checks_of(Real(model.Document(), service, server, None), "", "", {})
     protocol = "tcp"
-    if TASKS[type(check)] is not StreamTask:
+    if not issubclass(TASKS[type(check)], StreamTask):
         protocol = "icmp" if check.protocol else "udp"
     assert (check.name, protocol) == (kind.keyword, kind.ip_protocol or service_protocol.lower())

@@ -141,7 +141,7 @@ COLUMN = mysql.encode_packet(1, b"\x01") + mysql.encode_packet(2, b"\x03def") + 
         (SQL, (hello(), LOGGED, LOGGED), False, "query: no row"),
         (SQL, (hello(), LOGGED, REFUSED), False, "query: 1045 Access denied"),
         (SQL, (hello(b"caching_sha2_password"), mysql.encode_packet(2, b"\x01\x03"), LOGGED, COLUMN, mysql.encode_packet(4, b"\x011")), True, "the query gives a row"),
-        (SQL, (hello(b"caching_sha2_password"), mysql.encode_packet(2, b"\x01\x04"), REFUSED), False, "login: caching_sha2_password requires TLS for the first login; log in once with another client"),
+        (SQL, (hello(b"caching_sha2_password"), mysql.encode_packet(2, b"\x01\x04"), REFUSED), False, "login: caching_sha2_password needs TLS, or the password is wrong"),
         (SQL, (hello(), mysql.encode_packet(2, b"\xfemysql_native_password\0" + bytes(21)), LOGGED, COLUMN + mysql.encode_packet(4, b"\x011")), True, "the query gives a row"),
         (SQL, (hello(), mysql.encode_packet(2, b"\xfedialog\0" + bytes(21)), REFUSED), False, "login: the server requires dialog, which this check does not support"),
         (SQL, (mysql.encode_packet(0, b""),), False, "response is not MySQL's: b''"),

@@ -80,6 +80,7 @@ class HttpCheck:
     http_protocol: str = "1.0"
     tls: Tls | None = None
     proxy_protocol: str | None = None
+    tls_fallback: bool = False
 
     @property
     def name(self) -> str:

@@ -3,7 +3,7 @@
 """PGSQL_CHECK: expects an answer from PostgreSQL; can also log in and run a query that must return a row.
 
 PostgreSQL's documentation, chapter "Frontend/Backend Protocol" (version 3.0), "Message Flow" and "Message Formats".
-Supported authentication: cleartext, md5, SCRAM-SHA-256.
+Supported authentication: cleartext, md5, SCRAM-SHA-256. TLS follows an SSLRequest ("SSL Session Encryption").
 
 The client side of SCRAM-SHA-256 without channel binding. RFC 5802, 3 and 5; RFC 7677.
 """
@@ -19,9 +19,12 @@ import struct
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ...failure_kind import FailureKind
 from ...system import md5
 from ...text import octets
 from ..outcome import NO_ROW, Conversation, Outcome, Step
+from ..starttls import Upgradable
+from ..tls_settings import Tls, TlsCheck
 from .excerpt import make_excerpt
 
 if TYPE_CHECKING:
@@ -33,6 +36,10 @@ MAX_ITERATIONS = 100_000
 
 class ScramError(Exception):
     """The server's message is invalid, or the server does not know the password."""
+
+
+class _UnsupportedError(Exception):
+    """The server wants a login method that the check lacks."""
 
 
 class Scram:
@@ -98,10 +105,14 @@ _SSL_REQUEST = struct.pack("!II", 8, 80877103)
 _VERSION = 196608
 _TERMINATE = b"X\0\0\0\x04"
 _OK, _CLEAR, _MD5, _SASL, _SASL_CONTINUE, _SASL_FINAL = 0, 3, 5, 10, 11, 12
+_REFUSED_LOGIN = b"28"
+"""The class of SQLSTATEs for a wrong password and for the rules of pg_hba.conf."""
+_ABOUT_ACCOUNT = (_REFUSED_LOGIN, b"3D000", b"42501", b"53300")
+"""These say nothing about the server's role. The others: no such database, no privilege, too many connections."""
 
 
 @dataclass(frozen=True)
-class PgsqlCheck:
+class PgsqlCheck(TlsCheck):
     """One PGSQL_CHECK. login: None checks only whether PostgreSQL answers; query: must return at least one row."""
 
     endpoint: Endpoint
@@ -109,12 +120,15 @@ class PgsqlCheck:
     passwd: str = ""
     database: str | None = None
     query: str | None = None
+    tls: Tls | None = None
     name = "PGSQL_CHECK"
     steps = 1
 
     def converse(self, _step: int) -> Conversation:
         """Start one session."""
-        return _Greeting() if self.login is None else _Session(self, self.login, secrets.token_urlsafe(18))
+        if self.login is None and (self.tls is None or self.tls.is_optional):
+            return _Greeting()
+        return _Session(self, self.login or "", secrets.token_urlsafe(18))
 
 
 class _Greeting(Conversation):
@@ -137,24 +151,36 @@ def message(kind: bytes, content: bytes) -> bytes:
     return kind + struct.pack("!I", len(content) + 4) + content
 
 
-class _Session(Conversation):
-    __slots__ = ("_buffer", "_check", "_logged_in", "_login", "_nonce", "_rows", "_scram")
+class _Session(Upgradable):
+    __slots__ = ("_awaits_tls", "_buffer", "_check", "_logged_in", "_login", "_nonce", "_rows", "_scram")
 
     def __init__(self, check: PgsqlCheck, login: str, nonce: str) -> None:
+        super().__init__()
         self._check, self._login, self._nonce = check, login, nonce
+        self._awaits_tls = False
         self._buffer = b""
         self._scram: Scram | None = None
         self._logged_in = False
         self._rows = 0
 
     def opened(self) -> Step:
-        """Send the start-up message."""
+        """Ask for TLS first, if the check may use it."""
+        if self._check.tls is not None and not self.uses_tls:
+            self._awaits_tls = True
+            return _SSL_REQUEST, None
+        return self._start_up()
+
+    def _start_up(self) -> Step:
+        if self._check.login is None:
+            return b"", Outcome(True, "answers with TLS")
         words = ("user", self._login, "database", self._check.database or self._login, "application_name", "lvs-agent")
         content = struct.pack("!I", _VERSION) + b"".join(octets(word) + b"\0" for word in words) + b"\0"
         return struct.pack("!I", len(content) + 4) + content, None
 
     def received(self, data: bytes) -> Step:
         """Part of an answer."""
+        if self._awaits_tls:
+            return self._negotiate_tls(data)
         self._buffer += data
         reply = b""
         while len(self._buffer) >= 5:
@@ -168,7 +194,9 @@ class _Session(Conversation):
             self._buffer = self._buffer[size + 1 :]
             try:
                 more, outcome = self._message(kind, content)
-            except (ScramError, struct.error, md5.Unavailable) as error:
+            except (_UnsupportedError, md5.Unavailable) as error:
+                more, outcome = b"", self._refuse_login(f"login: {error}")
+            except (ScramError, struct.error) as error:
                 more, outcome = b"", Outcome(False, f"login: {error}")
             reply += more
             if outcome is not None:
@@ -179,10 +207,38 @@ class _Session(Conversation):
         """The server closed the connection too early."""
         return Outcome(False, "closed without a response")
 
+    def _negotiate_tls(self, data: bytes) -> Step:
+        """Handle the response to the SSLRequest. Only a single letter is valid: more bytes could be an attacker's."""
+        self._awaits_tls = False
+        if data == b"S":
+            self.uses_tls = True
+            return b"", None
+        if data != b"N" and not data.startswith(b"E"):
+            excerpt = make_excerpt(data, 40, self._check.passwd)
+            return b"", Outcome(False, f"response is not PostgreSQL's: {excerpt!r}")
+        if data != b"N":  # a server that cannot fork, or a proxy that does not know the request
+            return b"", Outcome(False, "TLS: the server responds to the request with an error", may_be_tls=True)
+        if self._check.tls is not None and not self._check.tls.is_optional:
+            return b"", Outcome(False, "TLS: the server does not offer it", kind=FailureKind.NOT_ASKED)
+        return self._start_up()
+
+    def _refuse_login(self, text: str) -> Outcome:
+        """pg_hba.conf can have another rule for a connection without TLS."""
+        return Outcome(False, text, kind=FailureKind.NOT_ASKED, may_be_tls=self.uses_tls)
+
+    def _read_error(self, content: bytes) -> Outcome:
+        """Return the outcome of an ErrorResponse."""
+        fields = {part[:1]: part[1:] for part in content.split(b"\0") if part}
+        reason = make_excerpt(fields.get(b"M", b"error"), 120, self._check.passwd).decode("utf-8", "replace")
+        text, state = f"{'query' if self._logged_in else 'login'}: {reason}", fields.get(b"C", b"")
+        if state.startswith(_REFUSED_LOGIN) and not self._logged_in:
+            return self._refuse_login(text)
+        kind = FailureKind.NOT_ASKED if state.startswith(_ABOUT_ACCOUNT) else FailureKind.BAD_RESPONSE
+        return Outcome(False, text, kind=kind)
+
     def _message(self, kind: bytes, content: bytes) -> Step:
         if kind == b"E":
-            stage = "query" if self._logged_in else "login"
-            return b"", Outcome(False, f"{stage}: {_error(content, self._check.passwd)}")
+            return b"", self._read_error(content)
         if kind == b"R":
             return self._authenticate(content), None
         if kind == b"D":
@@ -213,7 +269,7 @@ class _Session(Conversation):
             )
         if method == _SASL and b"SCRAM-SHA-256" in rest.split(b"\0"):
             # PostgreSQL takes the user from the start-up message and ignores the name in SCRAM.
-            self._scram = Scram("", passwd, self._nonce)
+            self._scram = Scram("", _normalise(passwd), self._nonce)
             first = self._scram.first()
             return message(b"p", b"SCRAM-SHA-256\0" + struct.pack("!I", len(first)) + first)
         if method == _SASL_CONTINUE and self._scram is not None:
@@ -221,10 +277,14 @@ class _Session(Conversation):
         if method == _SASL_FINAL and self._scram is not None:
             self._scram.verify(rest)
             return b""
-        raise ScramError(f"the server requires authentication method {method}, which this check does not support")
+        raise _UnsupportedError(
+            f"the server requires authentication method {method}, which this check does not support"
+        )
 
 
-def _error(content: bytes, passwd: str) -> str:
-    """The message of an ErrorResponse."""
-    fields = {part[:1]: part[1:] for part in content.split(b"\0") if part}
-    return make_excerpt(fields.get(b"M", b"error"), 120, passwd).decode("utf-8", "replace")
+def _normalise(passwd: str) -> str:
+    if passwd.isascii():
+        return passwd
+    from .saslprep import prepare_password  # noqa: PLC0415 - Unicode's tables take memory, and few passwords need them
+
+    return prepare_password(passwd)

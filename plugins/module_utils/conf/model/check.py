@@ -205,6 +205,9 @@ class HttpGet(NetworkCheck):
     fast_recovery: bool | None = key(Flag(), "after a failure, one successful url is enough")
     http2: bool | None = key(Flag(), "use HTTP/2: without an upgrade in HTTP_GET, by ALPN in SSL_GET", agent=True)
     proxy_protocol: str | None = key(PROXY_VERSION, "begin with the header of the PROXY protocol", agent=True)
+    tls_fallback: bool | None = key(
+        OnOff(), "in HTTP_GET: if the response is not HTTP, ask again with TLS and accept any certificate", agent=True
+    )
     urls: tuple[HttpUrl, ...] = key(Blocks(HttpUrl), "pages to request", word="url", many=True, required=True)
 
 

@@ -417,6 +417,11 @@ def check_target(
     return check.connect_ip or real_server.address, port
 
 
+def may_use_tls(check: model.TlsCheck) -> bool:
+    """Whether a check of the agent's own may use TLS. Only those of databases do so without the keyword."""
+    return isinstance(check, model.SqlCheck) if check.tls is None else check.tls
+
+
 def tls_expiry(check: object) -> int:
     """The number of days before a verified certificate expires from which a warning is logged."""
     configured: int | None = getattr(check, "tls_expiry", None)

@@ -112,7 +112,7 @@ class NntpCheck(TlsCheck):
 
 
 @declared
-class SqlCheck(StreamCheck):
+class SqlCheck(TlsCheck):
     """What the checkers of databases have."""
 
     needs_login: ClassVar[bool] = True
@@ -121,6 +121,9 @@ class SqlCheck(StreamCheck):
     passwd: str | None = key(Word(_MAX_NAME_LENGTH), "password", secret=True)
     database: str | None = key(Word(_MAX_NAME_LENGTH), "database to use")
     request: str | None = key(Word(), "query that must return at least one row")
+    tls: bool | None = key(OnOff(), "on: require TLS; off: never use it (default: use it where it works)")
+    tls_certificate: str | None = key(Word(), "file with the check's certificate, for a server that asks for one")
+    tls_key: str | None = key(Word(), "file with that certificate's key (default: tls_certificate)")
 
 
 @declared

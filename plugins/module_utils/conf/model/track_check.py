@@ -56,7 +56,14 @@ def unit_name(word: str) -> str:
 def as_servers(block: VrrpTrackCheck) -> tuple[VirtualServer, RealServer]:
     """This host as a real server with the block's checks, for the code that handles checks of real servers."""
     real = RealServer(LOCAL_ADDRESS, None, checks=block.checks)
-    return VirtualServer(LOCAL_ADDRESS, delay_loop=interval(block), connect_timeout=timeout(block)), real
+    service = VirtualServer(
+        LOCAL_ADDRESS,
+        delay_loop=interval(block),
+        connect_timeout=timeout(block),
+        one_primary=block.one_primary,
+        no_row_is_standby=block.no_row_is_standby,
+    )
+    return service, real
 
 
 def virtual_servers(document: Document, words: tuple[str, ...]) -> list[VirtualServer]:

@@ -113,8 +113,10 @@ def _expression(context: RuleContext, expression: Expression, block: Declared, w
 def own_words_have_a_use(context: RuleContext, _server: model.VirtualServer, real: model.RealServer) -> None:
     """Some options of the agent's own checks have no effect without another one."""
     for check in real.checks:
-        if isinstance(check, model.TlsCheck) and not check.tls:
-            _useless(context, check, ("tls_name", "tls_verify", "tls_ca", "tls_expiry"), "tls")
+        if isinstance(check, model.TlsCheck) and not effective.may_use_tls(check):
+            _useless(context, check, ("tls_name", "tls_verify", "tls_ca", "tls_expiry", "tls_certificate"), "tls")
+        if isinstance(check, model.SqlCheck) and check.tls_certificate is None:
+            _useless(context, check, ("tls_key",), "tls_certificate")
         if isinstance(check, (model.TlsCheck, model.SslGet)) and not check.tls_verify:
             _useless(context, check, ("tls_ca", "tls_expiry"), "tls_verify")
         if isinstance(check, model.SqlCheck) and check.login is None:

@@ -44,7 +44,7 @@ _OPTIONS = {
     "path": ("HTTP_GET.url[0].path", "SSL_GET.url[0].path"),
     "status_code": ("HTTP_GET.url[0].status_code", "SSL_GET.url[0].status_code"),
     "query": ("DNS_CHECK.name", "UPSTREAM_CHECK.name"),
-    "patroni": ("HTTP_GET.connect_port",),
+    "patroni": ("HTTP_GET.connect_port", "SSL_GET.connect_port"),
     "login": ("PGSQL_CHECK.login", "MYSQL_CHECK.login", "REDIS_CHECK.login"),
     "password": ("PGSQL_CHECK.passwd", "MYSQL_CHECK.passwd", "REDIS_CHECK.passwd"),
     "database": ("PGSQL_CHECK.database", "MYSQL_CHECK.database"),
@@ -70,7 +70,8 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
             fitting = " or ".join(other for other in TYPES if key in TYPES[other].check_keys)
             reading.refuse("unknown-keyword", f"{path}.{key}", f"the type {name} has no {key}", f"it is for {fitting}")
         elif is_on(written.get(key)):
-            _require_check_of_key(reading, "HTTP_GET" if key == "patroni" else kind.check, written, f"{path}.{key}")
+            word = _choose_patroni_check(written) if key == "patroni" else kind.check
+            _require_check_of_key(reading, word, written, f"{path}.{key}")
     _warn_of_replaced_keys(reading, written, path)
     if kind.primary_query:
         _require_primary_check(reading, kind, written, path)
@@ -186,8 +187,9 @@ def _make_page_check(kind: ServiceType, written: Block) -> Block:
 def _make_primary_check(kind: ServiceType, written: Block) -> Block:
     keywords: Block = {}
     if is_on(written.get("patroni")):
-        port = PATRONI_PORT if habits.truth(written["patroni"]) else written["patroni"]
-        keywords.update(HTTP_GET={"connect_port": port, "url": [{"path": "/primary"}]}, standby_status=503)
+        word = _choose_patroni_check(written)
+        page = {"connect_port": _get_patroni_port(written), "url": [{"path": "/primary"}]}
+        keywords.update({word: page if word == "SSL_GET" else {**page, "tls_fallback": True}, "standby_status": 503})
     if "login" in written or _has_option(written, kind.check, "login"):
         check = {"login": written.get("login"), "request": kind.primary_query}
         if "password" in written:
@@ -196,6 +198,19 @@ def _make_primary_check(kind: ServiceType, written: Block) -> Block:
             check["database"] = written.get("database", "postgres")
         keywords.update({kind.check: check, "no_row_is_standby": True})
     return keywords
+
+
+def _get_patroni_port(written: Block) -> object:
+    return PATRONI_PORT if habits.truth(written["patroni"]) else written["patroni"]
+
+
+def _choose_patroni_check(written: Block) -> str:
+    """Return the keyword of the check that asks Patroni: the user's SSL_GET, unless that names another place."""
+    own = list_own_checks(written)
+    if "SSL_GET" not in own or "HTTP_GET" in own:
+        return "HTTP_GET"
+    options, port = written["SSL_GET"] if isinstance(written["SSL_GET"], dict) else {}, _get_patroni_port(written)
+    return "HTTP_GET" if "connect_ip" in options or str(options.get("connect_port", port)) != str(port) else "SSL_GET"
 
 
 def merge_keywords(defaults: Block, written: Block, block: type) -> Block:

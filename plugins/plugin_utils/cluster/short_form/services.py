@@ -197,6 +197,7 @@ def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) ->
         unfit.append("ops")  # the response needs the entry of its query
     if has_keepalived:
         unfit += ["fail_open", "sloppy_tcp", "bad_response_grace", "check_first", "drain_timeout"]
+        defaults.get("HTTP_GET", {}).pop("tls_fallback", None)
     scheduler = chosen.get("lvs_sched", defaults["lvs_sched"])
     if scheduler != "mh":
         unfit += _OF_HASH

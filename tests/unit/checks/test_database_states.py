@@ -1,0 +1,137 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the checks of databases make of a server's errors and of its cluster, and how they prepare a password."""
+
+from __future__ import annotations
+
+import struct
+
+import pytest
+
+from lvs_agent.checks.endpoint import Endpoint
+from lvs_agent.checks.protocols import mysql, pgsql
+from lvs_agent.checks.protocols.saslprep import prepare_password
+from lvs_agent.failure_kind import FailureKind
+
+END = Endpoint("192.0.2.1", 3306)
+BAD, NOT_ASKED, STANDBY = FailureKind.BAD_RESPONSE, FailureKind.NOT_ASKED, FailureKind.STANDBY
+LOGGED_IN = mysql.encode_packet(0, b"\x0a8\0\x07\0\0\0" + bytes(8)), mysql.encode_packet(2, bytes(7))
+EOF = b"\xfe\0\0\x02\0"
+
+
+def converse(check, *responses):
+    conversation = check.converse(0)
+    outcome = conversation.opened()[1]
+    for response in responses:
+        assert outcome is None
+        outcome = conversation.received(response)[1]
+    return outcome
+
+
+def encode_error(code):
+    return mysql.encode_packet(1, b"\xff" + struct.pack("<H", code) + b"#HY000no")
+
+
+def encode_result(*rows):
+    encoded = [b"".join(b"\xfc" + struct.pack("<H", len(value)) + value.encode() for value in row) for row in rows]
+    packets = (b"\x02", b"\x03def", b"\x03def", EOF, *encoded, EOF)
+    return b"".join(mysql.encode_packet(number, packet) for number, packet in enumerate(packets, 1))
+
+
+@pytest.mark.parametrize(
+    ("code", "kind"),
+    [
+        pytest.param(1045, NOT_ASKED, id="wrong password"),
+        pytest.param(1820, NOT_ASKED, id="expired password"),
+        pytest.param(1142, NOT_ASKED, id="no privilege"),
+        pytest.param(1040, NOT_ASKED, id="full"),
+        pytest.param(1047, BAD, id="Galera is not ready"),
+        pytest.param(1053, BAD, id="shutting down"),
+        pytest.param(3032, BAD, id="offline_mode"),
+    ],
+)
+@pytest.mark.parametrize("stage", [0, 1, 2], ids=["greeting", "login", "query"])
+def test_the_kind_of_an_error_of_mysql(stage, code, kind):
+    check = mysql.MysqlCheck(END, "me", query="select 1")
+    assert converse(check, *LOGGED_IN[:stage], encode_error(code)).kind is kind
+
+
+@pytest.mark.parametrize(
+    ("state", "kind"),
+    [
+        pytest.param(b"28P01", NOT_ASKED, id="wrong password"),
+        pytest.param(b"28000", NOT_ASKED, id="pg_hba.conf"),
+        pytest.param(b"3D000", NOT_ASKED, id="no such database"),
+        pytest.param(b"42501", NOT_ASKED, id="no privilege"),
+        pytest.param(b"53300", NOT_ASKED, id="full"),
+        pytest.param(b"57P03", BAD, id="starting or shutting down"),
+        pytest.param(b"58030", BAD, id="I/O error"),
+    ],
+)
+@pytest.mark.parametrize("before", [(), (pgsql.message(b"Z", b"I"),)], ids=["login", "query"])
+def test_the_kind_of_an_error_of_postgresql(before, state, kind):
+    check = pgsql.PgsqlCheck(END, "me", query="select 1")
+    assert converse(check, *before, pgsql.message(b"E", b"C" + state + b"\0Mno\0\0")).kind is kind
+
+
+ROW, NO_ROW = encode_result(("1", "1")), encode_result()
+WSREP = ("wsrep_on", "ON"), ("wsrep_provider", "/usr/lib/galera/libgalera_smm.so")
+GALERA = encode_result(*WSREP, ("wsrep_reject_queries", "NONE"))
+SINGLE, MULTI = (
+    encode_result(("group_replication_group_name", "a"), ("group_replication_single_primary_mode", mode))
+    for mode in ("ON", "OFF")
+)
+
+
+def encode_galera(component, ready):
+    return encode_result(("wsrep_cluster_status", component), ("wsrep_ready", ready))
+
+
+def encode_members(own, *others):
+    return encode_result(*((state, "0") for state in others), (own, "1"))
+
+
+NODES = {
+    "no cluster": ((NO_ROW, ROW), "single"),
+    "a replica": ((NO_ROW, NO_ROW), STANDBY),
+    "a proxy that rejects SHOW": ((encode_error(1064), ROW), "single"),
+    "wsrep without a provider": ((encode_result(("wsrep_on", "ON"), ("wsrep_provider", "none")), ROW), "single"),
+    "Galera": ((GALERA, encode_galera("Primary", "ON"), ROW), "equal"),
+    "Galera, read-only": ((GALERA, encode_galera("Primary", "ON"), NO_ROW), STANDBY),
+    "Galera without quorum": ((GALERA, encode_galera("non-Primary", "OFF")), BAD),
+    "Galera, joining": ((GALERA, encode_galera("Primary", "OFF")), BAD),
+    "Galera in maintenance": ((encode_result(*WSREP, ("wsrep_reject_queries", "ALL")),), BAD),
+    "a group's primary": ((SINGLE, encode_members("ONLINE", "ONLINE", "UNREACHABLE"), ROW), "single"),
+    "a group's secondary": ((SINGLE, encode_members("ONLINE", "ONLINE"), NO_ROW), STANDBY),
+    "a group of primaries": ((MULTI, encode_members("ONLINE", "RECOVERING"), ROW), "equal"),
+    "half of a group": ((MULTI, encode_members("ONLINE", "UNREACHABLE")), BAD),
+    "an expelled member": ((SINGLE, encode_members("ERROR")), BAD),
+    "a member that has not joined": ((MULTI, encode_members("OFFLINE"), ROW), "single"),
+    "a group without the privilege": ((MULTI, encode_error(1142), ROW), "equal"),
+}
+
+
+@pytest.mark.parametrize("node", NODES)
+def test_a_node_of_a_cluster(node):
+    responses, expected = NODES[node]
+    outcome = converse(mysql.MysqlCheck(END, "me", query="select 1", needs_quorum=True), *LOGGED_IN, *responses)
+    assert (("equal" if outcome.is_equal else "single") if outcome.ok else outcome.kind) == expected
+    assert ("grant the account SELECT" in outcome.warning) == ("privilege" in node)
+
+
+@pytest.mark.parametrize(
+    ("password", "prepared"),
+    [
+        ("I\u00adX", "IX"),  # RFC 4013, 3
+        ("\u00aa", "a"),
+        ("\u2168", "IX"),
+        ("a\u00a0b", "a b"),
+        ("\u00aa\u0007", "\u00aa\u0007"),  # PostgreSQL keeps what the RFC refuses
+        ("\u0627\u00a01", "\u0627\u00a01"),
+        ("\u00ad", "\u00ad"),
+        ("\u00aa\udcff", "\u00aa\udcff"),  # not UTF-8
+    ],
+    ids=ascii,
+)
+def test_saslprep(password, prepared):
+    assert prepare_password(password) == prepared
