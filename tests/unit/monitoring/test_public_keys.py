@@ -46,7 +46,7 @@ PUBLIC = {
     "DrainingServer": "name connections",
     "DnsPool": "name type error age servers kept draining",
     "Pool": "name quorum hysteresis quorum_up weight_sum sorry_server label method scheduler backup_pool "
-    "dns_pool key suspended ports traffic",
+    "dns_pool key one_primary suspended ports traffic",
     "Service": "servers",
     "Drain": "server maintenance deferred since deadline seconds_left connections clients sessions",
     "RemovedServer": "service name connections sessions seconds_left cut_by",
@@ -62,7 +62,10 @@ PUBLIC = {
     "Share": "instance share directors agreed drained trouble broken",
     "Peers": "directors waits_for handing_over_to missing_share ping_nodes reached gives_way handed_over_again "
     "shown_out port key shares",
-    "PeersOptions": "probes",
+    "PeersOptions": "probes moves",
+    "Moves": "finishing reset passing obstacle",
+    "Finishing": "connections seconds_left",
+    "ResetConnections": "connections reason",
     "Probes": "total failed targets",
     "ProbeOptions": "clients_connect",
     "ProbeTarget": "state text",
