@@ -7,10 +7,13 @@ from __future__ import annotations
 import pytest
 from database_life import run_tracked
 from shipped_databases import Galera, GroupReplication, GroupReplication9, Mysql, Mysql9, Patroni, Postgresql18
+from shipped_redis import Redis, Valkey
 
 pytestmark = pytest.mark.netns(limit=1800)
 
 
-@pytest.mark.parametrize("kind", [Postgresql18, Patroni, Mysql, Mysql9, Galera, GroupReplication, GroupReplication9])
+@pytest.mark.parametrize(
+    "kind", [Postgresql18, Patroni, Mysql, Mysql9, Galera, GroupReplication, GroupReplication9, Redis, Valkey]
+)
 def test_clients_write_after_a_deployment_a_restart_and_a_fault(kind):
     run_tracked(kind)
