@@ -54,7 +54,7 @@ def main(arguments: list[str]) -> int:
     if os.geteuid():
         print("lvs-agent: doctor needs root to read the firewall: run it with sudo", file=sys.stderr)
         return UNREADABLE
-    config = read(*choose_file(options.file, socket=options.socket))
+    config = read(*choose_file(options.file, socket=options.socket), is_own=not options.file)
     if config is None:
         return UNREADABLE
     if config.errors:

@@ -134,6 +134,8 @@ def test_persistent_clients_leave_too():
         (service(53, protocol="UDP"), "1", []),
         (service(53, INHIBIT, protocol="UDP"), "1", []),
         (service(53, INHIBIT, protocol="UDP"), "0", ["warning udp-clients-stay"]),
+        (service(53, protocol="UDP", count=1), "0", ["warning udp-clients-stay"]),
+        (service(53, protocol="UDP", count=1) + service(80), "0", []),  # the sysctl would harm the TCP service
         (service(80, SLOPPY, MH), "0", ["warning sloppy-tcp-off"]),
         (service(80, SLOPPY, MH), "1", []),
         (SYNC + service(80), "0", ["note quiet-connections"]),
