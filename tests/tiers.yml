@@ -138,7 +138,7 @@ parts:
     paths: [tests/lab/shipped]
     lane: alone  # A starved node leaves its cluster.
     needs: [micromamba]
-    setup: [conda, galera, patroni, newkernel]
+    setup: [conda, dig, galera, patroni, newkernel]
     prints_measurements: true
   verdict:
     title: sabotage and harmful changes, judged by a client
