@@ -264,9 +264,9 @@ def _home(root: Path, name: str, configuration: str = "") -> Path:
     return home
 
 
-def certificates(root: Path) -> None:
-    """An authority, and a certificate of it for `lab` and both addresses that ends in ten days."""
-    names = "subjectAltName=DNS:lab,IP:127.0.0.1,IP:::1"
+def certificates(root: Path, addresses: Sequence[str] = ("127.0.0.1", "::1")) -> None:
+    """An authority, and a certificate of it for `lab` and the addresses that ends in ten days."""
+    names = ",IP:".join(("subjectAltName=DNS:lab", *addresses))
     key = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes")
     _run("openssl", "req", "-x509", *key, "-days", "30", "-subj", "/CN=lab authority", "-keyout", str(root / "ca.key"), "-out", str(root / "ca.pem"))  # fmt: skip
     _run("openssl", "req", "-x509", *key, "-days", "10", "-subj", "/CN=lab", "-addext", names, "-addext", "basicConstraints=critical,CA:FALSE", "-CA", str(root / "ca.pem"), "-CAkey", str(root / "ca.key"), "-keyout", str(root / "key.pem"), "-out", str(root / "cert.pem"))  # fmt: skip

@@ -38,7 +38,7 @@ class Group(ABC):
         self.hosts, self.addresses, self.folder = list(hosts), hosts, folder
         self.programs = {}
         folder.chmod(0o777)
-        certificates(folder)
+        certificates(folder, list(hosts.values()))
 
     @property
     @abstractmethod
@@ -188,7 +188,7 @@ class Patroni(Postgresql):
             "name": host.name,
             "etcd3": {"host": f"{self.addresses[self.hosts[0]]}:2379"},
             "restapi": {"listen": "0.0.0.0:8008", "connect_address": f"{address}:8008", **tls},
-            "ctl": {"insecure": True},
+            "ctl": {"cacert": f"{self.folder}/ca.pem"},
             "bootstrap": {"dcs": {"loop_wait": 2}, "initdb": ["no-sync", {"locale": "C"}, {"encoding": "UTF8"}]},
             "watchdog": {"mode": "off"},
             "postgresql": {

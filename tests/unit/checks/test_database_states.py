@@ -39,39 +39,42 @@ def encode_result(*rows):
 
 
 @pytest.mark.parametrize(
-    ("code", "kind"),
+    ("stage", "code", "kind"),
     [
-        pytest.param(1045, NOT_ASKED, id="wrong password"),
-        pytest.param(1820, NOT_ASKED, id="expired password"),
-        pytest.param(1142, NOT_ASKED, id="no privilege"),
-        pytest.param(1040, NOT_ASKED, id="full"),
-        pytest.param(1047, BAD, id="Galera is not ready"),
-        pytest.param(1053, BAD, id="shutting down"),
-        pytest.param(3032, BAD, id="offline_mode"),
+        pytest.param("greeting", 1040, NOT_ASKED, id="full"),
+        pytest.param("greeting", 1135, NOT_ASKED, id="no thread"),
+        pytest.param("login", 1045, NOT_ASKED, id="wrong password"),
+        pytest.param("login", 1862, NOT_ASKED, id="expired password"),
+        pytest.param("login", 1053, BAD, id="shutting down"),
+        pytest.param("login", 3032, BAD, id="offline_mode"),
+        pytest.param("query", 1820, NOT_ASKED, id="password must be changed"),
+        pytest.param("query", 1142, NOT_ASKED, id="no privilege"),
+        pytest.param("query", 1047, BAD, id="Galera is not ready"),
+        pytest.param("query", 1146, BAD, id="no such table"),
     ],
 )
-@pytest.mark.parametrize("stage", [0, 1, 2], ids=["greeting", "login", "query"])
 def test_the_kind_of_an_error_of_mysql(stage, code, kind):
-    check = mysql.MysqlCheck(END, "me", query="select 1")
-    assert converse(check, *LOGGED_IN[:stage], encode_error(code)).kind is kind
+    before = LOGGED_IN[: ("greeting", "login", "query").index(stage)]
+    assert converse(mysql.MysqlCheck(END, "me", query="select 1"), *before, encode_error(code)).kind is kind
 
 
 @pytest.mark.parametrize(
-    ("state", "kind"),
+    ("stage", "state", "kind"),
     [
-        pytest.param(b"28P01", NOT_ASKED, id="wrong password"),
-        pytest.param(b"28000", NOT_ASKED, id="pg_hba.conf"),
-        pytest.param(b"3D000", NOT_ASKED, id="no such database"),
-        pytest.param(b"42501", NOT_ASKED, id="no privilege"),
-        pytest.param(b"53300", NOT_ASKED, id="full"),
-        pytest.param(b"57P03", BAD, id="starting or shutting down"),
-        pytest.param(b"58030", BAD, id="I/O error"),
+        pytest.param("login", b"28P01", NOT_ASKED, id="wrong password"),
+        pytest.param("login", b"08P01", NOT_ASKED, id="wrong password at PgBouncer"),
+        pytest.param("login", b"28000", NOT_ASKED, id="pg_hba.conf"),
+        pytest.param("login", b"3D000", NOT_ASKED, id="no such database"),
+        pytest.param("login", b"53300", NOT_ASKED, id="full"),
+        pytest.param("login", b"57P03", BAD, id="starting or shutting down"),
+        pytest.param("query", b"42501", NOT_ASKED, id="no privilege"),
+        pytest.param("query", b"58030", BAD, id="I/O error"),
     ],
 )
-@pytest.mark.parametrize("before", [(), (pgsql.message(b"Z", b"I"),)], ids=["login", "query"])
-def test_the_kind_of_an_error_of_postgresql(before, state, kind):
-    check = pgsql.PgsqlCheck(END, "me", query="select 1")
-    assert converse(check, *before, pgsql.message(b"E", b"C" + state + b"\0Mno\0\0")).kind is kind
+def test_the_kind_of_an_error_of_postgresql(stage, state, kind):
+    before = [pgsql.message(b"Z", b"I")] if stage == "query" else []
+    error = pgsql.message(b"E", b"C" + state + b"\0Mno\0\0")
+    assert converse(pgsql.PgsqlCheck(END, "me", query="select 1"), *before, error).kind is kind
 
 
 ROW, NO_ROW = encode_result(("1", "1")), encode_result()

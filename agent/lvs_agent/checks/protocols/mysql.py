@@ -41,13 +41,10 @@ _QUIT, _QUERY = b"\x01", b"\x03"
 _PROBE_USER = "lvs-agent"
 _NOT_ABOUT_USER = {1040, 1053, 1129}
 """Errors that do not concern the user: too many connections, shutting down, this host is blocked."""
-_ABOUT_ACCOUNT = {
-    *(1044, 1045, 1049, 1130, 1251, 1698, 3159),  # the login is refused: database, password, host, method, no TLS
-    *(1820, 1862, 3118, 3955, 4150, 4151),  # the password has expired, or the account is locked
-    *(1142, 1143, 1227, 1370),  # a privilege is missing
-    *(1040, 1129, 1203, 1226),  # the limit of connections, of their errors, or of queries is reached
-}
-"""Errors that say nothing about the server's role."""
+_UNFIT = {1047, 1053, 3032}
+"""Galera is not ready, a shutdown, offline_mode. Any other refusal of a login says nothing about the server."""
+_ABOUT_ACCOUNT = {1044, 1142, 1143, 1226, 1227, 1370, 1820}
+"""The same for a query: a privilege is missing, the account's limit is reached, or its password has expired."""
 _HINTS = {1129: "this host is blocked (max_connect_errors): run FLUSH HOSTS on the server; docs/checks.md says why"}
 _NATIVE, _SHA2, _SHA256 = "mysql_native_password", "caching_sha2_password", "sha256_password"
 _NULL, _LENGTH_SIZES = 0xFB, {0xFC: 2, 0xFD: 3, 0xFE: 8}
@@ -319,7 +316,8 @@ class _Session(Upgradable):
         if text.startswith(b"#"):  # the SQL state
             text = text[6:]
         reason = _HINTS.get(code) or make_excerpt(text, 120, self._check.passwd).decode("utf-8", "replace")
-        kind = FailureKind.NOT_ASKED if code in _ABOUT_ACCOUNT else FailureKind.BAD_RESPONSE
+        is_bad = code not in _ABOUT_ACCOUNT if stage == "query" else code in _UNFIT
+        kind = FailureKind.BAD_RESPONSE if is_bad else FailureKind.NOT_ASKED
         return Outcome(False, f"{stage}: {code} {reason}", kind=kind)
 
 

@@ -107,8 +107,9 @@ _TERMINATE = b"X\0\0\0\x04"
 _OK, _CLEAR, _MD5, _SASL, _SASL_CONTINUE, _SASL_FINAL = 0, 3, 5, 10, 11, 12
 _REFUSED_LOGIN = b"28"
 """The class of SQLSTATEs for a wrong password and for the rules of pg_hba.conf."""
-_ABOUT_ACCOUNT = (_REFUSED_LOGIN, b"3D000", b"42501", b"53300")
-"""These say nothing about the server's role. The others: no such database, no privilege, too many connections."""
+_NO_PRIVILEGE = b"42501"
+_UNFIT = (b"57", b"58", b"XX")
+"""The server starts, shuts down or is damaged. Any other refusal of a login, as by PgBouncer, says nothing of it."""
 
 
 @dataclass(frozen=True)
@@ -233,8 +234,8 @@ class _Session(Upgradable):
         text, state = f"{'query' if self._logged_in else 'login'}: {reason}", fields.get(b"C", b"")
         if state.startswith(_REFUSED_LOGIN) and not self._logged_in:
             return self._refuse_login(text)
-        kind = FailureKind.NOT_ASKED if state.startswith(_ABOUT_ACCOUNT) else FailureKind.BAD_RESPONSE
-        return Outcome(False, text, kind=kind)
+        is_bad = state != _NO_PRIVILEGE if self._logged_in else state.startswith(_UNFIT)
+        return Outcome(False, text, kind=FailureKind.BAD_RESPONSE if is_bad else FailureKind.NOT_ASKED)
 
     def _message(self, kind: bytes, content: bytes) -> Step:
         if kind == b"E":
