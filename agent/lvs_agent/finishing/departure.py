@@ -8,9 +8,9 @@ import enum
 import math
 from typing import NamedTuple
 
-FAILING_TIMEOUT = 30.0
-"""The longest time for which a host finishes connections while its check fails. Clients that keep their connection
-for many requests would otherwise stay with a broken application."""
+FAILING_TIMEOUT = 15.0
+"""How long clients may go on sending to a host whose check fails. Those that keep their connection for many requests
+would otherwise stay with a broken application."""
 HUNG_TIMEOUT = 5.0
 """An application hangs if its check fails, and it has served none of its connections for so long."""
 PROBE_DELAY, SILENCE_TIMEOUT = 2.0, 7.0
@@ -29,13 +29,13 @@ class Reset(enum.Enum):
     """Why the remaining connections are reset."""
 
     DEADLINE = "finish_timeout is over"
-    FAULT = "this host is in FAULT"
+    FAULT = "this host may have lost its role"
     NOT_PASSED = "the new master cannot pass their packets on"
     SILENCE = "their packets do not arrive here"
     HUNG = "the application hangs"
-    FAILING = "its check still fails"
+    FAILING = "their clients still send, and its check still fails"
     NOT_RETAINED = "this host cannot keep the VIP for them"
-    REMOVED = "the file has no finish_timeout for this VIP any more"
+    REMOVED = "no agent finishes them any more"
 
 
 class Successor(enum.Enum):
@@ -47,7 +47,10 @@ class Successor(enum.Enum):
 
 
 class Situation(NamedTuple):
-    """is_failing: a tracked check fails, and no operator has asked for the move."""
+    """is_fault: it is in FAULT, or its agent stops and leaves a role unwatched.
+
+    is_failing: a tracked check fails, and no operator has asked for the move.
+    """
 
     successor: Successor
     is_fault: bool = False
@@ -99,17 +102,24 @@ def decide(departure: Departure, situation: Situation, traffic: Traffic, now: fl
     # After a short fault on all hosts the VIP returns, and its connections go on as if nothing had happened.
     if departure.began_at is None:
         return Action.WAIT if now < departure.deadline else Action.END
-    failing_for = -math.inf if departure.failing_since is None else now - departure.failing_since
     reasons = (
         # A check that fails closed asks for a role, and clients must not go on writing to a former primary.
         (situation.is_fault, Reset.FAULT),
         (situation.successor is Successor.UNABLE, Reset.NOT_PASSED),
         (now >= departure.deadline, Reset.DEADLINE),
         (situation.is_failing and traffic.idleness >= HUNG_TIMEOUT, Reset.HUNG),
-        (failing_for >= FAILING_TIMEOUT, Reset.FAILING),
         (_measure_silence(departure, traffic, now) >= SILENCE_TIMEOUT, Reset.SILENCE),
     )
     return next((reason for applies, reason in reasons if applies), Action.FINISH)
+
+
+def must_leave(departure: Departure, request_age: float, now: float) -> bool:
+    """Return whether one connection is reset for Reset.FAILING. request_age: since its client has sent data.
+
+    A download that began before the failure may take the whole time.
+    """
+    failing_for = -math.inf if departure.failing_since is None else now - departure.failing_since
+    return failing_for >= FAILING_TIMEOUT and request_age < failing_for - 1
 
 
 def needs_probe(departure: Departure, traffic: Traffic, now: float) -> bool:

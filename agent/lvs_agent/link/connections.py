@@ -56,6 +56,8 @@ class Activity(NamedTuple):
     """Since the peer has sent a packet."""
     idleness: float = math.inf
     """Since its program has sent anything, or has got data that it has read."""
+    request_age: float = math.inf
+    """Since the peer has sent data."""
 
 
 class Segment(NamedTuple):
@@ -97,7 +99,7 @@ def parse_activity(body: memoryview) -> Activity:
     if len(info) < _AGES.size:
         return Activity(is_open)
     sent, received, acknowledged = (age / 1000 for age in _AGES.unpack_from(info))
-    return Activity(is_open, min(received, acknowledged), sent if unread else min(sent, received))
+    return Activity(is_open, min(received, acknowledged), sent if unread else min(sent, received), received)
 
 
 def find_family(address: bytes) -> int:

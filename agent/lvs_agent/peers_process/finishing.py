@@ -11,11 +11,11 @@ import functools
 import logging
 import math
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Callable
 
-from ..finishing.departure import Action, Departure, Reset, Situation, Traffic, decide, follow, needs_probe
+from ..finishing.departure import Action, Departure, Reset, Situation, Traffic, decide, follow, must_leave, needs_probe
 from ..finishing.messages import Flow, Listing
 from ..finishing.retention import FloatingIp
 from ..text import format_count
@@ -54,6 +54,8 @@ class _FormerVip:
     listed_at: float = -math.inf
     """When the connections were last compared with the listing."""
     published_at: float = -math.inf
+    aborted: set[Connection] = field(default_factory=set)
+    """A kernel without SOCK_DESTROY goes on listing them."""
 
 
 def _parse_record(value: Any) -> _FormerVip:
@@ -85,8 +87,12 @@ class Finisher:
     @property
     def is_busy(self) -> bool:
         """Whether it has connections to finish, or is still resetting some."""
-        has_begun = any(vip.departure.began_at is not None for vip in self._vips.values())
-        return has_begun or self._loop.now() <= self._resets_end_at
+        return bool(self.list_finishing()) or self.is_resetting
+
+    @property
+    def is_resetting(self) -> bool:
+        """Whether some clients may still need a tickle."""
+        return self._loop.now() <= self._resets_end_at
 
     def depart(self, floating: FloatingIp) -> None:
         """A VIP has just left this host."""
@@ -106,6 +112,10 @@ class Finisher:
             if vip.listed_at < vip.departure.left_at + SETTLE_TIME
             and (vip.departure.began_at is not None or now < vip.departure.left_at + SUCCESSOR_TIMEOUT)
         ]
+
+    def list_finishing(self) -> list[FloatingIp]:
+        """Return the VIPs whose connections it has begun to finish."""
+        return [vip.floating for vip in self._vips.values() if vip.departure.began_at is not None]
 
     def report(self) -> dict[str, Finishing]:
         """Return the status. A VIP without a linked successor is left out, because nobody need wait for it."""
@@ -128,9 +138,9 @@ class Finisher:
         self._is_paused = True
 
     def abandon(self) -> None:
-        """Remove all that was set. The connections then break, as without `finish_timeout`."""
-        for address in list(self._vips):
-            self._end(address)
+        """Reset all connections, and remove what was set. The worker has done so when it is closed."""
+        self.find_situation = lambda _floating: None
+        self.survey()
 
     def survey(self, _now: float = 0.0) -> None:
         """Read the connections, and take the next step for each VIP."""
@@ -163,7 +173,7 @@ class Finisher:
 
     def _advance(self, vip: _FormerVip, survey: Survey, asked_at: float) -> None:
         address, now = vip.floating.address, self._loop.now()
-        rows = [row for row in survey.connections if row[0].address == address]
+        rows = [row for row in survey.connections if row[0].address == address and row[0] not in vip.aborted]
         # This host's own programs now send to the new master, which cannot pass their packets back to their source.
         own_clients = [row[0] for row in rows if row[0].peer == address or row[0].peer in survey.addresses]
         rows = [row for row in rows if row[0].peer != address and row[0].peer not in survey.addresses]
@@ -176,7 +186,10 @@ class Finisher:
         )
         vip.count, situation = traffic.connections, self.find_situation(vip.floating)
         if situation is None:
-            self._reset(vip, connections, Reset.REMOVED)
+            if vip.departure.began_at is None or traffic.is_back:
+                self._end(address)
+            else:
+                self._reset(vip, connections, Reset.REMOVED)
             return
         vip.departure = follow(vip.departure, situation, now)
         if own_clients and vip.departure.began_at is not None and not (traffic.is_back or vip.is_retained):
@@ -189,8 +202,13 @@ class Finisher:
                 log.info("(%s) has finished the connections of %s", vip.floating.instance, ip_address(address))
             self._end(address, delay=RETURN_DELAY if traffic.is_back else 0.0)
         elif step is Action.FINISH:
+            if leaving := [row[0] for row in rows if must_leave(vip.departure, row[1].request_age, now)]:
+                self._record_reset(vip, len(leaving), Reset.FAILING)
+                self._abort(leaving)
+                vip.aborted.update(leaving)
+                connections = [connection for connection in connections if connection not in vip.aborted]
             self._finish(vip, connections, _choose_next_hop(vip.floating, survey), asked_at)
-            if needs_probe(vip.departure, traffic, now):
+            if connections and needs_probe(vip.departure, traffic, now):
                 probed = connections[:: math.ceil(len(connections) / _PROBED)]
                 self._worker.run(functools.partial(self._kernel.tickle, probed), _ignore)
 
@@ -218,7 +236,7 @@ class Finisher:
             vip.is_retained = True
             count = format_count(vip.count or 0, "connection")
             log.info("(%s) finishes %s of %s within %d s", vip.floating.instance, count, ip_address(address), seconds)
-            self._worker.run(functools.partial(self._kernel.retain, vip.floating, seconds), on_retained)
+            self._worker.run(functools.partial(self._kernel.retain, vip.floating, seconds, connections), on_retained)
 
     def _publish(self, vip: _FormerVip, listing: Listing, asked_at: float) -> None:
         before, now = self.listings.get(listing.address), self._loop.now()
@@ -232,15 +250,16 @@ class Finisher:
         self.version += 1
 
     def _reset(self, vip: _FormerVip, connections: Sequence[Connection], reason: Reset) -> None:
-        address = vip.floating.address
         if vip.count:
-            count = format_count(vip.count, "connection")
-            log.warning(
-                "(%s) resets %s of %s, because %s", vip.floating.instance, count, ip_address(address), reason.value
-            )
-            self.last_resets[str(ip_address(address))] = {"connections": vip.count, "reason": reason.value}
+            self._record_reset(vip, vip.count, reason)
             self._abort(connections)
-        self._end(address)
+        self._end(vip.floating.address)
+
+    def _record_reset(self, vip: _FormerVip, count: int, reason: Reset) -> None:
+        name, address = vip.floating.instance, str(ip_address(vip.floating.address))
+        log.warning("(%s) resets %s of %s, because %s", name, format_count(count, "connection"), address, reason.value)
+        earlier = self.last_resets[address]["connections"] if address in self.last_resets else 0
+        self.last_resets[address] = {"connections": earlier + count, "reason": reason.value}
 
     def _abort(self, connections: Sequence[Connection]) -> None:
         """The kernel resets the clients if it can abort a socket whose VIP is still kept. Otherwise tickles do."""

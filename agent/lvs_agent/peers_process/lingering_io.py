@@ -74,7 +74,6 @@ def _linger(handover_path: str) -> str:
         loop.turn(_OWNER_INTERVAL)
         if is_succeeded():
             return ""
-    finisher.pause()
     finisher.abandon()
     worker.close()
     return ""

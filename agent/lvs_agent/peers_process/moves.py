@@ -31,8 +31,9 @@ if TYPE_CHECKING:
     from .streams import Streams
 
 CLAIM_INTERVAL, AUDIT_INTERVAL = 1.0, 5.0
-CLAIM_LIFETIME = 1.6
-"""Seconds. A crashed master's claim ends before the failover, so that its clients get their resets at once."""
+CLAIM_LIFETIME, CLAIM_ADVERTS = 1.6, 2.5
+"""In seconds and in advert intervals; the shorter counts. A crashed master's claim ends by the time of the failover,
+so that its clients get their resets at once."""
 HOST_TIMEOUT = 5.0
 """Seconds without a sign of life after which a host is no longer expected to finish its connections."""
 
@@ -57,11 +58,13 @@ class Moves:
         self._parts: dict[str, tuple[Stream, list[finishing.Listing]]] = {}
         self._sent: dict[str, tuple[Stream, int, finishing.Claims]] = {}
         """By linked host: the connection, the version of the listings, and the claims that it has got."""
+        self._interval, self._is_stopping = CLAIM_INTERVAL, False
         self._started_at, self._audited_at = loop.now(), -math.inf
 
     def configure(self, document: model.Document) -> None:
         """Use this file."""
         before, self._floating = self._floating, plan_finishing.plan(document)
+        self._interval = min((CLAIM_INTERVAL, *(floating.advert_int for floating in self._floating.values())))
         self._held &= self._floating.keys()
         self._finisher.release_leftovers(self._floating.keys() - before.keys())
         if self._floating and not before:
@@ -99,9 +102,16 @@ class Moves:
 
     def hand_over(self, send: messages.Send) -> None:
         """The agent stops: keep the link until the VIPs have left, and the others know their connections."""
-        if self._list_claimed() and self._cluster.find_answering(self._loop.now()):
+        self._is_stopping = True
+
+        def is_done() -> bool:
+            will_reset = any(floating.may_follow_role for floating in self._finisher.list_finishing())
+            return not (self._list_claimed() or will_reset or self._finisher.is_resetting) and self._is_sent()
+
+        has_partner = not self._claims.keys().isdisjoint(self._cluster.find_answering(self._loop.now()))
+        if has_partner and not is_done():  # an agent of version 1.3 claims nothing
             send(messages.MayYield())
-            self._loop.run_until(lambda: not self._list_claimed() and self._is_sent(), MAX_HANDOVER_DURATION)
+            self._loop.run_until(is_done, MAX_HANDOVER_DURATION)
 
     def close(self, *, is_stop: bool) -> None:
         """End the work. Unless the agent stops, packets are passed on until the next process continues."""
@@ -124,11 +134,12 @@ class Moves:
         if rivals:
             successor = Successor.ABLE if any(claims.can_pass for claims in rivals) else Successor.UNABLE
         standing = self._standings.get(current.instance)
-        is_fault = self._states.get(current.instance) == "FAULT"
+        is_fault = self._states.get(current.instance) == "FAULT" or (self._is_stopping and current.may_follow_role)
         return Situation(successor, is_fault, standing is not None and _has_failed_by_itself(standing))
 
     def _list_claims(self) -> list[finishing.Claims]:
-        return [claims for claims, heard_at in self._claims.values() if self._loop.now() < heard_at + CLAIM_LIFETIME]
+        oldest = self._loop.now() - min(CLAIM_LIFETIME, CLAIM_ADVERTS * self._interval)
+        return [claims for claims, heard_at in self._claims.values() if heard_at > oldest]
 
     def _list_claimed(self) -> frozenset[bytes]:
         """A host in FAULT finishes nothing, so its clients need not wait for their resets."""
@@ -151,7 +162,7 @@ class Moves:
         if now >= self._audited_at + AUDIT_INTERVAL:
             self._audited_at = now
             self._passer.audit()
-        self._loop.wake(self, self._loop.next_round(CLAIM_INTERVAL) if self._floating else None, self._turn)
+        self._loop.wake(self, self._loop.next_round(self._interval) if self._floating else None, self._turn)
 
     def _update(self, *, repeats: bool = False) -> None:
         """Send what has changed, and follow the others' claims. repeats: send the claims in any case."""

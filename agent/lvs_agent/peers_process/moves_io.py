@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import errno
+import socket
 from collections.abc import Collection, Mapping, Sequence
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, NamedTuple
@@ -11,6 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ..finishing import retention, rules
 from ..finishing.messages import Flow, Listing
 from ..link import connections_io
+from ..link.connections import find_family
 from ..programs_io import NOT_STARTED, run_program
 from ..system import addresses_io, nftables_io
 
@@ -19,6 +22,8 @@ if TYPE_CHECKING:
 
     from ..finishing.retention import FloatingIp
     from ..link.connections import Activity, Connection
+
+_ROUTES_TRIED, _DISCARD_PORT = 50, 9
 
 
 class Survey(NamedTuple):
@@ -40,8 +45,10 @@ class MovesKernel:
             return f"the kernel does not list the connections (module tcp_diag): {error.strerror}"
         return Survey({ip_address(address).packed: names for address, names in addresses.items()}, connections)
 
-    def retain(self, floating: FloatingIp, seconds: int) -> str:
+    def retain(self, floating: FloatingIp, seconds: int, connections: Sequence[Connection]) -> str:
         """Keep a VIP for its open connections."""
+        if not any(_has_route(connection.peer) for connection in connections[:_ROUTES_TRIED]):
+            return "the route to the clients has left with the VIP"
         _run_ip(len(floating.address), retention.release([floating.address], are_last=False), "-force")
         return _explain("ip", _run_ip(len(floating.address), retention.retain(floating, seconds)))
 
@@ -79,6 +86,16 @@ class MovesKernel:
     def has_lost_table(self) -> bool:
         """Return whether the table that withholds resets is gone, as after a firewall's reload."""
         return nftables_io.is_table_gone(rules.QUIET_TABLE)
+
+
+def _has_route(client: bytes) -> bool:
+    """Connecting a UDP socket sends nothing."""
+    try:
+        with socket.socket(find_family(client), socket.SOCK_DGRAM) as probe:
+            probe.connect((str(ip_address(client)), _DISCARD_PORT))
+    except OSError as error:
+        return error.errno not in (errno.ENETUNREACH, errno.EHOSTUNREACH)
+    return True
 
 
 def _run_ip(address_size: int, batch: str, *options: str) -> ProgramResult:

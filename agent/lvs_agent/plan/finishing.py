@@ -8,6 +8,8 @@ import re
 from ipaddress import ip_interface
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+
 from ..finishing.retention import FloatingIp
 from . import devices as plan_devices
 
@@ -21,6 +23,8 @@ _PLAIN_NAME = re.compile(r"[\w.@+-]+\Z", re.ASCII)
 def plan(document: model.Document) -> dict[bytes, FloatingIp]:
     """Return them by their packed address. No client uses a link-local VIP, which VRRP demands for IPv6."""
     floating, owned = {}, plan_devices.own(document)
+    tracked: list[model.VrrpScript | model.VrrpTrackCheck] = [*document.vrrp_scripts, *document.vrrp_track_checks]
+    may_follow_role = not all(each.yield_on_failure or each.weight for each in tracked)
     for block in document.vrrp_instances:
         if not block.finish_timeout or block.reset_connections or block.active_active:
             continue
@@ -30,6 +34,12 @@ def plan(document: model.Document) -> dict[bytes, FloatingIp]:
             is_link_local = address.version == 6 and address.is_link_local
             if not is_link_local and _PLAIN_NAME.match(interface) and _PLAIN_NAME.match(device):
                 floating[address.packed] = FloatingIp(
-                    address.packed, block.name, interface, device, block.finish_timeout
+                    address.packed,
+                    block.name,
+                    interface,
+                    device,
+                    block.finish_timeout,
+                    effective.advert_int(document, block),
+                    may_follow_role,
                 )
     return floating

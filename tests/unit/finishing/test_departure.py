@@ -15,6 +15,7 @@ from lvs_agent.finishing.departure import (
     Traffic,
     decide,
     follow,
+    must_leave,
     needs_probe,
 )
 
@@ -44,14 +45,7 @@ CASES = {
     "silence from before the move does not count": ({0: MOVED, 6: MOVED}, UNHEARD, Action.FINISH),
     "anti-spoofing": ({0: MOVED, 7: MOVED}, UNHEARD, Reset.SILENCE),
     "nor does the silence while the successor is replaced": ({0: MOVED, 9: ALONE, 13: MOVED}, UNHEARD, Action.FINISH),
-    "a failing application that serves": ({0: FAILING, 29: FAILING}, BUSY, Action.FINISH),
-    "but not for long": ({0: FAILING, 30: FAILING}, BUSY, Reset.FAILING),
-    "one that has recovered gets the whole time": ({0: FAILING, 5: MOVED, 299: MOVED}, BUSY, Action.FINISH),
-    "a second failure counts from its beginning": (
-        {0: FAILING, 5: MOVED, 20: FAILING, 49: FAILING},
-        BUSY,
-        Action.FINISH,
-    ),
+    "a failing application that serves": ({0: FAILING, 299: FAILING}, BUSY, Action.FINISH),
     "one that hangs": ({0: FAILING}, IDLE, Reset.HUNG),
 }
 
@@ -67,3 +61,17 @@ def test_the_next_step(history, traffic, step):
 )
 def test_clients_are_probed_only_while_packets_should_arrive_and_do_not(situation, traffic, is_needed):
     assert needs_probe(follow_all({0: MOVED, 2: situation}), traffic, 2) is is_needed
+
+
+LEAVING = {
+    "a keep-alive client sits out a short failure": ({0: FAILING, 14: FAILING}, 0, False),
+    "but not a longer one": ({0: FAILING, 15: FAILING}, 0, True),
+    "a download goes on": ({0: FAILING, 200: FAILING}, 201, False),
+    "a host that has recovered": ({0: FAILING, 5: MOVED, 200: MOVED}, 0, False),
+    "a second failure counts from its beginning": ({0: FAILING, 5: MOVED, 20: FAILING, 34: FAILING}, 0, False),
+}
+
+
+@pytest.mark.parametrize(("history", "request_age", "leaves"), LEAVING.values(), ids=LEAVING)
+def test_clients_that_go_on_sending_leave_a_failing_host(history, request_age, leaves):
+    assert must_leave(follow_all(history), request_age, max(history)) is leaves
