@@ -36,7 +36,7 @@ def pem(tmp_path_factory):
 
 
 class Server(threading.Thread):
-    """tls: works, absent, closes, alerts, hangs, wants a certificate, or refuses the login.
+    """tls: works, absent, closes, alerts, hangs, wants a certificate, is unknown, or refuses the login.
 
     logins: for each attempt to log in, whether it had TLS. secrets: the same for each password received.
     """
@@ -105,7 +105,7 @@ class Server(threading.Thread):
         self._receive()
 
     def _postgresql(self):
-        if len(self._receive()) == 8:
+        if len(self._receive()) == 8 and self.tls != "is unknown":
             self.peer.sendall(b"N" if self.tls == "absent" else b"S")
             if self.tls != "absent":
                 self._start_tls()
@@ -180,7 +180,9 @@ def test_the_login_has_tls_where_the_server_offers_it(pem, keyword, tls, options
 BROKEN = [(keyword, tls) for keyword in DATABASES for tls in ("closes", "alerts", "hangs", "wants a certificate")]
 
 
-@pytest.mark.parametrize(("keyword", "tls"), [*BROKEN, ("PGSQL_CHECK", "refuses the login")])
+@pytest.mark.parametrize(
+    ("keyword", "tls"), [*BROKEN, ("PGSQL_CHECK", "refuses the login"), ("PGSQL_CHECK", "is unknown")]
+)
 def test_a_server_that_works_only_in_clear_text_passes_and_sees_one_failed_connection(pem, keyword, tls):
     server = Server(keyword, tls, pem)
     outcomes = run_check(keyword, server, count=3)

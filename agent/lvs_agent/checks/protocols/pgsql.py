@@ -214,11 +214,11 @@ class _Session(Upgradable):
         if data == b"S":
             self.uses_tls = True
             return b"", None
-        if data != b"N" and not data.startswith(b"E"):
-            excerpt = make_excerpt(data, 40, self._check.passwd)
-            return b"", Outcome(False, f"response is not PostgreSQL's: {excerpt!r}")
-        if data != b"N":  # a server that cannot fork, or a proxy that does not know the request
+        if data.startswith(b"E"):  # a server that cannot fork, or a proxy that does not know the request
             return b"", Outcome(False, "TLS: the server responds to the request with an error", may_be_tls=True)
+        if data != b"N":  # a proxy may also take the request for a login
+            excerpt = make_excerpt(data, 40, self._check.passwd)
+            return b"", Outcome(False, f"response is not PostgreSQL's: {excerpt!r}", may_be_tls=True)
         if self._check.tls is not None and not self._check.tls.is_optional:
             return b"", Outcome(False, "TLS: the server does not offer it", kind=FailureKind.NOT_ASKED)
         return self._start_up()
