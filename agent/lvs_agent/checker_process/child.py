@@ -140,7 +140,7 @@ def run(
     keeper = LedgerKeeper(checker, channel.send)
     commands = Commands(checker, keeper, channel.send)
     examiner, resets = Examiner(checker, channel.send, find_blocked_servers), Resets(checker)
-    piles, levels = PileWatch(checker), LevelWatch(checker)
+    piles = PileWatch(checker)
     left_out = list_left_out(document, checker.document)
 
     def reload(document: model.Document) -> None:
@@ -173,7 +173,6 @@ def run(
             *checker.repairs.list_problems(loop.now()),
             *checker.checks.primaries.list_problems(),
             *piles.list_problems(),
-            *levels.list_problems(),
             *resets.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),
@@ -207,6 +206,7 @@ def run(
     keeper.start()
     UdpFlows(checker).watch()
     PathWatch(checker)
+    LevelWatch(checker)
     Supervision(loop, scripts, checker.pools.notices.notifier)
     examiner.configure()
     marks.configure(document, checker.plan.services.values())

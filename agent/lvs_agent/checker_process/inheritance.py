@@ -60,10 +60,7 @@ class Inheritance(NamedTuple):
             },
             is_first="prepared" in texts or "services" not in texts,
             broken_paths={key: frozenset(names) for key, names in _parse_items(texts.get("broken_paths", "[]"))},
-            corrections={
-                key: Correction(factors, standing, tuple(hasty), durations)
-                for key, (factors, standing, hasty, durations) in _parse_items(texts.get("corrections", "[]"))
-            },
+            corrections={key: Correction(*known) for key, known in _parse_items(texts.get("corrections", "[]"))},
         )
 
     def encode(self) -> dict[str, str]:

@@ -9,7 +9,6 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ..pool.levels import Correction, Look, Reading, add_look, correct_weights
-from ..problem import Finding, make_finding
 from .client_watch import ClientWatch, Counted
 
 if TYPE_CHECKING:
@@ -33,17 +32,9 @@ class LevelWatch(ClientWatch):
         """Return whether some weights are corrected."""
         return any(correction.factors for correction in self._checker.writer.corrections.values())
 
-    def list_problems(self) -> Iterator[Finding]:
-        """List the hasty servers."""
-        corrections = self._checker.writer.corrections
-        for name, service in self._checker.plan.services.items():
-            if hasty := {server for key in corrections.keys() & service.keys for server in corrections[key].hasty}:
-                text = f"{name}: connections end far sooner than usual on {', '.join(sorted(hasty))}"
-                yield make_finding("connections-end-early", name, f"{text}, so its application may give errors")
-
     def examine_servers(self) -> Iterator[bool]:
         """Add a look at each pool, and follow it with the weights."""
-        plan, now = self._checker.plan, self._loop.now()
+        plan = self._checker.plan
         pools = [counted for counted in self.count_clients() if counted.service.goes_by_connections]
         keys = {counted.key for counted in pools}
         self._looks = {key: looks for key, looks in self._looks.items() if key in keys}
@@ -54,15 +45,12 @@ class LevelWatch(ClientWatch):
             if self._checker.plan is not plan:  # reloaded between two steps
                 return
             before = self._checker.writer.corrections.get(counted.key, Correction())
-            known = {
-                name: seconds for name, seconds in before.durations.items() if name in counted.service.destinations
-            }
-            looks = add_look(self._looks.get(counted.key, ()), Look(now, self._read_servers(counted, before)))
+            looks = add_look(self._looks.get(counted.key, ()), self._read_servers(counted, before))
             self._looks[counted.key] = looks
-            self._apply(counted.key, correct_weights(before._replace(durations=known), looks))
+            self._apply(counted.key, correct_weights(before, looks))
             yield False
 
-    def _read_servers(self, counted: Counted, correction: Correction) -> dict[str, Reading]:
+    def _read_servers(self, counted: Counted, correction: Correction) -> Look:
         weights = {name: row.destination.weight for name, row in counted.rows.items()}
         if correction.factors:
             decisions = self._checker.writer.decide_servers(counted.service, corrected=False)
@@ -75,7 +63,7 @@ class LevelWatch(ClientWatch):
     def _apply(self, key: ServiceKey, correction: Correction) -> None:
         writer = self._checker.writer
         before, writer.corrections[key] = writer.corrections.get(key, Correction()), correction
-        if (bool(correction.factors), correction.hasty) != (bool(before.factors), before.hasty):
+        if bool(correction.factors) != bool(before.factors):
             log.info("%s: %s", key, _describe(correction))
             self._checker.send_inheritance()
         if correction.factors != before.factors:
@@ -83,8 +71,6 @@ class LevelWatch(ClientWatch):
 
 
 def _describe(correction: Correction) -> str:
-    if correction.hasty:
-        return f"the weights are corrected, because connections end early on {', '.join(correction.hasty)}"
     if correction.factors:
         return "the weights are corrected, because some servers have more idle connections than others"
     return "the weights are no longer corrected"

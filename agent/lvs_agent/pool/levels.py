@@ -1,16 +1,17 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Corrects the weights of a wlc pool whose numbers of connections are not its load. Pure; times in seconds.
+"""Corrects the weights of a wlc pool whose numbers of connections are not its load. Pure.
 
-wlc sends a client to the server with the fewest connections for its weight. That misleads it in two ways:
+wlc sends a client to the server with the fewest connections for its weight. It is misled by standing connections: those
+that are idle, or that the server has reset, which the director does not see with DR and TUN. A server with fewer of
+them, such as one that has just returned, gets all clients.
 
-- Connections stand: they are idle, or the server has reset them, which the director does not see with DR and TUN.
-  A server with fewer of them, such as one that has just returned, gets all clients.
-- A server is hasty: it ends its connections at once, as if with an error, and so always has the fewest.
-
-The remedy is the same. A server's level is the number of connections that it would have with its fair share of clients,
-and the weights follow the levels. The kernel goes on avoiding a server that rises above its level because it is slow.
+A server's level is the number of connections that it would have with its fair share of clients, and the weights follow
+the levels. The kernel goes on avoiding a server that rises above its level because it is slow.
 Changing the scheduler instead would refuse the clients that arrive during the change.
+
+A server that ends its connections at once is left alone. It may give errors, but the counters are the same if it is the
+only sound one, or has a warm cache, and then it has to get the clients of the others.
 """
 
 from __future__ import annotations
@@ -20,24 +21,18 @@ from collections.abc import Mapping, Sequence
 from types import MappingProxyType
 from typing import NamedTuple
 
-LOOKS, FEW_LOOKS = 15, 5
-"""The looks that are kept, and those that show the present shares. The kernel publishes totals only every 2 s."""
+LOOKS, FEW_LOOKS, MIN_LOOKS = 15, 5, 3
+"""The looks that are kept, that show the present shares, and that span the 2 s between the kernel's totals."""
 MIN_GAP = 5
 """By so many standing connections the servers must differ. Any server can queue fewer."""
 WIDE_GAP_FACTOR = 2
 """A few looks are enough if a server has so many times that gap, and the most connections of the other server."""
+MIN_STANDING = 0.9
+"""The part of a server's connections that has to outlast the looks. If more of them end, they are its load."""
 MIN_FINISHED = 5
 """So many connections show that a server finishes them."""
 MIN_SHARE = 0.9
 """The part of its fair share that a correction should leave to a server."""
-HASTE_FACTOR = 10
-"""A hasty server has ended its connections so many times sooner than usual."""
-RECOVERY_FACTOR = 3
-"""It counts as hasty until they are within this factor."""
-HASTY_SHARE = 1.1
-"""It also has to get so many times its fair share."""
-RISE_RATE, FALL_RATE = 0.2, 0.01
-"""The part of the usual duration that one look replaces. It falls slowly, so that a fault does not become usual."""
 INACTIVE_PER_ACTIVE = 256
 """As wlc counts them (ip_vs_dest_conn_overhead)."""
 
@@ -56,11 +51,8 @@ class Reading(NamedTuple):
         return self.active + self.inactive / INACTIVE_PER_ACTIVE
 
 
-class Look(NamedTuple):
-    """The servers of a pool at one time."""
-
-    time: float
-    servers: Mapping[str, Reading]
+Look = Mapping[str, Reading]
+"""The servers of a pool at one time."""
 
 
 class Correction(NamedTuple):
@@ -70,9 +62,6 @@ class Correction(NamedTuple):
     """For the weights, each at most 1. Empty while wlc needs no help."""
     standing: Mapping[str, float] = MappingProxyType({})
     """The connections that are no load. Empty while the servers hardly differ in them."""
-    hasty: tuple[str, ...] = ()
-    durations: Mapping[str, float] = MappingProxyType({})
-    """How long a connection usually lasts."""
 
 
 class _Summary(NamedTuple):
@@ -84,23 +73,10 @@ class _Summary(NamedTuple):
     """Its connections at each look."""
     active: list[int]
     new: int
-    is_steady: bool
-    """Its clients have come over some time. One burst may fall between two looks, or before the first."""
     finished: int
     """At least so many have ended. The inactive ones show that sooner than the totals do."""
     fair: float
     """The new connections that its weight entitles it to."""
-    seconds: float
-
-    @property
-    def load(self) -> float:
-        """Its mean number of active connections."""
-        return sum(self.active) / len(self.active)
-
-    @property
-    def duration(self) -> float:
-        """Of a connection, by Little's law. Those that were open all the time may be idle, and do not count."""
-        return (self.load - min(self.active)) * self.seconds / self.new
 
 
 _Summaries = Mapping[str, _Summary]
@@ -108,40 +84,36 @@ _Summaries = Mapping[str, _Summary]
 
 def add_look(looks: Sequence[Look], look: Look) -> tuple[Look, ...]:
     """Return the latest looks. Those at another set of servers say nothing about the present shares."""
-    if looks and looks[-1].servers.keys() == look.servers.keys():
+    if looks and looks[-1].keys() == look.keys():
         return (*looks[1 - LOOKS :], look)
     return (look,)
 
 
 def correct_weights(before: Correction, looks: Sequence[Look]) -> Correction:
     """Return the correction after the last of these looks."""
-    if len(looks[-1].servers) < 2:
-        return Correction(durations=before.durations)
-    if len(looks) < (FEW_LOOKS if before.hasty else 2):
+    if len(looks[-1]) < 2:
+        return Correction()
+    if len(looks) < MIN_LOOKS:
         return before
     servers, lately = _summarise(looks), _summarise(looks[-FEW_LOOKS:])
     standing = _follow_standing(before.standing, lately)
     if not standing or len(looks) <= FEW_LOOKS:
         standing = _find_standing(servers, 0) or _find_standing(lately, WIDE_GAP_FACTOR) or standing
-    hasty = _find_hasty(before, servers) or _find_hasty(before, lately)
-    levels = _level_hasty(hasty, lately) if hasty else _level_standing(standing, lately)
+    levels = _level_standing(standing, lately)
     highest = max(levels.values(), default=1)
-    factors = {name: level / highest for name, level in levels.items()}
-    durations = before.durations if hasty else _learn_durations(before.durations, servers)
-    return Correction(factors, standing, hasty, durations)
+    return Correction({name: level / highest for name, level in levels.items()}, standing)
 
 
 def _summarise(looks: Sequence[Look]) -> _Summaries:
-    first, last = looks[0].servers, looks[-1].servers
+    first, last = looks[0], looks[-1]
     average_weight = sum(reading.weight for reading in last.values()) / len(last)
     new = {name: max(0, reading.total - first[name].total) for name, reading in last.items()}
-    average_new, seconds, summaries = sum(new.values()) / len(last), looks[-1].time - looks[0].time, {}
+    average_new, summaries = sum(new.values()) / len(last), {}
     for name, reading in last.items():
-        size, readings = reading.weight / average_weight, [look.servers[name] for look in looks]
+        size, readings = reading.weight / average_weight, [look[name] for look in looks]
         counts, active = [past.connections for past in readings], [past.active for past in readings]
         finished = max(new[name] - (active[-1] - active[0]), reading.inactive - first[name].inactive)
-        is_steady = len({past.total for past in readings}) > 2
-        summaries[name] = _Summary(size, counts, active, new[name], is_steady, finished, average_new * size, seconds)
+        summaries[name] = _Summary(size, counts, active, new[name], finished, average_new * size)
     return summaries
 
 
@@ -157,7 +129,8 @@ def _find_standing(servers: _Summaries, factor: float) -> dict[str, float]:
     for server in servers.values():
         least, ratio = min(server.counts), server.size / lowest.size
         needed = max(min(lowest.counts) * ratio + MIN_GAP, factor * max(MIN_GAP, max(lowest.counts) * ratio))
-        if least >= needed and server.counts == sorted(server.counts, reverse=True):
+        has_no_new = server.counts == sorted(server.counts, reverse=True)
+        if has_no_new and least >= max(needed, MIN_STANDING * server.counts[0]):
             return {name: min(other.counts) for name, other in servers.items()}
     return {}
 
@@ -166,16 +139,19 @@ def _follow_standing(before: Mapping[str, float], servers: _Summaries) -> dict[s
     """Return the standing connections after another look.
 
     Some of the others' may be load after all, and some new connections may stay. So a server that is short of its share
-    is allowed more. But it may also hang. So none rises above the highest, and that one only falls.
+    is allowed more. But it may also be slow or hang. So it gets only as many as every other server has, which wlc alone
+    would give it too.
     """
     if not before:
         return {}
     standing = {name: min(before.get(name, math.inf), server.counts[-1]) for name, server in servers.items()}
     highest = max(standing[name] / server.size for name, server in servers.items())
+    floors = sorted((min(server.counts) / server.size, name) for name, server in servers.items())
     for name, server in servers.items():
         if server.new < MIN_SHARE * server.fair:
             missing = max(0, server.fair / 2 - server.new) / len(server.counts)  # more would overshoot
-            standing[name] = min(highest * server.size, server.counts[-1] + missing)
+            ceiling = min(highest, next(floor for floor, other in floors if other != name)) * server.size
+            standing[name] = max(standing[name], min(ceiling, server.counts[-1] + missing))
     lowest = min(standing[name] / server.size for name, server in servers.items())
     return standing if highest - lowest >= MIN_GAP / 2 else {}
 
@@ -184,46 +160,3 @@ def _level_standing(standing: Mapping[str, float], servers: _Summaries) -> dict[
     loads = [max(0, sum(servers[name].counts) / len(servers[name].counts) - count) for name, count in standing.items()]
     fair_load = 1 + sum(loads) / len(servers)
     return {name: count / servers[name].size + fair_load for name, count in standing.items()}
-
-
-def _find_hasty(before: Correction, servers: _Summaries) -> tuple[str, ...]:
-    """Return the servers whose connections are far shorter than they used to be, and than those of the others.
-
-    A sound server between slow ones differs from the others too, but not from its past, and has to get their clients.
-    """
-    longest = max((server.duration for server in servers.values() if server.new >= MIN_FINISHED), default=0)
-    hasty = []
-    for name, server in servers.items():
-        duration = min(before.durations.get(name, 0), longest)
-        seen, expected = sum(server.active), duration * server.new / server.seconds * len(server.active)
-        attracts = server.is_steady and server.new >= HASTY_SHARE * server.fair
-        # A few looks can miss all connections of a sound server, so one more counts as seen.
-        begins = attracts and HASTE_FACTOR * (seen + 1) <= expected
-        if begins or (name in before.hasty and RECOVERY_FACTOR * seen + 1 <= expected):
-            hasty.append(name)
-    return tuple(hasty) if len(hasty) < len(servers) else ()
-
-
-def _level_hasty(hasty: Sequence[str], servers: _Summaries) -> dict[str, float]:
-    """A hasty server is at its level already, so it gets only the clients that would lift the others above theirs.
-
-    Those have room for one more connection together. With more it would get no client, and never show a repair.
-    """
-    others = [server for name, server in servers.items() if name not in hasty]
-    fair, new = sum(server.fair for server in others), sum(server.new for server in others)
-    load = sum(server.load for server in others) / sum(server.size for server in others)
-    fair_load = 1 / len(others) + load * min(RECOVERY_FACTOR, fair / max(1, new))
-    levels = {}
-    for name, server in servers.items():
-        closed = max(server.counts[-1] - server.active[-1], 1 / INACTIVE_PER_ACTIVE) / server.size
-        levels[name] = closed if name in hasty else closed + fair_load
-    return levels
-
-
-def _learn_durations(before: Mapping[str, float], servers: _Summaries) -> dict[str, float]:
-    durations = dict(before)
-    for name, server in servers.items():
-        if server.new >= MIN_FINISHED and len(server.active) >= FEW_LOOKS:
-            usual = before.get(name, server.duration)
-            durations[name] = usual + (RISE_RATE if server.duration > usual else FALL_RATE) * (server.duration - usual)
-    return durations

@@ -144,13 +144,6 @@ CODES = (
         "look whether its application hangs, and give the service a check that waits for a response",
     ),
     Code(
-        "connections-end-early",
-        WARNING,
-        Source.AGENT,
-        "A server passes its checks, but ends its connections ten times sooner than it used to, and than the others.",
-        "look whether its application gives errors, and let the check ask for a page that fails with them",
-    ),
-    Code(
         "backup-pool-down",
         WARNING,
         Source.AGENT,

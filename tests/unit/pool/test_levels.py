@@ -28,9 +28,8 @@ def measure(rate, seconds, numbers, settings, **arguments):
 )
 def test_standing_connections_overload_no_server(rate, numbers, standing):
     _site, uncorrected = measure(rate, 60, numbers, {"standing": standing}, corrects=False)
-    site, lost = measure(rate, 60, numbers, {"standing": standing})
+    _site, lost = measure(rate, 60, numbers, {"standing": standing})
     assert lost < uncorrected / 5
-    assert not site.has_blamed
 
 
 @pytest.mark.parametrize("fault", [{"work": 0.6}, {"hangs_for": 10}], ids=["slow", "hanging"])
@@ -38,6 +37,16 @@ def test_a_failing_server_is_avoided_during_a_correction(fault):
     site, _lost = measure(20, 20, [0, 2], {"standing": 20})
     change(site, [0], **fault)
     assert site.run(60, 20) < 0.05  # its full share would lose a sixth, or a third
+
+
+@pytest.mark.parametrize("fault", [{"work": 2}, {"hangs_for": 10}], ids=["slow", "hanging"])
+def test_the_stale_connections_of_one_server_excuse_no_pile_on_another(fault):
+    def lose(*, corrects):
+        site, _lost = measure(20, 20, [0], {"standing": 100}, corrects=corrects, workers=4)
+        change(site, [1], **fault)
+        return site.run(120, 20)
+
+    assert lose(corrects=True) < lose(corrects=False) + 0.03
 
 
 def test_the_correction_ends_with_the_standing_connections():
@@ -65,26 +74,26 @@ def test_a_returning_server_catches_up_with_lasting_connections(keeps, share):
     assert site.servers[1].total >= share * sum(server.total for server in site.servers)
 
 
-def test_a_returning_server_gets_its_share_of_a_pool_without_idle_connections():
+@pytest.mark.parametrize("seed", range(1, 9))
+def test_a_returning_server_gets_its_share_of_a_pool_without_idle_connections(seed):
     """The others have connections at every look, but those are their load."""
-    site = Site(workers=100, queue=0, work=10)
+    site = Site(workers=100, queue=0, work=10, seed=seed)
     site.run(2 * WARM_UP, 25)
     change(site, [1], weight=0)
     site.run(5, 25)
     before = site.servers[1].total
     change(site, [1], weight=1)
-    assert site.run(60, 25) == 0
+    site.run(60, 25)
+    assert not site.has_corrected
     assert site.servers[1].total - before > 0.3 * 60 * 25
 
 
-@pytest.mark.parametrize("count", [2, 3, 10])
-def test_a_server_that_fails_fast_is_named_and_gets_at_most_its_share(count):
-    site, _lost = measure(7 * count, 20, [1], {"fails": True}, count=count)
-    assert site.correction.hasty == ("1",)
-    assert site.run(30, 7 * count) < 1 / count
-    change(site, [1], fails=False)
-    site.run(20, 7 * count)
-    assert not site.correction.factors
+def test_a_server_that_was_slow_once_takes_the_clients_of_slow_ones():
+    site, _lost = measure(30, 30, [1], {"work": 2}, work=0.01, workers=4, queue=20)
+    change(site, [1], work=0.01)
+    site.run(60, 30)
+    change(site, [0, 2], work=2)
+    assert site.run(60, 30) == 0
 
 
 @pytest.mark.parametrize(
@@ -94,23 +103,20 @@ def test_a_server_that_fails_fast_is_named_and_gets_at_most_its_share(count):
         (20, [1], {"work": 0.6}),
         (12, [1, 2], {"work": 1.8}),
         (25, [1], {"work": 0.04}),
+        (25, [1], {"work": 0.002}),
         (20, [0, 1, 2], {"work": 0.005}),
         (20, [1], {"hangs_for": 10}),
     ],
-    ids=["busy", "one is slow", "two are very slow", "one is faster", "all become fast", "one hangs"],
+    ids=[
+        "busy",
+        "one is slow",
+        "two are very slow",
+        "one is faster",
+        "one has a cache",
+        "all become fast",
+        "one hangs",
+    ],
 )
 def test_wlc_is_left_alone_where_connections_are_the_load(rate, numbers, settings):
     site, _lost = measure(rate, 120, numbers, settings)
     assert not site.has_corrected
-
-
-@pytest.mark.parametrize("seconds", range(6, 12))
-def test_the_end_of_the_traffic_makes_no_server_hasty(seconds):
-    """The kernel's totals go on growing for two seconds, while no connection is open."""
-    site = Site()
-    change(site, [0, 2], standing=20)
-    site.run(seconds, 20)
-    site.run(1, 0.001)
-    change(site, [0, 2], standing=0)
-    site.run(20, 0.001)
-    assert not site.has_blamed

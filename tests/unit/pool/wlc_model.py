@@ -9,7 +9,7 @@ import random
 from dataclasses import dataclass, field
 
 from lvs_agent.pool.idle import ESTIMATOR_INTERVAL
-from lvs_agent.pool.levels import INACTIVE_PER_ACTIVE, Correction, Look, Reading, add_look, correct_weights
+from lvs_agent.pool.levels import INACTIVE_PER_ACTIVE, Correction, Reading, add_look, correct_weights
 
 CLOSED_FOR = 120
 """Seconds for which IPVS keeps a connection after its FIN."""
@@ -28,7 +28,6 @@ class Server:
     weight: int = 1
     standing: int = 0
     keeps: float = 0
-    fails: bool = False
     hangs_for: float = 0
     total: int = 0
     counted: int = 0
@@ -46,7 +45,7 @@ class Server:
     def take(self, now, effort):
         """Return whether the client is served."""
         self.total += 1
-        if self.fails or self.hangs_for or len(self.ends) >= self.workers + self.queue:
+        if self.hangs_for or len(self.ends) >= self.workers + self.queue:
             heapq.heappush(self.ends, now + (self.hangs_for or 0.002))
             return False
         if int(self.total * self.keeps) > int((self.total - 1) * self.keeps):
@@ -59,11 +58,11 @@ class Server:
 
 
 class Site:
-    """has_corrected, has_blamed: whether any look has changed weights, or called a server hasty."""
+    """has_corrected: whether any look has changed weights."""
 
     def __init__(self, count=3, *, corrects=True, seed=1, **settings):
         self.servers = [Server(**settings) for _number in range(count)]
-        self.correction, self.has_corrected, self.has_blamed = Correction(), False, False
+        self.correction, self.has_corrected = Correction(), False
         self._corrects, self._dice, self._looks, self._second = corrects, random.Random(seed), (), 0
 
     def run(self, seconds, rate):
@@ -85,10 +84,9 @@ class Site:
                 server.counted = server.total
         if self._corrects:
             readings = {name: server.read(now) for name, server in self._list_serving().items()}
-            self._looks = add_look(self._looks, Look(now, readings))
+            self._looks = add_look(self._looks, readings)
             self.correction = correct_weights(self.correction, self._looks)
             self.has_corrected |= bool(self.correction.factors)
-            self.has_blamed |= bool(self.correction.hasty)
 
     def _choose(self, now):
         def compute_overhead(name):
