@@ -103,10 +103,15 @@ def list_table_changes(
     running = preview.Running() if old is None else preview.Running.of(preview.places(old))
     table = restore.read(saved)
     changes = preview.list_changes(new, table, running, weights=weights)
-    if old is not None and any(getattr(change.before, "weight", None) == 0 for change in changes):
-        # The weight 0 of a drain differs from the old file too, and no engine's reload ends it.
+    reweighted = [
+        change
+        for change in changes
+        if change.destination and getattr(change.before, "weight", None) not in (None, change.destination.weight)
+    ]
+    if old is not None and reweighted:
+        # The weight of a drain, a slow start or a correction differs from the old file too, and no reload ends it.
         drift = preview.list_changes(old, table, running, weights=weights)
-        changes = [change for change in changes if getattr(change.before, "weight", None) != 0 or change not in drift]
+        changes = [change for change in changes if change not in reweighted or change not in drift]
     return [_count_connections(change, table, counts) for change in changes]
 
 

@@ -224,7 +224,8 @@ def test_connections_that_a_removed_server_still_has():
     assert diffs.describe_cut_connections([change._replace(active=0) for change in gone]) == []
 
 
-def test_the_diff_does_not_announce_the_end_of_a_drain():
-    drained = re.sub(r"-w \d+", "-w 0", SAVED, count=1)
-    assert drained != SAVED
-    assert diffs.list_table_changes(document(), document(), drained, COUNTS) == []
+@pytest.mark.parametrize("weight", [0, 10_000], ids=["a drain", "a correction"])
+def test_the_diff_does_not_announce_the_end_of_a_passing_weight(weight):
+    saved = re.sub(r"-w \d+", f"-w {weight}", SAVED, count=1)
+    assert saved != SAVED
+    assert diffs.list_table_changes(document(), document(), saved, COUNTS) == []
