@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import json
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 
+import pages
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
@@ -144,6 +146,13 @@ def promtool(*words: object, stdin: str = "") -> subprocess.CompletedProcess:
 def test_what_is_exposed() -> None:
     done = promtool("check", "metrics", stdin=metrics.render(STATUS))
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+
+
+def test_the_configuration_of_the_manual_loads_the_rules(tmp_path) -> None:
+    (tmp_path / "prometheus.yml").write_text(pages.shown("prometheus", "# prometheus.yml"))
+    shutil.copy(RULES, tmp_path)
+    done = promtool("check", "config", tmp_path / "prometheus.yml")
+    assert (done.returncode, "rules found" in done.stdout) == (0, True), done.stderr
 
 
 def test_with_the_name_of_a_cluster() -> None:

@@ -109,6 +109,6 @@ def test_a_command_does_what_the_page_says(shell, step, command):
 
 
 def test_the_rollback_ends_the_sticky_sessions(shell):
-    before, after = shell.results["lab shell d1 ipvsadm -Ln"]
+    before, after = shell.results["lab shell d1 lvs-agent ipvs"]
     assert "persistent 600" in before
     assert "persistent" not in after
