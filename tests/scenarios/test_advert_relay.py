@@ -11,7 +11,7 @@ from lvs_agent.vrrp_process.advert_relay import TTL
 from . import linked_site, test_best_host
 from .directors import files
 from .directors.files import GATEWAY, R1, VIP
-from .directors.kernel import BACK, FRONT
+from .directors.kernel import BACK, FRONT, find_interface
 from .linked_site import THREE, start
 
 RELAYED = "adverts-relayed"
@@ -156,3 +156,32 @@ def test_a_nat_gateway_is_not_separated_from_its_vip(is_grouped):
         site.run(15)
         assert site.find_receiver(VIP) is site.find_receiver(GATEWAY)
         assert len(site.list_holders()) == (1 if is_grouped else 2)
+
+
+def test_a_master_that_clients_cannot_resolve_is_replaced(relaying):
+    """Its port loses broadcasts too, and the link lives on its neighbour entries."""
+    site, master, backup = relaying
+    master.dropped.add("probes")
+    assert site.run_until(lambda: backup.holds(VIP)) < DOWN_INTERVAL
+    for _second in range(15):
+        site.run(1)
+        assert backup.holds(VIP)
+    assert "two-masters" in backup.list_problems()
+    master.dropped.remove("probes")
+    site.run_until(lambda: len(site.list_holders()) == 1, timeout=5)
+
+
+@pytest.mark.parametrize(("first", "second"), [(VIP, GATEWAY), (GATEWAY, VIP)])
+def test_a_link_on_the_network_of_only_one_vip_proves_nothing(first, second):
+    addresses = files.block("virtual_ipaddress", *(f"{each}/24 dev {find_interface(each)}" for each in (first, second)))
+    place = f"interface {FRONT}", "virtual_router_id 80"
+    texts = (
+        files.global_defs([other], interface=BACK) + files.block("vrrp_instance V", *place, priority, addresses)
+        for other, priority in ((2, "priority 200"), (1, "priority 100"))
+    )
+    with linked_site.Site(*texts) as site:
+        master, backup = site.directors
+        site.run(15)
+        assert site.list_holders() == [master]
+        master.isolated.add(FRONT)
+        assert site.run_until(lambda: backup.holds(VIP)) < DOWN_INTERVAL

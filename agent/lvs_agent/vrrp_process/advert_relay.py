@@ -5,14 +5,14 @@
 The state machine takes a copy like any advert, so elections, offers and the takeover from a dead master work as ever.
 Nothing is sent while adverts arrive. A backup asks after one missing advert, well before it would take over. A master
 asks while another director does, or is master too, because it has to hear its successor. peers/relay.py says which
-copies count. No I/O.
+links count. A link needs no broadcasts, but clients do, so a copy also waits until the VIP replies to a probe. No I/O.
 """
 
 from __future__ import annotations
 
 import logging
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
@@ -21,10 +21,12 @@ from ..peers import relay
 from ..problem import Finding, make_finding
 from ..vrrp import packet
 from ..vrrp.router import State, active_down_interval
+from .rival_probe import encode_probe, select_vip
 
 if TYPE_CHECKING:
     from ..link import state as link
     from ..loop import Loop
+    from ..vrrp.listener_io import Listener
     from .instance import VirtualRouter
 
 log = logging.getLogger("lvs-agent")
@@ -61,16 +63,19 @@ class _Entry:
     copied_at: float = -math.inf
     """When the last copy counted."""
     copied_from: str = ""
+    waiting: tuple[str, relay.Advert] | None = None
+    """The newest copy and its director, until a probe gets a reply."""
     problem: str = ""
 
 
 class Ports(NamedTuple):
-    """Access to the rest of the VRRP process. deliver: handles a copy like an advert."""
+    """Access to the rest of the VRRP process. deliver: handles a copy like an advert. listener: gets only replies."""
 
     routers: Mapping[str, VirtualRouter]
     read_links: Callable[[], link.Links]
     deliver: Callable[[VirtualRouter, packet.ValidAdvert, float], None]
     send: messages.Send
+    listener: Listener
 
 
 class AdvertRelay:
@@ -80,6 +85,7 @@ class AdvertRelay:
         self._loop, self._ports = loop, ports
         self._entries: dict[VirtualRouter, _Entry] = {}
         self._outbox: dict[str, list[relay.Advert]] = {}
+        self._probed: dict[bytes, list[VirtualRouter]] = {}  # by VIP: those whose copies wait for its reply
         self._wanted: list[str] = []
         self._asked_at = -math.inf
         self._check_interval = MAX_CHECK_INTERVAL
@@ -89,6 +95,7 @@ class AdvertRelay:
         now = self._loop.now()
         linked = [router for router in self._ports.routers.values() if router.plan.settings.linked]
         self._entries = {router: self._entries.get(router) or _Entry(now) for router in linked}
+        self._probed.clear()
         shortest = min((router.plan.settings.advert_int for router in linked), default=math.inf)
         self._check_interval = min(MAX_CHECK_INTERVAL, max(MIN_CHECK_INTERVAL, shortest))
         self._loop.wake(self, self._loop.next_round(self._check_interval) if linked else None, self._check)
@@ -106,11 +113,7 @@ class AdvertRelay:
         for name in message.relay.wanted:
             self._take_request(message.director, name, _Request(now, message.relay.stamp, name in missed))
         if message.relay.adverts:
-            interfaces = relay.find_link_interfaces(message.director, self._list_networks())
-            for advert in message.relay.adverts:
-                router = self._ports.routers.get(advert.router)
-                if router is not None and router in self._entries and _counts(router, advert, interfaces, now):
-                    self._take_copy(message.director, router, advert, now)
+            self._on_copies(message.director, message.relay.adverts, now)
 
     def on_advertised(self, router: VirtualRouter, priority: int) -> None:
         """Copy an advert to the directors that have asked for it."""
@@ -194,9 +197,56 @@ class AdvertRelay:
             if held.address not in vips
         ]
 
+    def _on_copies(self, director: str, copies: Sequence[relay.Advert], now: float) -> None:
+        """A master that resigns may have removed its VIPs already, and holds nobody back, so it needs no probe."""
+        interfaces = relay.find_link_interfaces(director, self._list_networks())
+        resigning = {copy.router for copy in copies if not copy.priority}
+        by_network: dict[tuple[str, int], list[VirtualRouter]] = {}
+        for copy in copies:
+            router = self._ports.routers.get(copy.router)
+            if router is None or router not in self._entries:
+                continue
+            if not _has_vips_on(router, interfaces) or not _counts(router, copy, now):
+                continue
+            vip = select_vip(router.plan)
+            if vip is None or copy.router in resigning:
+                self._take_copy(director, router, copy, now)
+            else:
+                self._entries[router].waiting = director, copy
+                by_network.setdefault((vip.interface, router.plan.family), []).append(router)
+        for routers in by_network.values():
+            self._send_probe(routers)
+
+    def _send_probe(self, routers: list[VirtualRouter]) -> None:
+        """Ask for the first one's VIP as a client does. Where clients need not ask, take the copies at once."""
+        first = routers[0]
+        vip = select_vip(first.plan)
+        probe = vip and encode_probe(first.plan, vip, self._ports.read_links(), like_client=True)
+        if not vip or not probe:
+            self._take_waiting(routers)
+        elif self._ports.listener.listen(first.plan.family, self._on_reply):
+            self._probed[vip.address] = routers
+            first.announcer.send(probe.interface.name, probe.interface.index, [probe.frame])
+
+    def _on_reply(self, address: bytes, mac: bytes) -> None:
+        """A master may get its own reply, from a second card in the same network."""
+        routers = self._probed.get(address)
+        if routers is None:
+            return
+        own = {interface.mac for interface in self._ports.read_links().values()}
+        if mac not in own or mac == routers[0].plan.own.vmac:
+            self._take_waiting(self._probed.pop(address))
+
+    def _take_waiting(self, routers: list[VirtualRouter]) -> None:
+        now = self._loop.now()
+        for router in routers:
+            waiting = self._entries[router].waiting
+            if waiting is not None and _counts(router, waiting[1], now):
+                self._take_copy(waiting[0], router, waiting[1], now)
+
     def _take_copy(self, director: str, router: VirtualRouter, copy: relay.Advert, now: float) -> None:
         entry, settings = self._entries[router], router.plan.settings
-        entry.copied_at, entry.copied_from = now, director
+        entry.copied_at, entry.copied_from, entry.waiting = now, director, None
         advert = packet.Advert(settings.version, settings.vrid, copy.priority, copy.interval, router.plan.advertised)
         router.last_advert = packet.ValidAdvert(advert, copy.source)
         router.reasons.record_advert(copy.priority, copy.source)
@@ -217,17 +267,21 @@ def _depends_on_copies(router: VirtualRouter, entry: _Entry, now: float) -> bool
     return entry.copied_at - max(router.heard_at, entry.since) > 2 * OVERDUE * machine.active_adver_interval
 
 
-def _counts(router: VirtualRouter, copy: relay.Advert, link_interfaces: set[str], now: float) -> bool:
+def _has_vips_on(router: VirtualRouter, interfaces: set[str]) -> bool:
+    """All of them: a master that is cut off from one network must not keep its VIPs by a link on the other."""
+    bases = {device.name: device.base for device in router.plan.devices}
+    needed = {bases.get(vip.interface, vip.interface) for vip in router.plan.addresses}
+    return bool(needed) and needed <= interfaces
+
+
+def _counts(router: VirtualRouter, copy: relay.Advert, now: float) -> bool:
     plan = router.plan
     if len(copy.source) != len(router.place.source) or abs(now - copy.stamp / 1000) > MAX_AGE:
         return False
     if copy.source == router.heard_source and now - router.heard_at <= OVERDUE * copy.interval / 100:
         return False  # the advert itself has arrived, and its copy would come out of order
     # Version 2 does not adopt the master's interval, so this router would take over between two slower adverts.
-    if plan.settings.version == 2 and copy.interval > round(100 * plan.settings.advert_int):
-        return False
-    bases = {device.name: device.base for device in plan.devices}
-    return any(bases.get(vip.interface, vip.interface) in link_interfaces for vip in plan.addresses)
+    return plan.settings.version != 2 or copy.interval <= round(100 * plan.settings.advert_int)
 
 
 def _update_problem(router: VirtualRouter, entry: _Entry, *, is_missed: bool) -> None:

@@ -28,6 +28,7 @@ class Host:
     open_socket: type[AdvertSocket]
     announcer: Announcer
     listener: Listener
+    reply_listener: Listener
     scripts: Scripts
     memory: Memory
     clock: Callable[[], float]
@@ -37,4 +38,5 @@ class Host:
     def open(cls, loop: Loop, scripts: Scripts, handover_path: str) -> Host:
         """Those of this host."""
         memory = memory_io.open_memory(handover_path, "vrrp")
-        return cls(Netlink(), Monitor(), AdvertSocket, Announcer(), Listener(loop), scripts, memory, time.time)
+        listeners = Listener(loop), Listener(loop, only_replies=True)
+        return cls(Netlink(), Monitor(), AdvertSocket, Announcer(), *listeners, scripts, memory, time.time)

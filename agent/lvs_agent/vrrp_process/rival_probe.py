@@ -40,8 +40,8 @@ def select_vip(plan: Instance) -> link.Address | None:
     return min(vips, key=lambda vip: vip.address.startswith(b"\xfe\x80"), default=None)
 
 
-def encode_probe(plan: Instance, vip: link.Address, links: link.Links) -> Probe | None:
-    """Return the probe, or None where a reply would prove nothing or do harm."""
+def encode_probe(plan: Instance, vip: link.Address, links: link.Links, *, like_client: bool = False) -> Probe | None:
+    """Return the probe, or None where a reply would prove nothing or do harm. like_client: IPv6 uses multicast."""
     if plan.commands is not None:
         return None  # an API moves the VIP, and the network replies as it likes
     name, virtual_mac = vip.interface, b""
@@ -59,12 +59,13 @@ def encode_probe(plan: Instance, vip: link.Address, links: link.Links) -> Probe 
     tested = [source] if source else []
     if plan.family == 4:
         tested.append(_NOBODY)
-    proxy_tests = {address: _encode_frame(interface, source, address) for address in tested}
-    return Probe(interface, _encode_frame(interface, source, vip.address), proxy_tests, virtual_mac)
+    proxy_tests = {address: frames.make_broadcast(_encode_frame(interface, source, address)) for address in tested}
+    frame = _encode_frame(interface, source, vip.address)
+    return Probe(interface, frame if like_client else frames.make_broadcast(frame), proxy_tests, virtual_mac)
 
 
 def _encode_frame(interface: link.Interface, source: bytes, address: bytes) -> bytes:
     mac, target = interface.mac.hex(":"), ipaddress.ip_address(address)
     if isinstance(target, ipaddress.IPv4Address):
         return frames.arp_probe(mac, mac, target)
-    return frames.make_broadcast(frames.solicitation(mac, mac, ipaddress.IPv6Address(source), target))
+    return frames.solicitation(mac, mac, ipaddress.IPv6Address(source), target)

@@ -151,7 +151,10 @@ class Routers:
         self.refresh = Refresh(loop, self.routers, host.listener, VirtualRouter.announce)
         self.resets = Resets(self.routers, self._start_job)
         self.relay = advert_relay.AdvertRelay(
-            loop, advert_relay.Ports(self.routers, lambda: self.links, self._follow_advert, send_to_parent)
+            loop,
+            advert_relay.Ports(
+                self.routers, lambda: self.links, self._follow_advert, send_to_parent, host.reply_listener
+            ),
         )
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop

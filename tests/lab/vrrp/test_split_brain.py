@@ -83,13 +83,16 @@ def test_the_switch_passes_no_multicast(lan, engine):
     becomes(lan.d1.problems, "")
 
 
-def test_the_peer_link_carries_the_adverts_of_all_kinds(lan):
+def test_the_peer_link_carries_the_adverts_of_all_kinds_that_clients_can_resolve(lan):
+    set_port(lan.d2, "mcast_flood", "off")
     for director, other, priority in ((lan.d1, "10.0.0.2", 150), (lan.d2, "10.0.0.1", 100)):
-        set_port(director, "mcast_flood", "off")
         link = f"global_defs {{\n@lvs_agent peer {other}\n@lvs_agent peer_key {'k' * 40}\n}}\n"
         director.serve(link + write_all_kinds(priority))
     for director, state in ((lan.d1, "MASTER"), (lan.d2, "BACKUP")):
         becomes(functools.partial(list_relayed, director), dict.fromkeys(KINDS, state), TIME_TO_REPORT)
+    set_port(lan.d1, "mcast_flood", "off")  # ARP still reaches the master, but neighbour discovery does not
+    becomes(lambda: list_split(lan.d2), {"IPV6", "VMAC6"}, TIME_TO_REPORT)
+    becomes(lambda: list_relayed(lan.d2), dict.fromkeys(("IPV4", "VMAC4", "NO_REFRESH"), "BACKUP"))
     lan.d1.kill()
     becomes(lambda: {each["state"] for each in lan.d2.ask()["vrrp"]["instances"].values()}, {"MASTER"})
 
