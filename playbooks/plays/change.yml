@@ -14,7 +14,25 @@
   strategy: ansible.builtin.linear
   ignore_unreachable: true
   tags: always
-  vars_files: [../vars/health.yml, ../vars/change.yml]
+  vars_files: [../vars/health.yml]
+  # What lvs_plan asks of this host (plugins/plugin_utils/change/stage_requests.py). These are not in a file of vars_files,
+  # because Ansible parses such a file again for each task and host.
+  vars: &request
+    lvs_change_stage: "{{ lvs_plan.stage if inventory_hostname in lvs_plan.requests else 'none' }}"
+    lvs_change_request: "{{ lvs_plan.requests[inventory_hostname] | default({}) }}"
+    lvs_change_settle:
+      token: "{{ lvs_inspection.token }}"
+      version: "{{ lvs_inspection.version | default('') if lvs_plan.stage == 'reread' else '' }}"
+      release: "{{ lvs_change_request.release }}"
+      wanted: "{{ lvs_change_request.wanted }}"
+    lvs_change_wait:
+      token: "{{ lvs_inspection.token }}"
+      version: "{{ lvs_inspection.version | default('') }}"
+    lvs_change_commit: >-
+      {{ lvs_change_request.change | combine({'token': lvs_inspection.token, 'version': lvs_inspection.version | default(''),
+      'returns_rejection': true}) }}
+    lvs_upgrade_cluster: "{{ lvs_checked.clusters.values() | select('contains', inventory_hostname) | flatten }}"
+    lvs_upgrade_moves_vips: "{{ lvs_upgrade_successors.moves | length > 0 }}"
   tasks:
     - name: Plan the preparation
       ansible.builtin.set_fact:
@@ -80,7 +98,8 @@
   ignore_unreachable: true
   serial: "{{ (hostvars | lvs.cluster.change_plan(groups, 'turns')).serial if hostvars is defined else 1 }}"
   tags: always
-  vars_files: [../vars/health.yml, ../vars/change.yml]
+  vars_files: [../vars/health.yml]
+  vars: *request
   tasks:
     - name: Plan the turn
       ansible.builtin.set_fact:
@@ -118,6 +137,12 @@
         - name: Stop the change of this cluster
           ansible.builtin.set_fact:
             lvs_outcomes: "{{ lvs_outcomes + lvs_change_failure | lvs.cluster.change_outcomes('turn', inventory_hostname) }}"
+          vars:
+            lvs_change_failure:
+              failed: true
+              lost: "{{ ansible_failed_result.lost | default(false) }}"
+              msg: "{{ ansible_failed_result.msg | default(ansible_failed_task.name, true) }}"
+              diff: "{{ ansible_failed_result.diff | default({}) }}"
 
 - name: Settle what is still pending
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'settle') }}"
@@ -125,7 +150,7 @@
   strategy: ansible.builtin.linear
   ignore_unreachable: true
   tags: always
-  vars_files: [../vars/change.yml]
+  vars: *request
   tasks:
     - name: Plan which directors go first
       ansible.builtin.set_fact:
@@ -146,7 +171,8 @@
   strategy: ansible.builtin.linear
   ignore_unreachable: true
   tags: always
-  vars_files: [../vars/health.yml, ../vars/change.yml]
+  vars_files: [../vars/health.yml]
+  vars: *request
   tasks:
     - name: Plan the comparison
       ansible.builtin.set_fact:
@@ -185,7 +211,7 @@
   ignore_unreachable: true
   serial: 1
   tags: always
-  vars_files: [../vars/change.yml]
+  vars: *request
   tasks:
     - name: Plan the revert
       ansible.builtin.set_fact:
@@ -203,7 +229,8 @@
   ignore_unreachable: true
   max_fail_percentage: 0
   tags: always
-  vars_files: [../vars/health.yml, ../vars/change.yml]
+  vars_files: [../vars/health.yml]
+  vars: *request
   tasks:
     - name: Plan the last stages
       ansible.builtin.set_fact:

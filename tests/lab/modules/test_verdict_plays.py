@@ -20,7 +20,7 @@ PLAYBOOKS = Path(__file__).parents[3] / "playbooks"
 VIP = "10.8.0.80"
 UNREACHABLE = {"ansible_ssh_common_args": "-F none -o ProxyCommand=false", "lvs_address": "10.8.0.3"}
 
-VARS_FILES = [str(PLAYBOOKS / "vars/health.yml"), str(PLAYBOOKS / "vars/change.yml")]
+VARS_FILES = [str(PLAYBOOKS / "vars/health.yml")]
 PREFLIGHT = {"import_playbook": str(PLAYBOOKS / "plays/preflight.yml"), "vars": {"lvs_change_kind": "site"}}
 
 
@@ -123,6 +123,7 @@ def test_upgrade_stops_at_a_holder_without_a_successor(director, tmp_path, is_fo
     tasks = yaml.safe_load((PLAYBOOKS / "tasks/stages/upgrade_master.yml").read_text())
     tasks = [task for task in tasks if "ansible.builtin.include_role" not in task]
     turn = {"hosts": "d1", "gather_facts": False, "ignore_unreachable": True, "vars_files": VARS_FILES, "tasks": tasks}
+    turn["vars"] = read_plays("change.yml")[0]["vars"]
     (tmp_path / "play.yml").write_text(json.dumps([PREFLIGHT, turn]))
     file, backup = tmp_path / "keepalived.conf", Host("d2")
     file.write_text(
