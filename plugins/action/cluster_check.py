@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple, TypedDict
@@ -41,6 +42,10 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction, describe_template_error
+
+# Ansible imports this file once, in its main process, and these imports bring a full garbage collection near. Each
+# worker that is forked before it has happened would make its own, and copy all of the inherited memory for that.
+gc.collect()
 
 _SPEC = {
     "directors": {"type": "dict"},
