@@ -56,9 +56,9 @@ class ActionModule(ScopedAction):
         if "preview" in result:
             result["expected"] = _derive_running(Preview.load(result["preview"]), args, variables)
         is_unmanaged = args.get("service_manager", "systemd") != "systemd"  # something else may run its engine
-        replaces_file = (
-            (result["director"]["engine"] or is_unmanaged) and "file" in result["differs"] and not result["leaves"]
-        )
+        is_new = result.pop("is_new", False)
+        may_run_file = result["director"]["engine"] or (is_unmanaged and not is_new)
+        replaces_file = may_run_file and "file" in result["differs"] and not result["leaves"]
         if result["standing"] is None or pools or (replaces_file and not result.get("expected")):
             info: dict[str, Any] = self._execute_module(
                 module_name="lvs.cluster.director_info",

@@ -11,15 +11,23 @@ They are typed dictionaries, because the status travels as JSON and its keys are
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, TypedDict
-
-if TYPE_CHECKING:
-    from .problems.finding import ProblemRow
+from typing import Literal, TypedDict
 
 NOT_STARTED_TEXT = "could not be started"
 """The `last` of a tracked script whose program is gone or not executable."""
 LEFT_OUT = "left out"
 """The `state` of a tracked script that could not be run when the file was loaded."""
+
+Severity = Literal["critical", "warning"]
+
+
+class ProblemRow(TypedDict):
+    """A finding in the list `problems` of the agent's status."""
+
+    code: str
+    severity: Severity
+    subject: str
+    text: str
 
 
 class Config(TypedDict):

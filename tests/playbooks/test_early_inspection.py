@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
+from ansible_collections.lvs.cluster.plugins.action import director_drift_info
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import preflight_io
 from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import Task
@@ -98,3 +100,20 @@ def test_the_preflight_leaves_trouble_to_the_inspection(examine, case):
 
 def test_the_result_has_no_script(examine):
     assert "sesame" not in str(examine(director_scripts=[SCRIPT]))
+
+
+@pytest.mark.parametrize(("is_new", "modules"), [(True, []), (False, ["lvs.cluster.director_info"])])
+def test_a_director_without_systemd_is_asked_what_it_runs_unless_it_is_new(monkeypatch, is_new, modules):
+    standing, called = {"holds": []}, []
+    found = {**FOUND, "standing": standing, "director": {"engine": None}, "leaves": False, "is_new": is_new}
+
+    def execute(module_name, **_arguments):
+        called.append(module_name)
+        return {"standing": standing, "expected": None}
+
+    monkeypatch.setattr(director_drift_info.ScopedAction, "run", lambda *_arguments: {})
+    monkeypatch.setattr(inspection.steps, "run_reading", lambda *_arguments: found)
+    action = object.__new__(director_drift_info.ActionModule)
+    action._task, action._execute_module = SimpleNamespace(args={"service_manager": "none"}, diff=False), execute
+    assert "is_new" not in action.run()
+    assert called == modules

@@ -169,6 +169,22 @@ def test_no_files_import_one_another_in_a_circle() -> None:
     assert_no_circle(graph)
 
 
+@pytest.mark.parametrize(
+    "module", ["cluster_health_info", "real_server_health_info", "director_drift_info", "real_server", "agent_package"]
+)
+def test_a_module_that_parses_no_configuration_is_sent_without_the_language(module: str) -> None:
+    """In every play, Ansible parses and packs all that a module imports, also for typing only or inside a function."""
+    pending = [ROOT / "plugins" / "modules" / f"{module}.py"]
+    seen = set(pending)
+    while pending:
+        path = pending.pop()
+        for other, line in imported_files(path):
+            assert CONF not in other.parents, describe_import(path, line, other)
+            if other not in seen and other.exists():
+                seen.add(other)
+                pending.append(other)
+
+
 def package_of(path: pathlib.Path, folder: pathlib.Path) -> str:
     """The entry of the folder that holds this file."""
     return path.relative_to(folder).parts[0]

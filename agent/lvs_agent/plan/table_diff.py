@@ -9,7 +9,6 @@ from dataclasses import astuple, dataclass
 from typing import TYPE_CHECKING, Any
 
 from ..ipvs.diff import Change, Verb, diff
-from ..ipvs.netlink_io import Ipvs
 from ..ipvs.table import ServiceKey
 from ..network import parse_server
 from ..pool import state
@@ -26,6 +25,8 @@ if TYPE_CHECKING:
 
 def kernel_table() -> Table:
     """The table of this network namespace. Raises OSError (NoIpvsError when ip_vs is not in the kernel)."""
+    from ..ipvs.netlink_io import Ipvs  # noqa: PLC0415 - every play imports this file, and has no use for netlink
+
     with Ipvs() as ipvs:
         return ipvs.dump()
 

@@ -20,7 +20,7 @@ from typing import NamedTuple
 from ..host.real_server import LINKS
 from ..interfaces import InterfaceError, read_interfaces
 from ..segment import frames
-from .install_io import run_tool
+from .snapshot_io import run_tool
 
 REPEAT = 3
 """How often an announcement is sent, because a frame can be lost."""

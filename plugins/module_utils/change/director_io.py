@@ -29,6 +29,7 @@ from .history_io import STORE
 from .judge import describe_instance, describe_results, holders
 from .observer import Observer
 from .revision import push
+from .snapshot_io import run_tool
 from .standing import compare_routers
 from .state_io import STATE, ChangeError
 from .trial_io import Trial
@@ -180,7 +181,7 @@ class Director:
         staged = file_io.stage(wanted.path, data)
         try:
             text, engine = from_octets(data), wanted.engine or ""
-            refused, self.warnings = validate.refusals(install_io.run_tool, staged, wanted.path, text, engine)
+            refused, self.warnings = validate.refusals(run_tool, staged, wanted.path, text, engine)
             refused += validate.scripts_refused(staged, new_scripts) if new_scripts else []
             refused += validate.scripts_lost(_list_programs(wanted), self._runnable_scripts)
         finally:

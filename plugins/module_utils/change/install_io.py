@@ -15,11 +15,10 @@ from ..director_files import file_io, original_state, scripts
 from ..drain import engines_io, records_io
 from ..engine import commands, layout, systemd_io
 from ..engine import install_io as package
-from ..host import firewalls, ipvs_table, linux_io, settings
+from ..host import ipvs_table, linux_io, settings
 from ..host.module import list_removed_units, needs_reload
-from ..paths import SEARCH_PATH
 from . import history_io, loaded_io
-from .snapshot_io import IP_VS, DirectorState, read_text, run
+from .snapshot_io import IP_VS, DirectorState, read_text, run, run_tool
 
 if TYPE_CHECKING:
     from ..director_files.original_state import File
@@ -37,14 +36,6 @@ ERRORS = (
     package.PackageError,
 )
 """What the functions of this file raise."""
-
-
-def run_tool(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
-    """Run a system tool with a text on its standard input, as linux_io.Run."""
-    program = shutil.which(words[0], path=f"{os.environ.get('PATH', '')}:{SEARCH_PATH}".lstrip(":"))
-    if program is None:
-        return firewalls.NOT_FOUND, "", f"{words[0]} is not installed"
-    return run([program, *words[1:]], text)
 
 
 def list_differing(files: Mapping[str, File]) -> list[str]:

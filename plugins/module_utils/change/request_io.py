@@ -21,6 +21,7 @@ from ..host.learned_routes_io import keep_learned_routes
 from . import adverts, install_io, present_io
 from .director_io import Change
 from .revision import HISTORY_LENGTH, MARKER, Revision, format_marker, make_unique
+from .snapshot_io import run_tool
 from .standing import UNLOADED, Hold, is_same_revision
 from .state_io import ChangeError
 
@@ -66,7 +67,7 @@ def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None
         raise ChangeError(mistake)
     try:
         table = connection_table.choose(host["conn_tab_bits"], modules, connection_table_io.read_facts())
-        chosen = firewall_choice.choose(install_io.run_tool, needs["firewall"], host["firewall"])
+        chosen = firewall_choice.choose(run_tool, needs["firewall"], host["firewall"])
     except ValueError as error:
         raise ChangeError(str(error)) from error
     for interface in chosen.unknown:

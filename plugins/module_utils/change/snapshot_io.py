@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -13,9 +14,10 @@ from ..director_files import file_io as configuration
 from ..engine import commands
 from ..engine import systemd_io as service
 from ..engine.systemd_io import ask_agent
-from ..host import ipvs_table
+from ..host import firewalls, ipvs_table
 from ..host.real_server import LINKS
 from ..interfaces import InterfaceError, read_interfaces
+from ..paths import SEARCH_PATH
 from ..programs_io import ProgramResult, run_program
 from ..service_key import format_destination
 
@@ -30,6 +32,14 @@ COMMAND_TIMEOUT = 100
 def run(words: Sequence[str], text: str | None = None) -> ProgramResult:
     """Run a program with a text as its input. AnsibleModule.run_command would end the guard if it is missing."""
     return run_program(words, text, timeout=COMMAND_TIMEOUT)
+
+
+def run_tool(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
+    """Run a system tool with a text on its standard input, as linux_io.Run."""
+    program = shutil.which(words[0], path=f"{os.environ.get('PATH', '')}:{SEARCH_PATH}".lstrip(":"))
+    if program is None:
+        return firewalls.NOT_FOUND, "", f"{words[0]} is not installed"
+    return run([program, *words[1:]], text)
 
 
 def read_text(path: str) -> str:

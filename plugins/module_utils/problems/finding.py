@@ -6,24 +6,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Literal, NamedTuple, TypedDict
+from typing import TYPE_CHECKING, NamedTuple
 
 from .catalogue import look_up
 from .declaration import ERROR, WARNING
 
-Severity = Literal["critical", "warning"]
+if TYPE_CHECKING:
+    from ..status_types import ProblemRow, Severity
+
 CRITICAL: Severity = "critical"
 """The word of the status and the metrics for the level ERROR."""
 SEVERITIES: tuple[Severity, ...] = (CRITICAL, "warning")
-
-
-class ProblemRow(TypedDict):
-    """A finding in the list `problems` of the agent's status."""
-
-    code: str
-    severity: Severity
-    subject: str
-    text: str
 
 
 class Finding(NamedTuple):

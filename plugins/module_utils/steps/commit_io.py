@@ -37,7 +37,7 @@ from ..change.messages import (
     Target,
     WatchPlan,
 )
-from ..change.snapshot_io import DirectorState
+from ..change.snapshot_io import DirectorState, run_tool
 from ..change.views import FAULT
 from ..director_files import file_io, output, peer_key_io, scripts, validate
 from ..drain import records_io, removed_io
@@ -199,7 +199,7 @@ def read_change(options: Values, request: ApplyRequest, director: DirectorState)
 
 def apply_change(task: Task, request: ApplyRequest) -> ApplyResult:
     """Start the guard, which makes the change, and wait for its result."""
-    director = DirectorState(install_io.run_tool, task.options["path"])
+    director = DirectorState(run_tool, task.options["path"])
     change = read_change(task.options, request, director)
     if request.fingerprint:
         present = summarize(change, director, request.target)
@@ -252,7 +252,7 @@ def settle(task: Task) -> Values:
     """End a pending change, announce the addresses, and return where the director stands."""
     was_pending, reasons = state_io.is_pending(), end_pending(task)
     path = task.options["path"]
-    standing = present_io.read_standing(DirectorState(install_io.run_tool, path, systemd=has_systemd()), path)
+    standing = present_io.read_standing(DirectorState(run_tool, path, systemd=has_systemd()), path)
     if not task.check_mode:
         addresses_io.announce_own(standing.holds)
     return {"changed": was_pending, "standing": standing.dump(), "rejection": "; ".join(reasons)}
@@ -280,7 +280,7 @@ def answer_request(task: Task, request: PreviewRequest | ApplyRequest) -> Values
     if isinstance(request, ApplyRequest):
         return {messages.RESPONSE: apply_change(task, request).dump()}
     end_pending(task)
-    director = DirectorState(install_io.run_tool, task.options["path"])
+    director = DirectorState(run_tool, task.options["path"])
     return {messages.RESPONSE: preview_change(task, request, director).dump()}
 
 

@@ -12,7 +12,6 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from ..change import install_io, state_io
 from . import look_io
 from .task import Task
 
@@ -30,7 +29,8 @@ def run(task: Task) -> Values:
         return result
     if "file" not in result["differs"] or set(result["differs"]) - {"file", "revision", "service"}:
         return result
-    from ..change.messages import PreviewRequest, Target  # noqa: PLC0415 - a play without changes needs neither
+    from ..change import install_io, state_io  # noqa: PLC0415 - a play without changes needs none of them
+    from ..change.messages import PreviewRequest, Target  # noqa: PLC0415
     from . import commit_io  # noqa: PLC0415
 
     commit_options = {

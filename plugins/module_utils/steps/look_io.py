@@ -11,9 +11,8 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ..change import history_io, state_io
-from ..change.install_io import run_tool
 from ..change.revision import MARKER
-from ..change.snapshot_io import DirectorState
+from ..change.snapshot_io import DirectorState, run_tool
 from ..change.standing import DirectorStanding
 from ..director_files import bird_io, file_io, peer_key_io, scripts
 from ..engine import commands
@@ -112,13 +111,16 @@ def read_fingerprint() -> str:
         return ""
 
 
+def is_new(present: DirectorState) -> bool:
+    """Whether the director has neither a file, nor an engine, nor a revision."""
+    return present.before is None and not (present.engine or history_io.list_paths() or state_io.is_pending())
+
+
 def read_standing(present: DirectorState | None, own: set[str]) -> DirectorStanding | None:
     """Where the director stands, if it is new or runs its last revision. None: director_info has to find out."""
     if present is None:
         return None
-    if not present.units:
-        return DirectorStanding("none")
-    if present.before is None and not (present.engine or history_io.list_paths() or state_io.is_pending()):
+    if not present.units or is_new(present):
         return DirectorStanding("none")
     history = history_io.read_history()
     if history and history_io.is_in_place(history[0], present.engine):
@@ -176,6 +178,7 @@ def examine(task: Task) -> tuple[Values, DirectorState | None]:
         "differs": parts,
         "director": summary,
         "standing": standing and standing.dump(),
+        "is_new": present is not None and is_new(present),  # only for the action plugin
         "version": version,
         "lacks_version": lacks_version,
         "key_fingerprint": fingerprint,

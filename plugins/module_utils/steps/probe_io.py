@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from ..health import director_io, host_io, server_io
+from ..health import host_io
 from ..health.records import Member
 from ..paths import CONFIG_FILE
 from ..service_key import ServiceKey
@@ -40,6 +40,8 @@ SETTLE_TIME = 2.0
 
 def examine_host(params: dict[str, Any]) -> Report:
     """The report of this host. Raises host_io.ProbeError."""
+    from ..health import director_io, server_io  # noqa: PLC0415 - the controller imports this file only for OPTIONS
+
     cluster = next((one for one in params["expected"].values() if params["host"] in one["directors"]), None)
     if cluster is None or os.geteuid() or cluster["directors"][params["host"]]["namespace"]:
         return server_io.examine_server(params["expected"])

@@ -48,7 +48,15 @@ from lvs_agent.convert import conversion, names
 from lvs_agent.dns_pool.records import LOOKUP_TIMEOUT
 from lvs_agent.ipvs import restore
 from lvs_agent.ipvs.diff import Verb
-from lvs_agent.plan import changed_checks, checks, devices, dns_pools, probe_targets, table_diff
+from lvs_agent.plan import (
+    changed_checks,
+    checks,
+    devices,
+    dns_pools,
+    probe_targets,
+    table_diff,
+    vrrp_limits,  # noqa: F401 - or `unsupported` would import it anew in every worker
+)
 
 __all__ = [
     "LOOKUP_TIMEOUT",

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change.install_io import run_tool
+from ansible_collections.lvs.cluster.plugins.module_utils.change.snapshot_io import run_tool
 from ansible_collections.lvs.cluster.plugins.module_utils.health import director_checks, expectations, ruleset_nft
 from ansible_collections.lvs.cluster.plugins.module_utils.host import (
     director,

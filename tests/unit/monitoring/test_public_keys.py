@@ -13,7 +13,6 @@ import json
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import status_types
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import ProblemRow
 
 from lvs_agent.control.recent import Entry
 from lvs_agent.monitoring import problems
@@ -85,7 +84,7 @@ SECRET = "hunter2"
 def list_keys():
     """Return each key as TYPE.KEY, for the type that declares it. Only the control socket sends a Response."""
     keys = []
-    for node in ast.walk(ast.parse(inspect.getsource(status_types) + inspect.getsource(ProblemRow))):
+    for node in ast.walk(ast.parse(inspect.getsource(status_types))):
         if isinstance(node, ast.ClassDef) and node.name != "Response":
             fields = [line.target.id for line in node.body if isinstance(line, ast.AnnAssign)]
             keys += [f"{node.name.lstrip('_')}.{field}" for field in fields]
