@@ -7,3 +7,5 @@ bugfixes:
   - >-
     playbooks - a mapping or a list in a variable that takes a number, a boolean or a choice is refused without its content, which Ansible's
     own error would print.
+  - >-
+    playbooks - for a host that cannot be examined, the advice says whether to repair ssh, sudo or Python.

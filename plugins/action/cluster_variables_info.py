@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, facts, project_findings
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, delegation, facts, project_findings
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import tags
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import found_addresses, inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import members
@@ -86,7 +86,8 @@ def _find_addresses(
         if host in earlier and not known.states_address(host):
             found[host] = earlier[host]
         elif host in failures:
-            remedy = f"repair that. Only if {host} is to stay down, {found_addresses.advise(host)}"
+            repair = delegation.advise_repair(host, failures[host])
+            remedy = f"{repair}. Only if {host} is to stay down, {found_addresses.advise(host)}"
             found[host] = found_addresses.Found((), f"{host} could not be examined: {failures[host]}", remedy)
     doubtful = [
         host

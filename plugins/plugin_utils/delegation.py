@@ -23,6 +23,15 @@ _PLUGIN_CHOICES = ("ansible_connection", "ansible_become", "ansible_become_metho
 QUERY = "lvs_query"
 """In `vars` of a task that the play can do without on some hosts. `silent`: a later task gives the reason."""
 _REASON_LENGTH = 600
+_NO_RESULT = ("Module result deserialization failed", "MODULE FAILURE")
+"""How Ansible begins to say that a module has printed something other than its result."""
+_REMEDIES = {
+    "via ssh": "make ssh to {host} work: see its ansible_host, ansible_user and key",
+    "interpreter": "install Python 3 on {host}, or set its ansible_python_interpreter",
+    "Traceback": "repair the Python of {host}",
+    "sudo": "let the play's user run sudo on {host}, and add -K if sudo asks for a password",
+}
+"""By words of the reason. The first that fits holds, because sudo may add a warning to any other failure."""
 Run = Callable[..., dict[str, Any]]
 
 
@@ -59,7 +68,15 @@ def describe_failure(result: dict[str, Any]) -> str:
     """Return the reason of ssh, sudo or Python in one line. Ansible's `msg` may only point to the module's output."""
     result = old_python.explain_failure(result)
     output = str(result.get("module_stderr") or result.get("module_stdout") or "")[-_REASON_LENGTH:]
-    return " ".join(f"{result.get('msg', '')} {output}".split())
+    message = str(result.get("msg", ""))
+    if output.strip() and message.startswith(_NO_RESULT):
+        message = ""
+    return " ".join(f"{message} {output}".split())
+
+
+def advise_repair(host: str, reason: str) -> str:
+    """Return the remedy for a reason from `describe_failure`."""
+    return next((remedy.format(host=host) for words, remedy in _REMEDIES.items() if words in reason), "repair that")
 
 
 class DelegatedAction(ScopedAction):
