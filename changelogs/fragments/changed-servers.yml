@@ -10,3 +10,4 @@ bugfixes:
     short form - a play that removed a server reset its connections, and a new server got clients before its first check.
     Services now have ``check_first`` and ``drain_timeout: 300``. The play waits for a removed server's connections
     before it takes the VIP from that server, and says which it had to cut.
+    With NAT, the directors' firewalls pass that server's responses for as long.

@@ -21,6 +21,7 @@ NAMES = (
     "cluster_verdict",
     "director_commit",
     "director_drift_info",
+    "director_firewall",
     "director_info",
     "director_standby",
     "real_server",
@@ -129,6 +130,9 @@ class ActionModule(ActionBase):
             outdated = [name for name, _vip in self.state["addresses"] if wanted["state"] == "absent"]
             result["unchanged"] = {"options": wanted, "result": {"outdated": outdated}}
         return result
+
+    def director_firewall(self, _args):
+        return {}
 
     def director_info(self, _args):
         return {"standing": self.read_standing(), "token": "t"}

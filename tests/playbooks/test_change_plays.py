@@ -302,6 +302,15 @@ def test_the_play_waits_for_a_server_that_has_left_the_inventory(site, oldest):
     assert "a1: cut 3 connections of the removed server 192.0.2.5:80" in " ".join(site.output.split())
 
 
+def test_the_firewall_closes_for_a_removed_nat_server_after_the_wait(site):
+    service = {**CONFIGURATION["virtual_servers"][0], "lvs_method": "NAT", "snat": True, "drain_timeout": 9}
+    site.set("a", lvs_cluster={**CONFIGURATION, "virtual_servers": [service]}, servers=["r1"])
+    site.set("a1", stand_in_fault="cuts")
+    assert site.play("site") == 0
+    calls = [call[1:] for call in site.calls if call[0] == "a1" and call[1].startswith("director")]
+    assert calls[-2:] == [["director_commit", "finished"], ["director_firewall", "None"]]
+
+
 def test_a_rollback_of_several_changed_clusters_needs_a_name(site):
     site.set("a", port=81)
     site.set("b", port=81)

@@ -21,6 +21,17 @@
   ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/reconnect.yml"
   when: lvs_result is failed
 
+# If this fails, the next play does it.
+- name: Close the firewall for the responses of former NAT servers
+  lvs.cluster.director_firewall:
+    needs: "{{ lvs_checked.directors[inventory_hostname].needs.firewall }}"
+    backend: "{{ director_firewall | default('auto') }}"
+  when:
+    - lvs_change_request.renews_firewall
+    - lvs_checked.directors[inventory_hostname].needs.firewall.draining is defined
+    - lvs_result is not failed
+  ignore_errors: true # noqa: ignore-errors
+
 - name: Record the outcome
   ansible.builtin.set_fact:
     lvs_outcomes: >-

@@ -14,11 +14,13 @@ its rules may accept only `ct state new`, which an untracked packet does not hav
 
 from __future__ import annotations
 
+import ipaddress
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ..paths import FIREWALL_SYSCTL_FILE
-from . import nft_rules, watcher
+from ..service_key import ServiceKey
+from . import ipvs_table, nft_rules, watcher
 from .openings import Opening, family_of, nft_match, ufw_address
 from .settings import Desired, Kind, Setting
 
@@ -41,6 +43,25 @@ class Endpoint(NamedTuple):
 def read_endpoints(rows: Iterable[Mapping[str, object]] | None) -> list[Endpoint]:
     """The endpoints of a list in the option `needs`."""
     return [Endpoint(*(str(row.get(key) or "") for key in Endpoint._fields)) for row in rows or ()]
+
+
+def list_removed(
+    table: str, draining: Mapping[str, Sequence[Sequence[str]]], configured: Iterable[Endpoint]
+) -> list[Endpoint]:
+    """The NAT servers that have left the file and are still in the kernel's table, the text of /proc/net/ip_vs.
+
+    Their responses have to pass until their clients have finished. draining: as in the option `needs`.
+    """
+    known = {one._replace(address=ufw_address(one.address)) for one in configured}
+    ports = {ServiceKey.parse(name): each for name, each in draining.items()}
+    present = {
+        Endpoint(server["address"], protocol, str(server["port"] or port))
+        for key, servers in ipvs_table.servers_by_service(table, ports).items()
+        for protocol, port in ports.get(key, ())
+        for server in servers
+        if server["lvs_method"] == "NAT" and not ipaddress.ip_address(server["address"]).is_loopback
+    }
+    return sorted(present - known)
 
 
 def build_notrack_rules(direct: Sequence[Endpoint], nat: Sequence[Endpoint]) -> nft_rules.Rules:

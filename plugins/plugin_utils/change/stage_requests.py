@@ -68,5 +68,15 @@ class AskRequest:
     hosts: Mapping[str, Sequence[Membership]]
 
 
-Request = Union[SettleRequest, CommitRequest, ServerRequest, AskRequest, None]
+@dataclass(frozen=True)
+class WaitRequest:
+    """Wait for the clients of removed servers.
+
+    renews_firewall: the director runs the cluster configuration, so afterwards its firewall needs no other rules.
+    """
+
+    renews_firewall: bool
+
+
+Request = Union[SettleRequest, CommitRequest, ServerRequest, AskRequest, WaitRequest, None]
 Requests = Mapping[str, Request]

@@ -11,9 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import is_same_revision
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import removal
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Stage
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests import WaitRequest
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import RemovedServer
@@ -30,7 +32,7 @@ def plan_wait(change: Change) -> Requests:
         return {}
     loses_settings = bool(removal.plan_requests(change))
     return {
-        host: None
+        host: WaitRequest(renews_firewall=is_same_revision(director.latest.revision, director.revision))
         for host, director in change.directors.items()
         if director.latest and director.latest.engine == "agent" and (loses_settings or _find_drain_time(director))
     }

@@ -45,6 +45,9 @@ def of_host(document: model.Document, host: str, inventory: Inventory) -> dict[s
     connect to through IPVS. open_ports: the services to open for clients.
 
     ports, snat, no_snat: lists of service_rules.Selection.
+
+    draining: by its name in the kernel, each NAT service whose removed servers finish their connections. The value has
+    the protocols and ports of that service.
     """
     peers = {address for one in inventory.directors(host) if one != host for address in inventory.addresses(one)}
     marks = inventory.marks(host)
@@ -60,9 +63,15 @@ def of_host(document: model.Document, host: str, inventory: Inventory) -> dict[s
     rows = {key: [one._asdict() for one in dict.fromkeys(each)] for key, each in lists.items() if each}
     rows.update({key: [one._asdict() for one in each] for key, each in selections.items() if each})
     engine = str(inventory.variables(host).get("director_engine", "agent"))
-    system = {"engine": engine, "check_ports": _check_ports(document), "tunnel_types": _tunnel_types(document)}
+    system: dict[str, object] = {
+        "engine": engine,
+        "check_ports": _check_ports(document),
+        "tunnel_types": _tunnel_types(document),
+    }
     if engine == "keepalived" and (scripts := _list_systemctl_scripts(document)):
         system["systemctl_scripts"] = scripts
+    if engine == "agent" and (draining := _list_draining(document, marks)):
+        system["draining"] = draining
     return {"peers": sorted(peers), **_vrrp(document), **_between_directors(document), **system, **rows}
 
 
@@ -148,6 +157,21 @@ def _services(document: model.Document, marks: Sequence[Mark]) -> dict[str, list
                         Endpoint(address, endpoints.check_protocol(server, check), str(number or ""))
                     ]
     return by_method
+
+
+def _list_draining(document: model.Document, marks: Sequence[Mark]) -> dict[str, list[list[str]]]:
+    def may_drain(server: model.VirtualServer) -> bool:
+        methods = (one.forwarding.method for one in endpoints.destinations(server))
+        return bool(effective.drain_timeout(server)) and "NAT" in methods
+
+    blocks = tuple(filter(may_drain, document.virtual_servers))
+    if not blocks:
+        return {}
+    draining = {}
+    for service in bridge.checks.plan(replace(document, virtual_servers=blocks), with_checks=False).services.values():
+        ports = dict.fromkeys((one.protocol, one.port) for one in endpoints.of_service(document, service.block, marks))
+        draining.update({str(key): [list(port) for port in ports] for key in service.keys})
+    return draining
 
 
 def _select_marked(document: model.Document) -> list[Selection]:

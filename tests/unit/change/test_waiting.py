@@ -86,3 +86,11 @@ def test_sticky_clients_stay_only_where_the_agent_removes_a_failed_server(engine
     lines = "persistence_timeout 60\ninhibit_on_failure\n@lvs_agent redispatch"
     document = read(11, 12, lines=lines, before="global_defs {\n@lvs_agent sticky_drain\n}\n")
     assert director_needs.needs(document, engine).sysctls[director_needs.QUIESCENT_SYSCTL] == value
+
+
+@pytest.mark.parametrize(("revision", "renews"), [(NEW.revision, True), ("restored", False)])
+def test_only_a_director_with_the_cluster_configuration_gets_its_firewall_rules_after_the_wait(revision, renews):
+    play = Play()
+    for host in ("d1", "d2"):
+        play.record(host, Stage.TURN, replace(NEW, revision=revision, engine="agent"), drain_time=300)
+    assert [request.renews_firewall for request in play.ask(Stage.WAIT).values()] == [renews, renews]
