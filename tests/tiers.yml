@@ -386,6 +386,7 @@ tiers:
     "*": all
     test_waiting_clients_*[standby]: ci
   tests/lab/vrrp/test_split_brain.py: {"*": all, test_the_vrids_differ: ci}
+  tests/lab/vrrp/test_undone_hand_over.py: all
   tests/lab/vrrp/test_unheard_peers.py: {"*": all, test_adverts_arrive_*: ci}
   tests/lab/vrrp/test_vrrp_devices.py: all
   tests/lab/vrrp/test_vrrp_link.py: quick

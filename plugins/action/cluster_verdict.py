@@ -186,7 +186,7 @@ def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) ->
         if plan.refusal and plan.refusal.code not in survey.ignored:
             return _refuse([Problem(host, plan.refusal)], f"{host} keeps its engine and its addresses.")
         moves += plan.moves
-    return {"moves": [move._asdict() for move in moves]}
+    return {"moves": [{**move._asdict(), "rivals": list(map(list, move.rivals))} for move in moves]}
 
 
 def _judge(

@@ -50,6 +50,13 @@ def _list_errors(results: Sequence[Result]) -> list[tuple[str, str]]:
     return [(result["item"]["host"], str(result.get("msg") or "it is lost")) for result in failed]
 
 
+def _warn_of_failed_undo(results: Results) -> list[str]:
+    return [
+        f"the addresses may still be where clients fail, because {host} did not move them back: {reason}"
+        for host, reason in _list_errors(results.undone)
+    ]
+
+
 @dataclass(frozen=True)
 class Maintenance:
     """A director stands by until the playbook ends that. known_faults: those of the cluster before."""
@@ -128,8 +135,12 @@ class Departure:
         return list((results.judged or {}).get("rejections", {}).values())[:1]
 
     def plan_undo(self, _results: Results) -> list[Request]:
-        """Return the opposite requests. Ending the first ones waits for an election, with nopreempt for ever."""
-        return [
+        """Return the opposite requests. Ending the first ones waits for an election, with nopreempt for ever.
+
+        The rivals stand by first. They have the successor's new engine, and may have its fault.
+        """
+        rivals = [rival for move in self.moves for rival in move.get("rivals", ())]
+        return [Request(host, "standby", [instance], _UNDO_TIME, 0) for host, instance in rivals] + [
             Request(
                 move["host"], "standby" if move["command"] == "takeover" else "master", move["instances"], _UNDO_TIME, 0
             )
@@ -148,7 +159,7 @@ class Departure:
         return [
             f"lvs-agent on {host} did not move the addresses, so an ordinary failover follows: {reason}"
             for host, reason in _list_errors(results.moved)
-        ]
+        ] + _warn_of_failed_undo(results)
 
 
 @dataclass(frozen=True)
@@ -200,7 +211,7 @@ class Return:
         return [
             f"a takeover or standby on {host} may last up to {TURN_TIME} s more: {reason}"
             for host, reason in _list_errors(results.moved)
-        ]
+        ] + _warn_of_failed_undo(results)
 
 
 HandOver = Union[Maintenance, Departure, Return]

@@ -23,12 +23,16 @@ _UNKNOWN: Instance = {"state": "", "priority": 0, "faults": [], "failed": []}
 
 
 class Move(NamedTuple):
-    """`lvs-agent COMMAND INSTANCE...` on a host. successor: the director that gets the addresses."""
+    """`lvs-agent COMMAND INSTANCE...` on a host. successor: the director that gets the addresses.
+
+    rivals: each host and instance that could win the election against the old holder if a takeover is undone.
+    """
 
     host: str
     command: str
     instances: list[str]
     successor: str
+    rivals: tuple[tuple[str, str], ...] = ()
 
 
 class Handover(NamedTuple):
@@ -118,7 +122,9 @@ def _choose_moves(
         return []
     for peer in peers:
         if not obstacles[peer.host] and planned.get(peer.host, peer.report["engine"]) == "agent":
-            return [Move(peer.host, "takeover", [peer.router["name"]], peer.host)]
+            others = (other for other in peers if other is not peer and _is_rival(leaving, other))
+            rivals = tuple((other.host, other.router["name"]) for other in others)
+            return [Move(peer.host, "takeover", [peer.router["name"]], peer.host, rivals)]
     # keepalived cannot be told to take over, so the election decides.
     candidates = [peer.host for peer in peers if peer.report["engine"] and peer.instance["state"] != "FAULT"]
     if not candidates or obstacles[candidates[0]]:
@@ -128,12 +134,20 @@ def _choose_moves(
     return []
 
 
+def _is_rival(holder: Participant, peer: Participant) -> bool:
+    """With nopreempt, a backup can have a higher priority than the holder. Only the agent can be told to stand by."""
+    is_candidate = peer.report["engine"] == "agent" and peer.instance["state"] == "BACKUP"
+    return is_candidate and peer.instance["priority"] >= holder.instance["priority"]
+
+
 def _merge_moves(moves: Iterable[Move]) -> list[Move]:
     """Make one command of those that differ only in their instances."""
-    instances: dict[tuple[str, str, str], list[str]] = {}
+    merged: dict[tuple[str, str, str], Move] = {}
     for move in moves:
-        instances.setdefault((move.host, move.command, move.successor), []).extend(move.instances)
-    return [Move(host, command, names, successor) for (host, command, successor), names in instances.items()]
+        key = (move.host, move.command, move.successor)
+        first = merged.get(key, move._replace(instances=[], rivals=()))
+        merged[key] = move._replace(instances=first.instances + move.instances, rivals=first.rivals + move.rivals)
+    return list(merged.values())
 
 
 def find_obstacle(survey: Survey, holder: Participant, peer: Participant) -> str:

@@ -54,6 +54,12 @@ def test_an_interrupted_upgrade_leaves_no_lasting_request(move):
         assert request.get("timeout", 0) < request["duration"] <= TURN_TIME
 
 
+@pytest.mark.parametrize("hand_over", [Departure([TAKEOVER], [], {}), Return("d1", [TAKEOVER], {"d2": {}}, "agent")])
+def test_an_undo_that_fails_is_reported(hand_over):
+    (warning,) = decide(hand_over, moved=MOVED, undone=LOST)["warnings"]
+    assert warning.endswith("d1 did not move them back: no route to host")
+
+
 def test_the_successor_gets_the_vips_again_if_the_new_engine_fails_the_clients():
     steps = decide(Return("d1", [TAKEOVER], {"d2": {}}, "agent"), probed=[{"failures": {"web": "web fails"}}])
     assert list_requests(steps["moves"]) == ["d1 elected", "d2 elected"]

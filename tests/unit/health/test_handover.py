@@ -60,10 +60,19 @@ def test_the_side_with_the_agent_moves_the_addresses(engines, target, moves):
 def test_a_director_that_cannot_serve_gets_no_address(words):
     cluster = running("keepalived", "agent", "agent")
     DEFECTS[words](cluster, "d2")
-    assert plan_handover(cluster.survey(), "d1", "agent").moves == [Move("d3", "takeover", ["V"], "d3")]
+    rivals = () if words.startswith(("is in FAULT", "runs no engine")) else (("d2", "V"),)
+    assert plan_handover(cluster.survey(), "d1", "agent").moves == [Move("d3", "takeover", ["V"], "d3", rivals)]
     moves, refusal = plan_handover(cluster.survey(without=["d3"]), "d1", "agent")
     assert (moves, refusal.code) == ([], "no-successor")
     assert refusal.cause.endswith(f"d2 {words}")
+
+
+@pytest.mark.parametrize(("priority", "rivals"), [(190, (("d3", "V"),)), (170, ()), (1, ())])
+def test_a_backup_that_would_beat_the_holder_is_a_rival(priority, rivals):
+    cluster = running("keepalived", "agent", "agent")
+    for host, value in (("d1", 180), ("d2", 200), ("d3", priority)):
+        cluster.instance(host).update(priority=value)
+    assert plan_handover(cluster.survey(), "d1", "agent").moves == [Move("d2", "takeover", ["V"], "d2", rivals)]
 
 
 def test_a_defect_that_the_holder_has_too_is_no_obstacle():
