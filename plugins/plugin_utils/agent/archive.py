@@ -36,6 +36,7 @@ SHARED_FILES = (
     "service_key.py",
     "fault_cause.py",
     "failure_kind.py",
+    "check_name.py",
     "server_reason.py",
     "older_agents.py",
     "programs_io.py",
