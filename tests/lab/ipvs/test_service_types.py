@@ -151,7 +151,7 @@ def test_a_full_database_keeps_its_clients_until_there_is_another_primary(lab):
         with suppress(OSError, QueryError):
             session.open(cluster.vip)
             sessions.append(session)
-        return "all-servers-down" in [problem["code"] for problem in cluster.directors[0].status()["problems"]]
+        return "role-unchecked" in [problem["code"] for problem in cluster.directors[0].status()["problems"]]
 
     becomes(fill_database, True, 30)
     assert seen_during(3, lambda: sessions[0].ask("SELECT @@report_host")) == {"r2"}

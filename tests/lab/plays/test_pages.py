@@ -75,7 +75,8 @@ def user(cluster, tmp_path_factory):
 
 def describe(page):
     """The pages replace one another on a running cluster, so the short ones keep the VRID of the long ones."""
-    return shown(page, "lvs_cluster:").replace("  vip:", "  virtual_router_id: 51\n  vip:")
+    text = shown(page, "lvs_cluster:").replace("  vip: ", "  virtual_router_id: 51\n  vip: ")
+    return text.replace("{address: 192.0.2.80,", "{address: 192.0.2.80, virtual_router_id: 51,")
 
 
 def play(user, page):
