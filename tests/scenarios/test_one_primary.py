@@ -202,3 +202,23 @@ def test_a_drain_chooses_between_two_primaries():
         response = master.request("drain", server=R1, floor=0)
         assert response["ok"], response
         assert databases.measure_until(2) < 1
+
+
+@pytest.mark.parametrize("phase", [0, 0.3, 0.6])
+def test_a_switchover_does_not_wait_for_the_retry_of_the_former_primary(phase):
+    with start(is_floating=False) as databases:
+        for former, promoted in ((1, 2), (2, 1)):
+            databases.site.run(5 + phase)
+            databases.responses = {former: STANDBY, promoted: PRIMARY}
+            assert databases.measure_until(promoted) < 1.4
+            assert databases.watch(5) == {promoted}
+
+
+def test_one_failed_attempt_does_not_help_a_second_primary():
+    with start(is_floating=False) as databases:
+        databases.responses[2] = PRIMARY
+        databases.site.run(10)
+        databases.responses[1] = SILENT
+        assert databases.watch(1) == {1}
+        databases.responses[1] = PRIMARY
+        assert databases.watch(5) == {1}

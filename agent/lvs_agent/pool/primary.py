@@ -26,12 +26,14 @@ class Sighting(NamedTuple):
 
     passed_at: when the oldest of their last attempts began, if all have passed.
     weight: 0 if it is drained. Of several claimants, the heaviest is elected.
+    is_retrying: its last attempt has failed, and it claims the role only because a retry remains.
     """
 
     role: Role
     weight: int = 1
     passed_at: float = -math.inf
     is_equal: bool = False
+    is_retrying: bool = False
 
 
 class History(NamedTuple):
@@ -86,7 +88,8 @@ def elect(before: Election, sightings: Mapping[str, Sighting], timeout: float, n
     timeout: the longest silence of the primary. told: the result of `choose_opinion`.
     """
     histories = {name: _follow(before.histories.get(name), sighting, now) for name, sighting in sightings.items()}
-    if told in sightings and sightings[told].role in (Role.CLAIMS, Role.NOT_ASKED):
+    advised = sightings.get(told)
+    if advised is not None and advised.role in (Role.CLAIMS, Role.NOT_ASKED) and not advised.is_retrying:
         primary = told
     else:
         primary = _choose_primary(before.primary, sightings, histories, timeout, now)
@@ -117,6 +120,11 @@ def _choose_primary(
     usable = [name for name in claimants if sightings[name].weight]
     if not own.weight:  # by a drain, an operator says which of two is right
         return next(iter(usable), present)
+    if own.is_retrying:  # in a switchover, a retry would only send more writes to a replica
+        for name in usable:
+            is_rival = histories[present].passed_at >= histories[name].since + RIVALRY_TIME
+            if histories[name].is_promoted and not is_rival and not sightings[name].is_retrying:
+                return name
     if own.role is Role.CLAIMS:
         return next((name for name in usable if own.is_equal and sightings[name].is_equal), present)
     if own.role is Role.UNKNOWN:
