@@ -193,6 +193,26 @@ def _checks_upstream(block: model.VirtualServer) -> bool:
     return any(getattr(check, "keyword", "") == "UPSTREAM_CHECK" for check in checks)
 
 
+def describe_one_primary(old: model.Document, new: model.Document) -> str:
+    """Return a warning if a MySQL service gains one_primary, as a short form of version 1.3 does without an edit.
+
+    Unlike those of other databases, two servers of MySQL often both accept writes on purpose.
+    """
+    gaining = {lvs.name(block) for block in old.virtual_servers if not block.one_primary}
+    gaining &= {lvs.name(block) for block in new.virtual_servers if block.one_primary and _checks_mysql(block)}
+    if not gaining:
+        return ""
+    return (
+        f"Only one server of {', '.join(sorted(gaining))} now gets clients. A second one without read_only is critical,"
+        " and gets them only after primary_timeout, unless it is a node of Galera or Group Replication. If two servers"
+        " accept writes on purpose, write `one_primary: false` in the service"
+    )
+
+
+def _checks_mysql(block: model.VirtualServer) -> bool:
+    return any(isinstance(check, model.MysqlCheck) for server in block.server_blocks for check in server.checks)
+
+
 def describe_stricter_query(old: model.Document, new: model.Document) -> str:
     """Return a warning if the query of `type: postgresql` changes, as in a short form of 1.3 without an edit."""
     if _QUERY_OF_1_3 not in _list_queries(old) or TYPES["postgresql"].primary_query not in _list_queries(new):

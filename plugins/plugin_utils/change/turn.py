@@ -198,7 +198,12 @@ class Turn:
         """Return a warning, or '', for each default of the short form that has changed since the last play."""
         if not (self.old and self.wanted):
             return []
-        changes = (diffs.describe_lost_hash, diffs.describe_upstream_queries, diffs.describe_stricter_query)
+        changes = (
+            diffs.describe_lost_hash,
+            diffs.describe_upstream_queries,
+            diffs.describe_one_primary,
+            diffs.describe_stricter_query,
+        )
         return [describe(self.old, self.wanted) for describe in changes]
 
     def describe_hand_edit(self, host: str) -> str:

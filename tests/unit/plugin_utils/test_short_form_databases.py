@@ -41,3 +41,11 @@ def test_only_the_play_that_changes_the_query_says_so():
     assert f"`{remedy}`" in diffs.describe_stricter_query(old, new)
     for before, after in ((old, old), (new, new), (new, old)):
         assert diffs.describe_stricter_query(before, after) == ""
+
+
+def test_only_the_play_that_gives_mysql_one_primary_says_so():
+    remedy = "one_primary: false"
+    old, new = (document(cluster(f"type: mysql, login: lvs, {more}")) for more in (remedy, ""))
+    assert f"`{remedy}`" in diffs.describe_one_primary(old, new)
+    for before, after in ((old, old), (new, new), (new, old)):
+        assert diffs.describe_one_primary(before, after) == ""
