@@ -35,12 +35,13 @@ class Databases:
 
     def __init__(self, site, *, is_floating):
         self.site, self.is_floating, self.responses = site, is_floating, {1: PRIMARY, 2: STANDBY}
+        self.durations = {1: 0.01, 2: 0.01}
         for number, director in enumerate(site.directors, 1):
             director.run_check = lambda check, own=number: self._respond(own, check)
 
     def _respond(self, own, check):
-        outcome = self.responses[own if self.is_floating else (R1, R2).index(check.endpoint.address) + 1]
-        return 0.01, outcome
+        number = own if self.is_floating else (R1, R2).index(check.endpoint.address) + 1
+        return self.durations[number], self.responses[number]
 
     def find_receiver(self):
         """The number of the database that gets new clients, or None."""
@@ -68,7 +69,7 @@ class Databases:
 
 
 @contextlib.contextmanager
-def start(*, is_floating, **responses):
+def start(*, is_floating, durations=(), **responses):
     lines = ("nopreempt", files.own(files.block("track_check", "db"))) if is_floating else ()
     texts = [
         files.global_defs([3 - number], syncs=not is_floating)
@@ -79,6 +80,7 @@ def start(*, is_floating, **responses):
     with linked_site.Site(*texts, seed=1, started=False) as site:
         databases = Databases(site, is_floating=is_floating)
         databases.responses.update({int(name[-1]): outcome for name, outcome in responses.items()})
+        databases.durations.update(durations)
         for director in site.directors:
             director.start()
             site.run(6)
@@ -194,6 +196,16 @@ def test_a_director_that_reboots_learns_the_primary_from_the_other(responses):
         first.start()
         assert databases.watch(30) == {2}
         assert databases.site.find_receiver() is first
+
+
+def test_of_two_primaries_at_the_start_the_first_in_the_file_wins_and_not_the_fastest():
+    with start(is_floating=False, durations={1: 0.5}, db2=PRIMARY) as databases:
+        assert databases.watch(5) == {1}
+
+
+def test_a_first_server_that_hangs_at_the_start_does_not_hold_up_the_primary():
+    with start(is_floating=False, durations={1: 60}, db1=SILENT, db2=PRIMARY) as databases:
+        assert databases.measure_until(2) < FAILOVER_TIME
 
 
 def test_a_drain_chooses_between_two_primaries():

@@ -19,6 +19,8 @@ from ..server_role import Role, keeps_clients
 RIVALRY_TIME = 3.0
 """Seconds for which two servers must claim together before that is reported. In a switchover, the checks of the two
 are not made at the same moment."""
+FIRST_RESULT_TIME = 3.0
+"""Seconds for which the first election waits for a heavier server, so that the order of the checks does not decide."""
 
 
 class Sighting(NamedTuple):
@@ -109,13 +111,25 @@ def _follow(before: History | None, sighting: Sighting, now: float) -> History:
     return History(sighting.role, now, passed_at, sighting.role is Role.CLAIMS and before.role is Role.DENIES)
 
 
+def _choose_first(sightings: Mapping[str, Sighting], histories: Mapping[str, History], now: float) -> str:
+    """A replica of MySQL without read_only passes too, and must not win because its check was the first to run."""
+    for name in sorted(sightings, key=lambda name: -sightings[name].weight):
+        if sightings[name].role is Role.CLAIMS:
+            return name
+        if sightings[name].role is Role.UNKNOWN and now < histories[name].since + FIRST_RESULT_TIME:
+            break
+    return ""
+
+
 def _choose_primary(
     present: str, sightings: Mapping[str, Sighting], histories: Mapping[str, History], timeout: float, now: float
 ) -> str:
     claimants = [name for name, sighting in sightings.items() if sighting.role is Role.CLAIMS]
     claimants.sort(key=lambda name: -sightings[name].weight)
     own = sightings.get(present)
-    if own is None or not keeps_clients(own.role, now - histories[present].passed_at, timeout):
+    if own is None:
+        return _choose_first(sightings, histories, now)
+    if not keeps_clients(own.role, now - histories[present].passed_at, timeout):
         return next(iter(claimants), "")
     usable = [name for name in claimants if sightings[name].weight]
     if not own.weight:  # by a drain, an operator says which of two is right
