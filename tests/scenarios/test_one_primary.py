@@ -175,6 +175,14 @@ def test_a_cluster_of_equals_raises_no_alarm_and_fails_over_at_once(is_floating)
         assert databases.measure_until(2) < FAILOVER_TIME
 
 
+def test_a_pair_of_mysql_servers_fails_over_at_once():
+    paired = Outcome(True, "a row", may_be_paired=True)
+    with start(is_floating=False, db1=paired, db2=paired) as databases:
+        assert databases.watch(5) == {1}
+        databases.responses[1] = SILENT
+        assert databases.measure_until(2) < FAILOVER_TIME
+
+
 def test_a_host_that_has_lost_the_vip_is_not_trusted_again():
     with start(is_floating=True) as databases:
         databases.responses = {1: EXPIRED, 2: PRIMARY}

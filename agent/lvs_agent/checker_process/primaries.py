@@ -116,13 +116,15 @@ class Primaries:
     def _sight(self, server: Server, drained: Collection[str]) -> Sighting:
         """A check counts by its verdict, so that its retries apply. Its last attempt says how it has failed."""
         role, passed_at, is_equal, has_failed = Role.CLAIMS, self._loop.now(), False, False
+        may_be_paired = False
         for key in server.checks:
             state, last = self._tasks[key].state, self._tasks[key].last
             has_passed = last is not None and last.outcome.ok
             passed_at = min(passed_at, last.at - last.duration if last and has_passed else -math.inf)
             is_equal = is_equal or (last is not None and last.outcome.is_equal)
+            may_be_paired = may_be_paired or (last is not None and last.outcome.may_be_paired)
             has_failed = has_failed or (last is not None and not has_passed)
             if not state.up:
                 role = max(role, Role.UNKNOWN if last is None or has_passed else classify_failure(last.outcome.kind))
         weight = 0 if server.key in drained else server.full_weight
-        return Sighting(role, weight, passed_at, is_equal, is_retrying=has_failed and role is Role.CLAIMS)
+        return Sighting(role, weight, passed_at, is_equal, has_failed and role is Role.CLAIMS, may_be_paired)

@@ -43,6 +43,8 @@ class Outcome(NamedTuple):
     """The HTTP status code, if it is the reason of the failure."""
     is_equal: bool = False
     """After a success: the server is one of a cluster of equals, such as Galera, in which all may get writes."""
+    may_be_paired: bool = False
+    """After a success: servers of this kind often replicate from each other, and all accept writes on purpose."""
     may_be_tls: bool = False
     """After a failure inside TLS: the same request may succeed in clear text."""
 
@@ -76,6 +78,9 @@ class Conversation(ABC):
     """One attempt over a byte stream, without a socket: takes received bytes, returns bytes to send and an Outcome."""
 
     __slots__ = ()
+    END_KIND = FailureKind.BAD_RESPONSE
+    """The kind of a connection that ends too early. A database has then said nothing of its role, and behind a proxy
+    that is how a closed port looks."""
 
     @property
     def has_total_timeout(self) -> bool:
@@ -96,7 +101,7 @@ class Conversation(ABC):
 
     def on_read_error(self, text: str) -> Outcome:
         """Reading from the connection failed. text: the error."""
-        return Outcome(False, f"reading: {text}")
+        return Outcome(False, f"reading: {text}", kind=self.END_KIND)
 
     def on_timeout(self) -> Outcome | None:
         """The time limit is over. Returns the outcome if it is known already; None means a failure."""

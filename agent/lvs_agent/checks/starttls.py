@@ -17,6 +17,7 @@ class Upgradable(Conversation):
     """A conversation that can continue inside TLS. `opened` is called a second time after the handshake."""
 
     __slots__ = ("uses_tls",)
+    END_KIND = FailureKind.REFUSED
 
     def __init__(self) -> None:
         self.uses_tls = False

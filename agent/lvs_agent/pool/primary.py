@@ -29,6 +29,7 @@ class Sighting(NamedTuple):
     passed_at: when the oldest of their last attempts began, if all have passed.
     weight: 0 if it is drained. Of several claimants, the heaviest is elected.
     is_retrying: its last attempt has failed, and it claims the role only because a retry remains.
+    may_be_paired: it may be a second primary on purpose, as in a pair of MySQL servers.
     """
 
     role: Role
@@ -36,6 +37,7 @@ class Sighting(NamedTuple):
     passed_at: float = -math.inf
     is_equal: bool = False
     is_retrying: bool = False
+    may_be_paired: bool = False
 
 
 class History(NamedTuple):
@@ -146,6 +148,7 @@ def _choose_primary(
 
     def may_succeed(name: str) -> bool:
         is_new = histories[name].is_promoted or histories[name].since > histories[present].passed_at
-        return is_new or (sightings[name].is_equal and own.role is Role.SILENT)
+        is_partner = sightings[name].is_equal or sightings[name].may_be_paired
+        return is_new or (is_partner and own.role is Role.SILENT)
 
     return next(filter(may_succeed, usable), present)

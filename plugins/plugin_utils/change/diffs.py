@@ -204,8 +204,8 @@ def describe_one_primary(old: model.Document, new: model.Document) -> str:
         return ""
     return (
         f"Only one server of {', '.join(sorted(gaining))} now gets clients. A second one without read_only is critical,"
-        " and gets them only after primary_timeout, unless it is a node of Galera or Group Replication. If two servers"
-        " accept writes on purpose, write `one_primary: false` in the service"
+        " unless it is a node of Galera or Group Replication. If two servers accept writes on purpose, write"
+        " `one_primary: false` in the service"
     )
 
 

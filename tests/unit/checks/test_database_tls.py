@@ -14,11 +14,13 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
 from lvs_agent.checks.protocols import mysql, pgsql
+from lvs_agent.checks.protocols.redis import RedisCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
 from lvs_agent.failure_kind import FailureKind
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
+from lvs_agent.server_role import Role, classify_failure
 
 pytestmark = pytest.mark.needs("openssl")
 
@@ -241,3 +243,16 @@ def test_only_a_service_for_writes_needs_the_quorum(keyword, needs_quorum):
     block = "".join(f"@lvs_agent {line}\n" for line in ("MYSQL_CHECK {", "login me", "request x", "}"))
     (check,) = list_checks(f"virtual_server 192.0.2.1 1 {{\n{keyword}\nreal_server 192.0.2.2 1 {{\n{block}}}\n}}\n")
     assert check.needs_quorum is needs_quorum
+
+
+@pytest.mark.parametrize("check", [mysql.MysqlCheck, pgsql.PgsqlCheck, RedisCheck])
+def test_a_connection_that_ends_early_does_not_deny_the_role(check):
+    conversation = check(None, login="probe").converse(0)
+    conversation.opened()
+    for outcome in (conversation.ended(), conversation.on_read_error("Connection reset by peer")):
+        assert classify_failure(outcome.kind) is Role.SILENT
+
+
+def test_mysql_servers_may_be_paired(pem):
+    outcomes = [run_check(keyword, Server(keyword, "absent", pem))[0] for keyword in DATABASES]
+    assert [outcome.may_be_paired for outcome in outcomes] == [True, False]

@@ -36,7 +36,7 @@ def converse(replies, **account):
         (inform(b"slave"), FailureKind.STANDBY),
         (b"-NOAUTH Authentication required.\r\n", FailureKind.NOT_ASKED),
         (b"-ERR max number of clients reached\r\n", FailureKind.NOT_ASKED),
-        (b"", FailureKind.NOT_ASKED),
+        (b"", FailureKind.REFUSED),
         (b"HTTP/1.1 400 Bad Request\r\n", FailureKind.BAD_RESPONSE),
         (b"$2\r\nno\r\n", FailureKind.BAD_RESPONSE),
     ],

@@ -183,7 +183,7 @@ class _Session(Upgradable):
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return self._known_outcome or Outcome(False, "closed without a response")
+        return self._known_outcome or Outcome(False, "closed without a response", kind=self.END_KIND)
 
     def on_timeout(self) -> Outcome | None:
         """A greeting counts even if the server delays its answer to the login (MySQL's connection_control)."""
@@ -322,4 +322,5 @@ class _Session(Upgradable):
 
 
 def _succeed(text: str, node: Node) -> Step:
-    return encode_packet(0, _QUIT), Outcome(True, text, warning=node.warning, is_equal=node.is_equal)
+    outcome = Outcome(True, text, warning=node.warning, is_equal=node.is_equal, may_be_paired=True)
+    return encode_packet(0, _QUIT), outcome

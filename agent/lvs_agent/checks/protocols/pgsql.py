@@ -206,7 +206,7 @@ class _Session(Upgradable):
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return Outcome(False, "closed without a response")
+        return Outcome(False, "closed without a response", kind=self.END_KIND)
 
     def _negotiate_tls(self, data: bytes) -> Step:
         """Handle the response to the SSLRequest. Only a single letter is valid: more bytes could be an attacker's."""

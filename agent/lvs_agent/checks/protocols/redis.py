@@ -45,6 +45,7 @@ def _quote(word: str) -> bytes:
 
 class _Session(Conversation):
     __slots__ = ("_buffer", "_is_logging_in", "_login", "_password")
+    END_KIND = FailureKind.REFUSED
 
     def __init__(self, login: str | None, password: str | None) -> None:
         self._login, self._password = login, password
@@ -76,11 +77,11 @@ class _Session(Conversation):
         return b"", _judge_role(rest)
 
     def ended(self) -> Outcome:
-        """The server has closed the connection, as it does if it expects TLS. That tells nothing of its role."""
-        return Outcome(False, "closed without a response; if it expects TLS, add `tls`", kind=FailureKind.NOT_ASKED)
+        """The server has closed the connection, as it does if it expects TLS."""
+        return Outcome(False, "closed without a response; if it expects TLS, add `tls`", kind=self.END_KIND)
 
     def _explain(self, line: bytes) -> Outcome:
-        """An error, such as that of a wrong password or of too many clients, tells nothing of the role either."""
+        """An error, such as that of a wrong password or of too many clients, tells nothing of the role."""
         excerpt = make_excerpt(line, 120, self._password).decode("ascii", "replace")
         if not line.startswith(b"-"):
             return Outcome(False, f"this is no reply of Redis: {excerpt!r}")
