@@ -76,7 +76,7 @@ BETTER = "if sender_rank > own_rank:"
 LESSER = "lower = event.priority < router.priority"
 SKEW = "return weight * router.active_adver_interval"
 DOWN = "router.settings.down_timer_adverts * router.active_adver_interval"
-ZERO = "return replace(router, deadline=now + skew_time(router), lower_until=-math.inf, lost_master=False), ()"
+ZERO = "deadline = now + event.skew_scale * skew_time(router)"
 TAKE_OVER = """        SendAdvert(router.priority),
         SetAddresses(settings.addresses),
         Announce(settings.addresses, settings.garp_master_repeat),
