@@ -41,6 +41,7 @@ CHECKS = {
     "MYSQL_CHECK as me": (model.MysqlCheck(request="SELECT 1", **LOGIN), []),
     "PGSQL_CHECK": (model.PgsqlCheck(), []),
     "PGSQL_CHECK as me": (model.PgsqlCheck(**LOGIN), []),
+    "REDIS_CHECK": (model.RedisCheck(), []),
     "RADIUS_CHECK as me": (model.RadiusCheck(secret="s", **LOGIN), []),
     "SIP_CHECK": (model.SipCheck(), []),
     "SIP_CHECK as me": (model.SipCheck(transport="UDP", login="me"), []),
