@@ -50,6 +50,7 @@ SHARED_FILES = (
     "drain/ledger_io.py",
     "drain/named_servers.py",
     "drain/records_io.py",
+    "drain/removed_io.py",
 )
 SHARED_FOLDERS = (
     "conf",

@@ -21,7 +21,8 @@ def read_by_the_agent(*but: str) -> frozenset[str]:
     """Every attribute that the agent's code takes from something, by name or through getattr; convert only writes."""
     names: set[str] = set()
     files = [file for file in AGENT.rglob("*.py") if file.parent.name not in ("convert", *but)]
-    for file in (*files, FOLDER / "model" / "effective.py", FOLDER / "syntax" / "expand.py"):
+    shared = ("model/effective.py", "syntax/expand.py", "../health/client_checks.py")
+    for file in (*files, *(FOLDER / name for name in shared)):
         for node in ast.walk(ast.parse(file.read_text())):
             if isinstance(node, ast.Attribute):
                 names.add(node.attr)
