@@ -2,13 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A secret in the place of any other variable is not printed. The list of the variables needs Ansible."""
 
-import sys
-from pathlib import Path
-
 import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import settings
-
-sys.path.append(str(Path(__file__).parents[1] / "unit"))
 from plugin_utils.test_misplaced_secrets import MISPLACED, SHORT, list_shown_lines
 
 
