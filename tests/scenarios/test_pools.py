@@ -247,10 +247,17 @@ def test_no_damaged_value_of_a_record_crashes_a_process(junk):
     director = start("floor misc_dynamic preempt_delay slow_start track_check track_script", 15, fail=ONE)
     memories = {name: director.read_memory(name) for name in ("checker", "checker-history", "tracker", "vrrp")}
     for name, text in memories.items():
-        for damaged in replace_values(json.loads(text), junk):
-            director.write_memory(name, json.dumps(damaged))
+        for damaged in damage_lines(text.splitlines(), junk):
+            director.write_memory(name, damaged)
             director.replace_process(name.partition("-")[0])
             director.clock.advance(1)
+
+
+def damage_lines(lines, junk):
+    """Yield copies of a memory in which one part of one line is junk."""
+    for number, line in enumerate(lines):
+        for damaged in replace_values(json.loads(line), junk):
+            yield "".join(f"{each}\n" for each in (*lines[:number], json.dumps(damaged), *lines[number + 1 :]))
 
 
 def replace_values(value, junk):

@@ -98,6 +98,8 @@ class Context:
         if not isinstance(check, (TlsCheck, HttpCheck)) or check.tls is None:
             return conversation
         tls = check.tls
+        if tls.is_optional and not isinstance(conversation, Upgradable):  # it logs in nowhere, and so has no secret
+            return conversation
         from .tls_io import TlsConversation, create_context  # noqa: PLC0415 - ssl takes time at the start, and memory
 
         tls_context = self._contexts.get(tls)

@@ -55,7 +55,7 @@ from lvs_agent.plan import (
     dns_pools,
     probe_targets,
     table_diff,
-    vrrp_limits,  # noqa: F401 - or `unsupported` would import it anew in every worker
+    vrrp_limits,  # or `unsupported` would import it anew in every worker
 )
 
 __all__ = [
@@ -74,6 +74,7 @@ __all__ = [
     "run_checks_once",
     "table_diff",
     "unsupported",
+    "vrrp_limits",
 ]
 
 
