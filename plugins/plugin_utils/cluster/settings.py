@@ -7,17 +7,14 @@ from __future__ import annotations
 
 import functools
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.host.connection_table import MAX_BITS, MIN_BITS
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import service as load_agent
-from ansible_collections.lvs.cluster.plugins.module_utils.quoting import is_nested, quote_value, shape_of
-from jinja2 import UndefinedError
 
 _ROLES = Path(__file__).parents[3] / "roles"
 OF_PLAYBOOKS = {
@@ -68,29 +65,6 @@ def list_names_of_servers() -> list[str]:
     """Return the settings that are read of a real server."""
     own = [name for name in list_names() if name.startswith("real_server_")]
     return ["lvs_address", "lvs_real_server", "lvs_container", *own]
-
-
-def find_invalid_choices(host: str, role: str, variables: Mapping[str, Any]) -> Iterator[str]:
-    """Yield an error for each value that the role would refuse.
-
-    A block that is indented under the wrong variable may have a password, and Ansible's own error would print it.
-    """
-    for name, option in read_options(role).items():
-        if "choices" in option:
-            form = f"one of {', '.join(option['choices'])}"
-        elif not (form := SCALAR_FORMS.get(option["type"], "")):
-            continue
-        try:
-            value = variables.get(name)
-        except (AnsibleError, UndefinedError):
-            if "choices" in option:
-                raise
-            continue  # only a play on the host may know it
-        is_unknown = isinstance(value, str) and "choices" in option and value not in option["choices"]
-        if is_nested(value) and value:
-            yield f"{host}: {name}: {shape_of(value)} does not belong here\n  help: write {form}"
-        elif is_unknown and not str(value).startswith("__omit_place_holder__"):
-            yield f"{host}: {name}: {quote_value(value)} is not a valid value\n  help: write {form}"
 
 
 def warn_of_misspelt_names(names: Collection[str]) -> Iterator[str]:

@@ -13,7 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import quoting
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.keys import find_keys
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, settings
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
 
 from .inventories import ROUTER, SERVICE, inventory
@@ -119,6 +119,12 @@ def test_every_shape_under_a_key_that_the_controller_reads(description, steps, w
 @pytest.mark.parametrize(("description", "steps", "block"), BLOCKS)
 def test_every_shape_under_every_keyword(description, steps, block):
     assert find_leaks(description, steps, [*find_keys(block).heads, *find_keys(block).by_name]) == {}
+
+
+@pytest.mark.parametrize("name", sorted(name for name in settings.list_names() if name.startswith("lvs_")))
+def test_every_shape_in_another_setting(name):
+    leaks = {shape: list_shown_lines(SHORT, with_diff=False, **{name: value}) for shape, value in MISPLACED.items()}
+    assert {shape: lines for shape, lines in leaks.items() if lines} == {}
 
 
 @pytest.mark.parametrize("value", MISSHAPEN, ids=range(len(MISSHAPEN)))
