@@ -68,23 +68,23 @@ sanity:                # ansible-test with the newest and the oldest Python; rel
 
 ## Comparisons and measurements
 
-conformance: setup     # VRRP row by row: the agent, Debian's keepalived and FRR (docs/conformance.md)
+conformance: setup     # VRRP row by row: the agent, Debian's keepalived and FRR (tests/conformance/results.md)
 	@tools/setup frr
 	@cd tests && python -m conformance --speaker agent,keepalived,frr --format markdown
 
-parity: setup          # what happens to a director, on Debian 12's and 13's keepalived and on the agent (docs/parity.md)
+parity: setup          # what happens to a director, on Debian 12's and 13's keepalived and on the agent (tests/parity/results.md)
 	@tools/setup trixie
-	@cd tests && python -m parity --page ../docs/parity.md $(ROWS)
+	@cd tests && python -m parity --page parity/results.md $(ROWS)
 
-differential: setup    # generated files and events, on keepalived and on the agent (docs/differential.md)
+differential: setup    # generated files and events, on keepalived and on the agent (tests/parity/search/README.md)
 	@cd tests && python -m parity.search $(or $(SEEDS),0-199)
 
-interop: setup         # our agent on one segment with keepalived, and with FRR (docs/interop*.md)
+interop: setup         # our agent on one segment with keepalived, and with FRR (tests/lab/interop/*.md)
 	@tools/setup frr
-	@LVS_INTEROP=$(CURDIR)/docs/interop.md python -m pytest -q tests/lab/vrrp/test_vrrp_interop.py
-	@LVS_INTEROP_FRR=$(CURDIR)/docs/interop-frr.md python -m pytest -q tests/lab/interop/test_vrrp_frr.py
+	@LVS_INTEROP=$(CURDIR)/tests/lab/interop/keepalived.md python -m pytest -q tests/lab/vrrp/test_vrrp_interop.py
+	@LVS_INTEROP_FRR=$(CURDIR)/tests/lab/interop/frr.md python -m pytest -q tests/lab/interop/test_vrrp_frr.py
 
-bench: setup           # beside keepalived and HAProxy on a quiet machine; writes docs/benchmarks.md (an hour); BENCH=--help
+bench: setup           # beside keepalived and HAProxy on a quiet machine; renews docs/benchmarks.md (an hour); BENCH=--help
 	@tools/setup newkernel
 	@cd tests && python -m bench.report $(BENCH)
 

@@ -41,7 +41,7 @@ def text(tables: Tables) -> str:
 
 
 def markdown(tables: Tables) -> str:
-    """For docs/conformance.md: one table a section, one column a speaker, and the rows that need attention."""
+    """For results.md: one table a section, one column a speaker, and the rows that need attention."""
     rows = list(next(iter(tables.values())))
     lines = [PREFACE, "", *(f"- {title}: {counts(table)}" for title, table in tables.items())]
     lines += ["", "Where lvs-agent deviates on purpose:", ""]

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/parity.md: the rows in which the programs differ."""
+"""results.md: the rows in which the programs differ."""
 
 from __future__ import annotations
 
@@ -23,16 +23,7 @@ STARTS = "V BACKUP, V MASTER"
 PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifier: GPL-3.0-or-later -->
 # keepalived and lvs-agent, side by side
 
-What matters when you migrate:
-
-- **The agent refuses some files that keepalived runs**, such as one with a missing brace or a misspelt health
-  check. keepalived would run the service without the misspelt check. Run `lvs-agent check` first.
-- **A failed reload changes nothing**, and a missing interface causes FAULT. keepalived exits in both cases.
-- **The agent restores what others delete**: VIPs, routes and the IPVS table. So `ip address del` causes no
-  failover, and a change by `ipvsadm` does not last. Use `lvs-agent standby` to move the VIPs, and `lvs-agent drain`
-  to take a server out.
-- **An instance's notify scripts run one after the other**, so a slow one delays the next.
-- **`vrrp_strict` needs `nft`**. Without it the instance stays in FAULT.
+`make parity` writes this page. [Differences from keepalived](../../docs/keepalived.md) says what the results mean for an operator.
 
 Each test case gives keepalived and `lvs-agent` the same configuration file and the same events. `make parity`
 compares what an operator can see: VRRP states, addresses, routes, rules, the IPVS table, notify scripts, mails,
@@ -65,10 +56,6 @@ keepalived {new} from Debian 13. A result counts as the same if the agent behave
 | What happens | keepalived | lvs-agent | Why |
 |---|---|---|---|
 {differences}
-
-Differences in options of health checks are in [Health checks](checks.md#differences-from-keepalived). As master,
-the agent also [repeats its gratuitous ARP](vrrp.md#announcements) every 5 s, which keepalived does only with
-`garp_master_refresh`.
 
 ## Where keepalived's versions differ
 

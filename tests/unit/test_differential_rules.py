@@ -50,6 +50,7 @@ def test_a_seed_always_gives_the_same_case():
     assert len({generate(seed).steps for seed in range(20)}) == 20
 
 
-def test_each_intended_difference_has_its_reason_in_the_manual():
-    documented = re.findall(r"^\| `([a-z-]+)` \|", (ROOT / "docs/differential.md").read_text(), re.MULTILINE)
+def test_each_intended_difference_has_its_reason_in_the_readme():
+    page = (ROOT / "tests/parity/search/README.md").read_text()
+    documented = re.findall(r"^\| `([a-z-]+)` \|", page, re.MULTILINE)
     assert sorted(documented) == sorted([*intended.RULES, *intended.KEEPALIVED_FAULTS])

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure each section that has no result yet, and write docs/benchmarks.md with its chart.
+"""Measure each section that has no result yet, and renew the tables and the chart of docs/benchmarks.md.
 
     make bench [BENCH="OPTION... SECTION..."]
 
@@ -17,8 +17,8 @@ import sys
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from . import chart, page, runs, splice
-from .figures import Headline, Target
+from . import chart, page, runs
+from .figures import Target
 from .sections import SECTIONS, Section
 
 if TYPE_CHECKING:
@@ -66,14 +66,17 @@ def measure(section: Section, command: str, setting: runs.Setting, folder: Path)
     return result
 
 
-def write_page(results: page.Results, folder: Path) -> None:
+def write_page(text: str, folder: Path) -> None:
     (folder / page.CHART).parent.mkdir(parents=True, exist_ok=True)
-    (folder / page.CHART).write_text(chart.draw([one for _name, one in page.collect(Headline, results)]))
-    (folder / "benchmarks.md").write_text(page.write((runs.BENCH / "page.md").read_text(), results))
+    (folder / page.CHART).write_text(chart.draw(page.read_headlines(text)))
+    (folder / page.NAME).write_text(text)
+    print(f"written: {folder / page.NAME}")
+
+
+def print_missed_targets(results: page.Results) -> None:
     for _name, target in page.collect(Target, results):
         if not target.is_met:
             print(f"missed: {target.what}: {target.value:.3g}, target {target.limit:g} {target.unit}")
-    print(f"written: {folder / 'benchmarks.md'}")
 
 
 def update_page(options: argparse.Namespace, setting: runs.Setting, folder: Path, docs: Path) -> int:
@@ -88,10 +91,7 @@ def update_page(options: argparse.Namespace, setting: runs.Setting, folder: Path
         if options.stored:  # the present load says nothing about them, and their rows name the guest's stalls
             result = replace(result, command=section.command, other_load=0.0)
         results[section.name] = result
-    text = splice.splice((docs / "benchmarks.md").read_text(), (runs.BENCH / "page.md").read_text(), results)
-    (docs / "benchmarks.md").write_text(text)
-    (docs / page.CHART).write_text(chart.draw(splice.read_headlines(text)))
-    print(f"written: {docs / 'benchmarks.md'}")
+    write_page(page.renew_sections((docs / page.NAME).read_text(), results), docs)
     return 0
 
 
@@ -117,7 +117,9 @@ def main(words: list[str], root: Path = runs.ROOT) -> int:
         results[section.name] = measure(section, commands[section.name], setting, folder)
     lacking = list_lacking()
     is_published = not options.quick and (not lacking or (options.write and any(results.values())))
-    write_page(results, root / "docs" if is_published else root / "build" / "bench")
+    print_missed_targets(results)
+    text = page.renew_sections((root / "docs" / page.NAME).read_text(), results)
+    write_page(page.renew_machine(text, results), root / "docs" if is_published else root / "build" / "bench")
     if lacking:
         print(f"without a result{'' if options.quick else ' from a quiet machine'}: {' '.join(lacking)}")
     return int(any(name in lacking for name in names) or not any(results.values()))

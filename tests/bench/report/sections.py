@@ -7,11 +7,11 @@ from __future__ import annotations
 from typing import NamedTuple
 
 MAX_MINUTES = 65
-"""For all together. What does not fit belongs in docs/long-tests.md."""
+"""For all together. What does not fit belongs under "Long tests" in docs/benchmarks.md."""
 
 
 class Section(NamedTuple):
-    """name: of its place in page.md. seconds: about what it takes on a quiet machine with two cores. quick: options that
+    """name: of its place in the page. seconds: about what it takes on a quiet machine with two cores. quick: options that
     follow the command's and replace them, to see only that it works."""
 
     name: str
@@ -23,7 +23,7 @@ class Section(NamedTuple):
 _MATRIX = "fault_matrix.py --kernel new"
 _PEERS = "--contenders agent,hash,defaults,haproxy"
 _CAPACITY = "busy,busy10,slow3,slow10,deploy,stuck"
-"""The other daily rows are in docs/long-tests.md."""
+"""The other daily rows are under "Long tests"."""
 _ONE_TRIAL = "--faults crash --rounds 1 --young --results .cache/bench/quick/matrix"
 SECTIONS = (
     Section("daily", 600, f"{_MATRIX} {_PEERS} --method DR --faults {_CAPACITY} --rounds 3", _ONE_TRIAL),

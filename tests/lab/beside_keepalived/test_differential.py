@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fixed seeds of the differential test (docs/differential.md). `make differential` runs many more."""
+"""Fixed seeds of the differential test (tests/parity/search/README.md). `make differential` runs many more."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 """Our agent beside Debian's FRR vrrpd on one segment, version 3 over IPv4 and IPv6, each the stronger one in turn:
 election, kill, return, graceful stop, return. Who is master is what a third host on the segment hears.
 
-Not in CI, which has no FRR: `make interop` (docs/interop-frr.md).
+Not in CI, which has no FRR: `make interop` (frr.md).
 """
 
 from __future__ import annotations

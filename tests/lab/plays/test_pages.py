@@ -94,7 +94,7 @@ def serves(cluster, address, source):
     return set(done.stdout.split()) if done.returncode == 0 else set()
 
 
-@pytest.mark.parametrize("page", ["secrets", "connections"])
+@pytest.mark.parametrize("page", ["secrets", "../failover"])
 def test_the_address_of_a_page_without_services_is_held(cluster, user, page):
     output = play(user, page)
     assert [secret for secret in VAULT.split()[1::2] if secret in output] == []

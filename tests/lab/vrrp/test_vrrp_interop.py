@@ -5,7 +5,7 @@
 Eight virtual routers live through one story at once: version 2 without authentication, with PASS and AH, version 3
 over IPv4 and over IPv6, unicast, and a sync group over two segments. Everything on the wire is captured and read back
 by scapy. The matrix of kinds and events, both ways, has to be full at the end; with LVS_INTEROP=FILE it is written there
-(`make interop`: docs/interop.md).
+(`make interop`: ../interop/keepalived.md).
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The differences that are intended. Each rule removes its difference from a comparison. Pure.
 
-docs/differential.md gives the reason for each name.
+README.md gives the reason for each name.
 """
 
 from __future__ import annotations

@@ -13,8 +13,6 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from .links import headings
-
 ROOT = Path(__file__).parents[3]
 sys.path.append(str(ROOT / "tests"))
 from bench.report import __main__ as report  # noqa: E402
@@ -22,15 +20,19 @@ from bench.report import chart, figures, page, runs  # noqa: E402
 from bench.report.figures import Headline, Target  # noqa: E402
 from bench.report.sections import MAX_MINUTES, SECTIONS, Section  # noqa: E402
 
-TEXT = ROOT / "tests" / "bench" / "page.md"
+TEXT = ROOT / "docs" / page.NAME
 SMALL_TEXT = """# Benchmarks
 <!-- headlines -->
+<!-- end -->
 <!-- machine -->
+<!-- end -->
 ## The first
-[a page](../../docs/howto/sizing.md)
+[a page](howto/sizing.md)
 <!-- one -->
+<!-- end -->
 ## The second
 <!-- two -->
+<!-- end -->
 """
 PROGRAM = f"""import pathlib, sys
 sys.path.insert(0, {str(runs.BENCH)!r})
@@ -55,7 +57,8 @@ def bench(tmp_path, monkeypatch):
 
     state = SimpleNamespace(run=run, load=0.0, setting=runs.Setting("a machine", "Linux", "1"))
     state.page = tmp_path / "docs" / "benchmarks.md"
-    (tmp_path / "page.md").write_text(SMALL_TEXT)
+    state.page.parent.mkdir()
+    state.page.write_text(SMALL_TEXT)
     (tmp_path / "program.py").write_text(PROGRAM)
     sections = (Section("one", 60, "program.py one 1.5", "9"), Section("two", 60, "program.py two 1.5004", "9"))
     monkeypatch.setattr(report, "SECTIONS", sections)
@@ -83,16 +86,16 @@ def test_the_page_has_tables_and_headlines_and_the_run_names_misses(bench, capsy
 def test_after_a_failure_only_that_section_is_repeated(bench, tmp_path):
     (tmp_path / "one.fails").touch()
     assert bench.run() == (1, ["one", "two"])
-    assert not bench.page.exists()
+    assert bench.page.read_text() == SMALL_TEXT
     (tmp_path / "one.fails").unlink()
     assert bench.run() == (0, ["one"])
-    assert bench.page.exists()
+    assert "one pause" in bench.page.read_text()
 
 
 def test_figures_of_a_busy_machine_are_written_only_on_request(bench):
     bench.load = 1.5
     assert bench.run("two") == (1, ["two"])
-    assert not bench.page.exists()
+    assert bench.page.read_text() == SMALL_TEXT
     assert bench.run("--write") == (0, [])
     for part in ("other programs used 1.5 cores", "not quiet in 1 of 1", "*Not measured.*"):
         assert part in bench.page.read_text()
@@ -104,7 +107,7 @@ def test_quick_figures_are_never_published_or_mixed_in(bench):
     assert bench.run("--quick") == (0, ["one", "two"])
     bench.run("--quick", "--write")
     assert bench.run("--write") == (1, [])
-    assert not bench.page.exists()
+    assert bench.page.read_text() == SMALL_TEXT
 
 
 @pytest.mark.parametrize(
@@ -131,7 +134,7 @@ def test_an_update_renews_one_section_and_keeps_the_others(bench, tmp_path):
     assert bench.run("--update", "one") == (0, ["one"])
     expected = before.replace("| one | 3 |", "| one | 6 |").replace("3 ms | 600 ms", "6 ms | 1,200 ms", 1)
     assert bench.page.read_text() == expected
-    assert re.findall(r"keepalived (\S+) ms", (bench.page.parent / page.CHART).read_text()) == ["1,200", "600"]
+    assert re.findall(r">([\d,]+) ms: keepalived", (bench.page.parent / page.CHART).read_text()) == ["1,200", "600"]
 
 
 def test_a_failed_update_leaves_the_page(bench, tmp_path):
@@ -158,16 +161,24 @@ def test_numbers(value, text):
     assert figures.format_number(value) == text
 
 
-def test_bars_point_to_their_side_and_stay_in_the_picture():
-    headlines = [Headline("<a & b>", ours, theirs, "s") for ours, theirs in ((0, 1), (1, 10), (10, 1), (1, 0))]
-    _ground, *bars = ET.fromstring(chart.draw(headlines)).findall("{*}rect")
-    ends = [(float(bar.get("x")) - chart.MIDDLE, float(bar.get("width"))) for bar in bars]
-    assert [(left / chart.DECADE, width / chart.DECADE) for left, width in ends] == [(-2, 2), (-1, 1), (0, 1), (0, 2)]
+@pytest.mark.parametrize(
+    ("ours", "theirs", "lengths"),
+    [
+        (1, 10, [chart.LONGEST / 10, chart.LONGEST]),
+        (10, 1, [chart.LONGEST, chart.LONGEST / 10]),
+        (3, 3, [chart.LONGEST, chart.LONGEST]),
+        (0, 1, [chart.SHORTEST, chart.LONGEST]),
+        (0, 0, [chart.SHORTEST, chart.SHORTEST]),
+    ],
+)
+def test_each_figure_has_a_bar(ours, theirs, lengths):
+    _ground, *bars = ET.fromstring(chart.draw([Headline("<a & b>", ours, theirs, "s")])).findall("{*}rect")
+    assert [float(bar.get("width")) for bar in bars] == lengths
 
 
-def test_no_loss_on_either_side_is_drawn_as_a_tie():
-    _ground, bar = ET.fromstring(chart.draw([Headline("lost", 0, 0, "requests")])).findall("{*}rect")
-    assert float(bar.get("width")) == 0
+def test_the_published_chart_and_summary_agree_with_the_generator():
+    assert page.renew_sections(TEXT.read_text(), {}) == TEXT.read_text()
+    assert (TEXT.parent / page.CHART).read_text() == chart.draw(page.read_headlines(TEXT.read_text()))
 
 
 def test_each_section_has_its_program_and_its_place_and_all_fit_the_time():
@@ -175,9 +186,3 @@ def test_each_section_has_its_program_and_its_place_and_all_fit_the_time():
     assert sorted(page.PLACE.findall(TEXT.read_text())) == sorted(names)
     assert all((runs.BENCH / section.command.split()[0]).exists() for section in SECTIONS)
     assert sum(section.seconds for section in SECTIONS) <= 60 * MAX_MINUTES
-
-
-def test_links_to_the_page_outlast_the_next_run():
-    pages = [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md")]
-    linked = {anchor for path in pages for anchor in re.findall(r"benchmarks\.md#([\w-]+)", path.read_text())}
-    assert linked - headings(TEXT) == set(), "give the section its text in tests/bench/page.md"

@@ -244,7 +244,12 @@ def test_every_reason_has_a_rule_and_the_table_is_complete() -> None:
 
 
 def test_the_manual_has_the_reasons_in_their_order() -> None:
-    page = (Path(__file__).parents[3] / "docs" / "master.md").read_text()
+    page = (
+        (Path(__file__).parents[3] / "docs" / "failover.md")
+        .read_text()
+        .partition("### The reasons")[2]
+        .partition("\n#")[0]
+    )
     assert re.findall(r"^\| `([a-z-]+)` \|", page, re.MULTILINE) == [reason.value for reason in RULES]
 
 
@@ -256,7 +261,7 @@ def switch(host, reason, *, is_on) -> None:
 
 
 def expect_priority(reasons) -> int:
-    """As docs/master.md says it."""
+    """As docs/failover.md says it."""
     if Reason.TAKEOVER in reasons:
         return 1 if Reason.STOPPING in reasons else 254
     if Reason.SERVES_MORE in reasons and reasons <= {Reason.SERVES_MORE, Reason.SERVES_LESS, Reason.PREEMPT_DELAY}:
