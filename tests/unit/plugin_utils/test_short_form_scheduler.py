@@ -72,6 +72,16 @@ def test_directors_behind_routers_keep_the_hash():
     assert long_form(description)["virtual_servers"][0]["lvs_sched"] == "mh"
 
 
+def test_behind_routers_only_sticky_clients_get_redispatch():
+    plain = {
+        "announce": {"as": 65010, "routers": [{"address": "192.0.2.9", "as": 65000}]},
+        "services": [{**WEB, "vip": VIP}],
+    }
+    assert check.fold_warnings(outcome(plain)) == []
+    sticky = {**plain, "services": [{**WEB, "vip": VIP, "persistence_timeout": 600}]}
+    assert director_needs.needs(document(sticky)).sysctls[director_needs.QUIESCENT_SYSCTL] == "1"
+
+
 def test_a_load_agent_needs_a_scheduler_that_follows_weights_even_without_the_link():
     assert document(cluster("agent_check: 3333", "peer_link: false")).virtual_servers[0].lvs_sched == "wlc"
 
