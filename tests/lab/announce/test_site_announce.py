@@ -154,8 +154,8 @@ def test_a_removed_director_leaves_the_file_of_the_package(cluster) -> None:
 
 def test_a_director_is_not_added_while_real_servers_change(cluster, tmp_path) -> None:
     hosts, path = cluster
-    (service,) = DESCRIPTION["virtual_servers"]
-    fewer = {**DESCRIPTION, "virtual_servers": [{**service, "real_servers": "r1"}]}
+    (service,) = DESCRIPTION["services"]
+    fewer = {**DESCRIPTION, "services": [{**service, "real_servers": "r1"}]}
     refused = plays.Play(hosts, plays.inventory(tmp_path, fewer))
     assert not refused.good
     assert "d2 is a new director, and the configuration of d1 changes too" in refused.output

@@ -33,8 +33,8 @@ real_servers:
     r3: {ansible_host: 192.0.2.13}
 """
 SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
-UNLINKED = shown(PAGE, "lvs_cluster:").replace("  peer_link: true\n", "")
-"""The peer link would pass a weight on, and hide whether the playbook sets it on each director."""
+UNLINKED = shown(PAGE, "lvs_cluster:").replace("  vip:", "  peer_link: false\n  vip:") + "      lvs_sched: wrr\n"
+"""The peer link would pass a weight on, and hide whether the playbook sets it on each director. wrr shows it exactly."""
 
 
 @pytest.fixture(scope="module")

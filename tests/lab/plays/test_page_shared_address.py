@@ -55,7 +55,7 @@ def cluster(tmp_path_factory):
 @pytest.fixture(scope="module")
 def user(cluster, tmp_path_factory):
     user = pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
-    (user.folder / "group_vars/all.yml").write_text(f"{shown(PAGE, 'lvs_cluster:')}vault_peer_key: {'k' * 32}\n")
+    (user.folder / "group_vars/all.yml").write_text(shown(PAGE, "lvs_cluster:"))
     return user
 
 
@@ -88,7 +88,7 @@ def test_a_director_is_taken_out_and_returns(cluster):
     (standby,) = typed(PAGE, "lvs-agent standby")
     cluster.ssh("d1", standby)
     becomes(lambda: serving(cluster), {"d2"}, SETTLED)
-    cluster.ssh("d1", "lvs-agent standby WEB --end")
+    cluster.ssh("d1", "lvs-agent standby --end")
     becomes(lambda: serving(cluster), {"d1", "d2"}, SETTLED)
 
 

@@ -9,6 +9,8 @@ announce/test_site_announce.py.
 
 from __future__ import annotations
 
+import re
+
 import pages
 import pytest
 import yaml
@@ -36,8 +38,9 @@ SERVED = {
     "nat": (["192.0.2.80"], FAR),
     "active-active": (["192.0.2.80", "192.0.2.81"], NEAR),
     "load": (["192.0.2.80"], NEAR),
+    "fail-open": (["192.0.2.80"], NEAR),
+    "status-page": (["192.0.2.80"], NEAR),
 }
-VAULT = f"vault_peer_key: {'k' * 32}\nvault_auth_pass: sesame\n"
 INVENTORY = """\
 directors:
   hosts:
@@ -47,6 +50,8 @@ real_servers:
   hosts:
     r1: {ansible_host: 192.0.2.11, lvs_address: [192.0.2.11, 10.0.0.11]}
     r2: {ansible_host: 192.0.2.12, lvs_address: [192.0.2.12, 10.0.0.12]}
+web:
+  children: {real_servers: }
 clients:
   hosts:
     client1: {ansible_connection: local}
@@ -74,16 +79,12 @@ def user(cluster, tmp_path_factory):
 
 
 def describe(page):
-    """The pages replace one another on a running cluster, so the short ones keep the VRID of the long ones."""
-    text = shown(page, "lvs_cluster:").replace("  vip: ", "  virtual_router_id: 51\n  vip: ")
-    return text.replace("{address: 192.0.2.80,", "{address: 192.0.2.80, virtual_router_id: 51,")
+    return shown(page, "lvs_cluster:")
 
 
 def play(user, page):
     """Set up the cluster that a page describes. nat and active-active have a second VIP, which the next page removes."""
-    (user.folder / "group_vars/all.yml").write_text(
-        describe(page) + VAULT + "lvs_accept_regressions: [192.0.2.81, 10.0.0.1]\n"
-    )
+    (user.folder / "group_vars/all.yml").write_text(describe(page) + "lvs_accept_regressions: [192.0.2.81, 10.0.0.1]\n")
     return user.type(f"{SITE} --diff")
 
 
@@ -94,15 +95,12 @@ def serves(cluster, address, source):
     return set(done.stdout.split()) if done.returncode == 0 else set()
 
 
-@pytest.mark.parametrize("page", ["secrets", "../failover"])
-def test_the_address_of_a_page_without_services_is_held(cluster, user, page):
-    output = play(user, page)
-    assert [secret for secret in VAULT.split()[1::2] if secret in output] == []
-    becomes(
-        lambda: ["192.0.2.80/" in cluster.ssh(n, "ip address").stdout for n in ("d1", "d2")], [True, False], SETTLED
-    )
-    if page == "secrets":  # directors with different passwords would both be master
-        user.type(f"{SITE} -e director_state=absent")
+def test_the_password_of_the_page_on_secrets_is_not_shown(user):
+    """No database runs here, so the play only shows its changes."""
+    (user.folder / "group_vars/all.yml").write_text(f"{shown('secrets', 'lvs_cluster:')}vault_db_password: sesame\n")
+    output = user.type(f"{SITE} --check --diff")
+    assert "PGSQL_CHECK" in output
+    assert "sesame" not in output
 
 
 @pytest.mark.parametrize("page", SERVED)
@@ -114,6 +112,11 @@ def test_the_cluster_of_a_page_serves(cluster, user, page):
     for address in addresses:
         elapsed = wait(lambda a=address: serves(cluster, a, source) == {"r1", "r2"}, SETTLED, 0.5)
         assert elapsed is not None, address
+
+
+def test_a_probe_finds_the_master(cluster):
+    (line,) = re.findall(r"^\$ (curl .*)", shown("status-page", "$ curl"))
+    assert cluster.run(line.split()).stdout.strip() == "MASTER"
 
 
 def test_a_playbook_of_your_own_imports_the_site_and_installs_scripts(cluster, user):

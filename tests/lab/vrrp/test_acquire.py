@@ -16,6 +16,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from long_form import write_out
 from netns import SLOWER, wait
 from pages import HOWTO, blocks
 from recipes import render_file
@@ -24,6 +25,7 @@ from vrrp_segment import cable, segment
 pytestmark = pytest.mark.netns(limit=120)
 
 PAGE = yaml.safe_load(blocks(HOWTO / "clouds.md")[0].text)
+(INSTANCE,) = write_out({**PAGE["lvs_cluster"], "vip": "10.7.0.100/24"})["vrrp_instances"]
 AWS = """#!/bin/sh
 id -un >>{folder}/users
 echo $$ >{folder}/pid
@@ -74,7 +76,7 @@ class Provider:
         (folder / "aws").write_text(AWS.format(folder=folder))
         for name in ("users", "pid", "vip.sh", "aws"):
             (folder / name).chmod(0o666 if name in ("users", "pid") else 0o755)
-        instance = {**PAGE["lvs_cluster"]["vrrp_instances"][0], "version": 3, "advert_int": 0.2, **options}
+        instance = {**INSTANCE, "name": "web", "advert_int": 0.2, **options}
         cluster = {"global_defs": {"script_user": "nobody"}, "vrrp_instances": [instance]}
         text = render_file(cluster, director.name).replace("10.7.0.", "10.0.0.").replace("/etc/keepalived", str(folder))
         director.serve(text, "env", f"PATH={folder}:{os.environ['PATH']}")

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, render
 from plugin_utils.inventories import inventory, inventory_of_pages
 
 from lvs_agent.cli.commands import COMMANDS
@@ -34,10 +34,24 @@ TYPED = sorted({line for path in PAGES for line in pages.commands(path)})
 
 @pytest.mark.parametrize("text", DESCRIBED)
 def test_a_cluster_that_is_shown_has_no_mistake(text):
-    variables = yaml.safe_load(
-        text.replace("{{ vault_auth_pass }}", "secret").replace("{{ vault_peer_key }}", "k" * 32)
-    )["lvs_cluster"]
+    variables = yaml.safe_load(re.sub(r"\{\{ vault_\w+ \}\}", "k" * 32, text))["lvs_cluster"]
     assert check.check_all(inventory_of_pages(variables)).errors == []
+
+
+def test_the_long_form_that_is_shown_is_what_the_short_form_chooses():
+    (text,) = (block.text for block in pages.blocks(pages.SITE / "description.md") if "lvs_cluster:" in block.text)
+    short = {"vip": "192.0.2.80/24", "name": "WEB", "services": [{"type": "http", "real_servers": "web"}]}
+    shown, chosen = (
+        render.of_host(each, "d1", inventory_of_pages(each), "lvs_cluster").text
+        for each in (yaml.safe_load(text)["lvs_cluster"], {**short, "interface": "eth0"})
+    )
+    assert shown == chosen
+
+
+@pytest.mark.parametrize("path", sorted(pages.HOWTO.glob("*.md")), ids=lambda path: path.stem)
+def test_a_how_to_shows_the_short_form(path):
+    texts = [block.text for block in pages.blocks(path) if block.language == "yaml"]
+    assert [text for text in texts if re.search("^  (vrrp_instances|virtual_servers):", text, re.MULTILINE)] == []
 
 
 def test_the_recipe_for_ipv6_gets_no_warning():
