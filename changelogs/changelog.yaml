@@ -923,8 +923,7 @@ releases:
         its ``HTTP_GET`` or its virtual server, and add ``TCP_CHECK: {connect_timeout:
         1}`` and, unless the engine is keepalived, ``fail_open: true``. With the short
         timeout, pages that take over a second put every server out of service. You
-        can also move to the short form, which has all recommended settings. The page
-        "Upgrades" shows both ways.'
+        can also move to the short form, which has all recommended settings.'
       - '``lvs_cluster`` has a short form. A ``vip`` and ``services`` of the types
         ``http``, ``https``, ``tcp``, ``udp``, ``dns``, ``postgresql`` and ``mysql``
         make a cluster with the recommended settings, and a ``vip`` with ``track``
