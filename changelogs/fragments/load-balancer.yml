@@ -54,3 +54,6 @@ bugfixes:
     director - beside a UDP service with one server, a brief failure of a check reset the open connections of a TCP service. As in
     1.2, they survive. Where a UDP service with several servers has that effect, the play names the TCP service and the remedy
     (``udp-weakens-tcp``).
+  - >-
+    short form - a service with ``floor`` no longer gets ``fail_open``, and one behind routers gets ``redispatch`` only with
+    ``persistence_timeout``. The play warned of these keywords although you had not written them.
