@@ -133,9 +133,9 @@ class Sites:
                 for host in site.filtering:
                     self.pair.hosts[host].run("iptables-legacy", *rule.split())
 
-    def start_clients(self):
-        for name, site in self.sites.items():
-            if site.interval:
+    def start_clients(self, names):
+        for name in names:
+            if self.sites[name].interval:
                 _start_thread(self._run_client, name)
 
     def _run_client(self, name):

@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Healthy but awkward sites get no critical problem, no error of `doctor`, and with one exception no failed verdict."""
+"""Healthy but awkward sites keep their servers.
+
+They get no critical problem, no error of `doctor`, and with one exception no failed verdict.
+"""
 
 from __future__ import annotations
 
@@ -15,13 +18,15 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import 
 from awkward_sites import SITES, Sites
 from failover_pair import AGENT
 from netns import becomes, wait
-from nginx_pair import DIRECTORS, VIP, Pair
+from nginx_pair import ADDRESSES, DIRECTORS, VIP, Pair
 
 pytestmark = pytest.mark.uml(limit=600, mem="1200M")
 
 CRITICAL = 2
 FAILS_FIRST_PLAY = "filter-of-bots"
 """It looks exactly like servers that have the site on their own addresses only, and close connections to the VIP."""
+NEEDS_CLIENTS = "allow-list-on-one-server"
+"""Only clients tell it from a server that lacks the VIP. Without any, the agent reports that after 20 s."""
 
 
 class Trial(NamedTuple):
@@ -47,12 +52,23 @@ def list_command_errors(pair, director):
     return errors
 
 
+def list_idle_servers(sites):
+    """List the running servers to which the master's kernel sends no clients."""
+    weights = {}
+    for servers in sites.pair.hosts["d1"].ipvs().values():
+        weights.update(servers)
+    ports = {name: service["port"] for name, service in sites.services.items()}
+    running = [f"{ADDRESSES[server]}:{ports[name]}" for name, site in SITES.items() for server in site.servers]
+    return [server for server in running if not weights.get(server)]
+
+
 def watch_status(sites, alarms):
     while not sites.stopping.is_set():
         for director in DIRECTORS:
             problems = sites.pair.read_status(director)["problems"]
             grave = (row for row in problems if row["severity"] == "critical" or row["code"] == "path-broken")
             alarms.update(f"status: {row['text']}" for row in grave)
+        alarms.update(f"table: {server} gets no clients" for server in list_idle_servers(sites))
         time.sleep(3)
 
 
@@ -64,8 +80,9 @@ def examine(sites, alarms):
             pair.read_probes("d1").get(f"TCP {VIP}:{sites.services['allow-list-added-later']['port']}", {}).get("state")
         )
 
+    sites.start_clients([NEEDS_CLIENTS])
     alarms.update(list_verdict_errors(pair, "site"))  # as at a first deploy: no clients, and no earlier results
-    sites.start_clients()
+    sites.start_clients(SITES.keys() - {NEEDS_CLIENTS})
     assert wait(lambda: read_late_state() == "served", 60, 3) is not None
     sites.add_rules(late=True)
     assert wait(lambda: read_late_state() in ("cannot-tell", "failed"), 120, 3) is not None
@@ -87,6 +104,7 @@ def trial():
             pair.start_agent(director)
         becomes(lambda: [pair.hosts[director].has(VIP) for director in DIRECTORS], [True, False], 30)
         becomes(lambda: all(row["ready"] for row in pair.read_status("d2")["processes"].values()), True, 30)
+        becomes(lambda: list_idle_servers(sites), [], 30)
         watch = threads.submit(watch_status, sites, alarms)
         try:
             examine(sites, alarms)
