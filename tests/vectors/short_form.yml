@@ -41,6 +41,7 @@
         check_first: true
         drain_timeout: 300
         bad_response_grace: 4
+        max_delay_loop: 10
         TCP_CHECK: {connect_timeout: 1}
         HTTP_GET:
           url:
@@ -60,6 +61,7 @@
         check_first: true
         drain_timeout: 300
         bad_response_grace: 4
+        max_delay_loop: 10
         TCP_CHECK: {connect_timeout: 1}
         SSL_GET:
           enable_sni: true

@@ -13,6 +13,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
 
+PAUSE_FACTOR = 20
+"""A check that pauses so many times as long as it took occupies a worker of its server for 5% of the time."""
 QUICK_RUNS = 2
 """The first runs in a grace time, which come as soon as a retry does."""
 
@@ -44,6 +46,8 @@ class Schedule:
     rise: int = 1
     grace: float = 0.0
     """How long bad responses have to go on after the last retry before they take the server down."""
+    max_delay_loop: float = 0.0
+    """The longest pause after a slow response. 0: the pause is always delay_loop."""
 
 
 class State(NamedTuple):
@@ -151,6 +155,16 @@ def _after_good_url(schedule: Schedule, state: State, now: float) -> State:
         failures = schedule.retry
     immediate = schedule.fast_recovery and not (up and has_run)
     return _make_state((up, has_run, failures, step, None, now if immediate else now + schedule.delay_loop, 0))
+
+
+def extend_pause(schedule: Schedule, state: State, duration: float, now: float) -> State:
+    """Return the state after a good response that took so long.
+
+    The page is either expensive, or it had to wait in the server's queue. In both cases each check takes the place of a
+    client, which a busy server then refuses. A server that is down has no clients, and should return promptly.
+    """
+    due = now + min(PAUSE_FACTOR * duration, schedule.max_delay_loop)
+    return state._replace(due=due) if state.up and due > state.due else state
 
 
 def extend_retries(schedule: Schedule, before: State, now: float) -> State | None:

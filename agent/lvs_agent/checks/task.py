@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 from ..failure_kind import FailureKind, classify_errno
 from .outcome import Outcome
 from .protocols.tcp import CONNECTED
-from .scheduler import Schedule, State, extend_retries, may_run_early, next_state, postpone
+from .scheduler import Schedule, State, extend_pause, extend_retries, may_run_early, next_state, postpone
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
@@ -130,6 +130,8 @@ class Task(Generic[CheckT_co]):
         after = next_state(self.schedule, before, outcome.ok, now - duration, now)
         if before.up and not after.up and self.schedule.grace and outcome.kind is FailureKind.BAD_RESPONSE:
             after = extend_retries(self.schedule, before, now) or after
+        elif self.schedule.max_delay_loop and outcome.ok:
+            after = extend_pause(self.schedule, after, duration, now)
         self.state = after
         if context.failing:
             for key in self.keys:

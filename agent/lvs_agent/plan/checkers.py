@@ -132,6 +132,7 @@ def _schedule(real: Real, declared: model.Check) -> Schedule:
         isinstance(declared, model.SmtpCheck),
         timing.rise,
         0.0 if isinstance(declared, model.MiscCheck) else real.block.bad_response_grace or 0.0,
+        effective.max_delay_loop(real.block, real.server, declared),
     )
 
 

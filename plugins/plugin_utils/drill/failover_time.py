@@ -104,7 +104,9 @@ def _check_times(document: model.Document, address: str) -> Iterator[float]:
         for server in service.server_blocks:
             # A real server is removed as soon as one of its checks fails, so the fastest check counts.
             times = [
-                _longest_time(effective.timing(service, server, check))
+                _longest_time(
+                    effective.timing(service, server, check), effective.max_delay_loop(service, server, check)
+                )
                 for check in server.checks
                 if isinstance(check, model.Check)
             ]
@@ -112,8 +114,9 @@ def _check_times(document: model.Document, address: str) -> Iterator[float]:
                 yield min(times)
 
 
-def _longest_time(timing: effective.Timing) -> float:
-    return bounds.check_time(timing.delay_loop, timing.connect_timeout, timing.retry, timing.delay_before_retry)
+def _longest_time(timing: effective.Timing, max_delay_loop: float) -> float:
+    pause = max(timing.delay_loop, max_delay_loop)
+    return bounds.check_time(pause, timing.connect_timeout, timing.retry, timing.delay_before_retry)
 
 
 def _same_address(text: object, address: str) -> bool:

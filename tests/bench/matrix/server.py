@@ -6,7 +6,8 @@ Clients ask for /page, /download, or the name `client`, and begin other datagram
 The pool and the database respond to each line with the server's name and role. Signals change the behaviour.
 
 The kinds `app` and `tcp` have a few workers and a short queue, and refuse what does not fit. A request for them says how
-many seconds of work it is. Each contender has its own workers, so that it feels only its own decisions.
+many seconds of work it is. A check is no work, but it waits in the queue too. Each contender has its own workers, so that
+it feels only its own decisions.
 """
 
 from __future__ import annotations
@@ -124,6 +125,8 @@ class Server:
             self.work(connection, workers, float(request.split()[1].removeprefix(b"/work/")))
         elif request.startswith(b"GET ") and time.monotonic() < self.fails_until:
             self.refuse(connection)
+        elif workers and request.startswith(b"GET "):
+            self.work(connection, workers, 0, request.split()[1])
         elif request.startswith(b"GET "):
             self.send_page(connection, request.split()[1])
         else:
@@ -133,9 +136,9 @@ class Server:
         self.schedule(0, connection.send, b"HTTP/1.0 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n")
         self.schedule(0, connection.close)
 
-    def work(self, connection: socket.socket, workers: Workers, seconds: float) -> None:
+    def work(self, connection: socket.socket, workers: Workers, seconds: float, path: bytes = b"/page") -> None:
         now = time.monotonic()
-        self.schedule(workers.take(seconds * self.work_factor, now) - now, self.send_page, connection, b"/page")
+        self.schedule(workers.take(seconds * self.work_factor, now) - now, self.send_page, connection, path)
 
     def send_page(self, connection: socket.socket, path: bytes) -> None:
         is_good = path in (b"/page", b"/download") or self.passes_checks

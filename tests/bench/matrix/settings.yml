@@ -22,6 +22,7 @@ recommended:
   web: &web
     <<: *pool
     bad_response_grace: 4
+    max_delay_loop: 10
     HTTP_GET: {url: [{path: /}]}
   tcp: *pool
   app: *web
@@ -62,10 +63,10 @@ recommended:
 hash:
   cluster: {global_defs: null}
   pool: &hash {lvs_sched: mh, mh-port: true, mh-fallback: true, sloppy_tcp: true}
-  web: *hash
+  web: &hashed_web {<<: *hash, max_delay_loop: null}
   tcp: *hash
-  app: *hash
-  sticky: {lvs_sched: mh, mh-port: false, mh-fallback: true, sloppy_tcp: true}
+  app: *hashed_web
+  sticky: {<<: *hashed_web, mh-port: false}
 
 # Without `warmup`, the first check comes at a random time within a minute, and until then a standby gets writes.
 defaults:

@@ -54,6 +54,14 @@ def test_theory(texts, target, vrrp, check):
     assert (timing.vrrp, timing.check) == (vrrp, check)
 
 
+def test_a_slow_page_may_have_been_checked_max_delay_loop_ago():
+    page = files(checks=TCP.replace("TCP_CHECK {", "HTTP_GET {\n url {\n path /\n }"))
+    slow = {
+        host: text.replace("protocol TCP", "protocol TCP\n@lvs_agent max_delay_loop 10") for host, text in page.items()
+    }
+    assert theory(slow, "d1", "192.0.2.80").check == theory(page, "d1", "192.0.2.80").check + 10 - 6
+
+
 def test_the_files_of_described_directors():
     known = inventory(CLUSTER, d2={"director_config": files()["d2"]})
     configs = texts(["d1", "d2"], known)

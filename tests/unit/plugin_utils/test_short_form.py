@@ -76,7 +76,7 @@ def test_the_types_have_what_the_fault_matrix_measures(kind, service):
     }
     if kind in SETTINGS["hash"]:
         (server,) = long_form(cluster(f"{service}, lvs_sched: mh"))["virtual_servers"]
-        expected = {**MATRIX[kind], **SETTINGS["hash"][kind]}
+        expected = {word: value or False for word, value in {**MATRIX[kind], **SETTINGS["hash"][kind]}.items()}
         assert {word: server.get(word.replace("-", "_"), False) for word in expected} == expected
 
 

@@ -67,6 +67,24 @@ def test_the_hash_stays_if_it_is_asked_for_or_nothing_else_saves_connections(ser
     assert "maxlen" not in str(long_form(cluster(service, beside)))
 
 
+@pytest.mark.parametrize(
+    ("service", "seconds"),
+    [
+        ("", 10),
+        ("type: https", 10),
+        ("max_delay_loop: 3, delay_loop: 2", 3),
+        ("max_delay_loop: 0", 0),
+        ("delay_loop: 1", None),
+        ("lvs_sched: mh", None),
+        ("lvs_sched: rr", None),
+        ("one_primary: true", None),
+    ],
+)
+def test_a_slow_page_is_checked_less_often_only_where_wlc_avoids_a_server_that_hangs(service, seconds):
+    (server,) = document(cluster(service)).virtual_servers
+    assert server.max_delay_loop == seconds
+
+
 def test_directors_behind_routers_keep_the_hash():
     description = {"announce": {}, "services": [{**WEB, "vip": VIP}]}
     assert long_form(description)["virtual_servers"][0]["lvs_sched"] == "mh"

@@ -403,6 +403,13 @@ def timing(virtual_server: model.VirtualServer, real_server: model.RealServer, c
     )
 
 
+def max_delay_loop(virtual_server: model.VirtualServer, real_server: model.RealServer, check: model.Check) -> float:
+    """The longest pause of a check after a slow response; 0 if it always keeps its delay_loop."""
+    if not isinstance(check, model.HttpGet) or check.delay_loop or real_server.delay_loop:
+        return 0.0
+    return virtual_server.max_delay_loop or 0.0
+
+
 def check_target(
     virtual_server: model.VirtualServer, real_server: model.RealServer, check: model.ConnectOptions
 ) -> tuple[str, int]:

@@ -157,6 +157,12 @@ class VirtualServer(Declared):
     warmup: float | None = key(Seconds(0), "default for the checks of this service")
     connect_timeout: float | None = key(Seconds(0.000001, 4294), "default for the checks of this service", default=5.0)
     delay_loop: float | None = key(Seconds(0.000001), "default for the checks of this service", default=60.0)
+    max_delay_loop: float | None = key(
+        Seconds(0, 3600),
+        "after a slow response, HTTP_GET and SSL_GET pause for 20 times its duration, but at most for this time; not "
+        "where the check or its server has its own delay_loop",
+        agent=True,
+    )
     inhibit_on_failure: bool | None = key(Flag(), "default for the real servers of this service")
     redispatch: bool | None = key(
         Flag(),

@@ -51,7 +51,7 @@ _CONNECTIONS: Keywords = {
     **_MEMBERS,
     **_HOST_CHECK,
 }
-_PAGES: Keywords = {**_CONNECTIONS, "bad_response_grace": 4}
+_PAGES: Keywords = {**_CONNECTIONS, "bad_response_grace": 4, "max_delay_loop": 10}
 _FLOWS: Keywords = {**_HASH, **_TIMERS, "connect_timeout": 2, "fail_open": True, **_MEMBERS}
 _QUERY_TIMERS: Keywords = {"connect_timeout": 2, "retry": 1}
 _QUERIES: Keywords = {

@@ -43,6 +43,7 @@ _OF_EQUAL_SERVERS = (
     "inhibit_on_failure",
     "redispatch",
     "bad_response_grace",
+    "max_delay_loop",
     "check_first",
     "drain_timeout",
 )
@@ -198,7 +199,7 @@ def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) ->
     if str(chosen.get("lvs_method", defaults["lvs_method"])).upper() == "NAT":
         unfit.append("ops")  # the response needs the entry of its query
     if has_keepalived:
-        unfit += ["fail_open", "sloppy_tcp", "bad_response_grace", "check_first", "drain_timeout"]
+        unfit += ["fail_open", "sloppy_tcp", "bad_response_grace", "max_delay_loop", "check_first", "drain_timeout"]
         defaults.get("HTTP_GET", {}).pop("tls_fallback", None)
     scheduler = chosen.get("lvs_sched", defaults["lvs_sched"])
     if scheduler != "mh":
@@ -207,6 +208,8 @@ def _adapt_defaults(defaults: Block, written: Block, *, has_keepalived: bool) ->
         unfit.append("weight")
     if scheduler not in ("mh", "fo"):
         unfit.append("sloppy_tcp")
+    if scheduler != "wlc" or "delay_loop" in chosen:
+        unfit.append("max_delay_loop")  # only wlc avoids a server that hangs before its check has noticed
     if "persistence_timeout" in chosen:
         unfit.append("mh_port")
     if "reset_connections" in chosen:
