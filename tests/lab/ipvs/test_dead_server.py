@@ -41,18 +41,23 @@ def run_director(site, engine, **settings):
         director.cut()
 
 
-def ask(connection):
-    connection.settimeout(PATIENCE)
+def ask(connection, patience=PATIENCE):
+    connection.settimeout(patience)
     connection.sendall(b"GET / HTTP/1.1\r\n\r\n")
     return connection.recv(4096).rpartition(b"\r\n")[2].decode()
 
 
-def connect_to_dead_server(site, vip, director):
-    set_cables([site.servers["r2"]], connected=False)
+def begin_connection(site, vip):
     with site.client:
         connection = socket.socket()
     connection.setblocking(False)
     connection.connect_ex((vip, 80))
+    return connection
+
+
+def connect_to_dead_server(site, vip, director):
+    set_cables([site.servers["r2"]], connected=False)
+    connection = begin_connection(site, vip)
     becomes(lambda: "0A00000C 0050 SYN_RECV" in director.read("/proc/thread-self/net/ip_vs_conn"), True)
     return connection
 
@@ -89,17 +94,17 @@ def test_without_redispatch_the_client_waits_in_vain(site):
             ask(connection)
 
 
-def test_a_client_of_a_server_without_the_vip_reaches_another(site):
+def test_the_clients_of_a_server_without_the_vip_reach_another(site):
+    """No other server has clients, so it takes three that are stuck."""
     server = site.servers["r2"]
     with run_director(site, "agent") as (vip, _director):
 
-        def ask_new_connection():
-            with site.client:
-                connection = connect(vip, 80, 4 * PATIENCE)
-            with connection:
-                return ask(connection)
+        def ask_new_connections(count):
+            with contextlib.ExitStack() as stack:
+                connections = [stack.enter_context(begin_connection(site, vip)) for _client in range(count)]
+                return {ask(connection, 4 * PATIENCE) for connection in connections}
 
         server.batch(f"address del {vip}/32 dev lo")
-        assert ask_new_connection() == "r1"
+        assert ask_new_connections(3) == {"r1"}
         server.batch(f"address add {vip}/32 dev lo")
-        becomes(ask_new_connection, "r2", 15)
+        becomes(lambda: ask_new_connections(1), {"r2"}, 15)
