@@ -41,6 +41,7 @@ them on to the children that subscribe to them:
     peers <-> checker      AskSettled, PeerLedger, Examine; Settled, Examined, the facts OwnLedger and ServiceHealth
     peers <-> checker      JudgeDrain, DrainJudged; DrainOpinion, ProposeDrain
     peers <-> checker      PeerPrimaries; OwnPrimaries, a fact
+    peers <-> vrrp         PeerPrimaries; TrackedPairs, a fact
     peers -> vrrp          Compared, a fact
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform
 """

@@ -34,7 +34,3 @@ breaking_changes:
     short form, floating IP - the verdict, ``status`` and ``doctor`` test the tracked port on the VIP; they were green while all
     clients were refused. If your clients use another port, write it as ``client_port`` in ``track``. ``client_port: 0`` tests
     none.
-  - >-
-    short form, databases - if two ordinary MySQL servers both accept writes on purpose, write ``one_primary: false`` before you
-    upgrade. If a PostgreSQL primary has ``default_transaction_read_only``, give its check the former query. The play warns in
-    both cases.

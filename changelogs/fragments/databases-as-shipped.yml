@@ -12,5 +12,5 @@ bugfixes:
     agent - with ``type: mysql`` or ``no_row_is_standby``, a node of Galera or Group Replication that has lost the quorum
     no longer keeps the clients.
   - >-
-    short form - ``type: postgresql`` with ``login`` no longer takes a server with ``default_transaction_read_only`` for
-    the primary.
+    short form - ``type: postgresql`` with ``login`` prefers a server that accepts writes to one with
+    ``default_transaction_read_only``.

@@ -16,6 +16,8 @@ from .directors.files import R1, R2
 PRIMARY, EQUAL, STANDBY = Outcome(True, "a row"), Outcome(True, "a row", is_equal=True), NO_ROW
 SILENT = Outcome(False, "silence", kind=FailureKind.SILENT)
 EXPIRED = Outcome(False, "login refused", kind=FailureKind.NOT_ASKED)
+UNREACHABLE = Outcome(False, "no connection", kind=FailureKind.UNREACHABLE)
+MYSQL, READ_ONLY = Outcome(True, "a row", may_be_paired=True), Outcome(True, "a row", is_read_only=True)
 TIMEOUT = 15
 FAILOVER_TIME = 3
 """Seconds for two checks and a move."""
@@ -35,12 +37,13 @@ class Databases:
 
     def __init__(self, site, *, is_floating):
         self.site, self.is_floating, self.responses = site, is_floating, {1: PRIMARY, 2: STANDBY}
-        self.durations = {1: 0.01, 2: 0.01}
+        self.durations, self.attempts = {1: 0.01, 2: 0.01}, 0
         for number, director in enumerate(site.directors, 1):
             director.run_check = lambda check, own=number: self._respond(own, check)
 
     def _respond(self, own, check):
         number = own if self.is_floating else (R1, R2).index(check.endpoint.address) + 1
+        self.attempts += 1
         return self.durations[number], self.responses[number]
 
     def find_receiver(self):
@@ -67,13 +70,24 @@ class Databases:
     def list_problems(self):
         return {code for director in self.site.directors for code in director.list_problems()}
 
+    def list_severities(self):
+        """Those of `two-primaries`."""
+        rows = (row for director in self.site.directors for row in director.read_status()["problems"])
+        return {row["severity"] for row in rows if row["code"] == "two-primaries"}
+
+    def reboot(self, number):
+        director = self.site.directors[number - 1]
+        director.cut_power()
+        self.site.run(10)
+        director.start()
+
 
 @contextlib.contextmanager
-def start(*, is_floating, durations=(), **responses):
+def start(*, is_floating, durations=(), service=SERVICE, **responses):
     lines = ("nopreempt", files.own(files.block("track_check", "db"))) if is_floating else ()
     texts = [
         files.global_defs([3 - number], syncs=not is_floating)
-        + (TRACKED if is_floating else SERVICE)
+        + (TRACKED if is_floating else service)
         + files.instance(priority, *lines)
         for number, priority in enumerate(linked_site.PAIR, 1)
     ]
@@ -112,8 +126,17 @@ def test_a_hiccup_moves_nobody(databases):
 
 
 def test_a_lasting_silence_ends_its_service(databases):
-    databases.responses[1] = SILENT
+    databases.responses[1] = UNREACHABLE
     assert databases.measure_until(None) == pytest.approx(TIMEOUT, abs=1.5)
+
+
+def test_a_database_that_is_too_slow_for_its_check_keeps_its_clients_until_it_has_a_successor():
+    with start(is_floating=False) as databases:
+        databases.responses[1] = SILENT
+        assert databases.watch(3 * TIMEOUT) == {1}
+        assert "all-servers-down" in databases.list_problems()
+        databases.responses[2] = PRIMARY
+        assert databases.measure_until(2) < FAILOVER_TIME
 
 
 def test_a_primary_that_denies_its_role_loses_its_clients_although_no_other_has_it(databases):
@@ -175,12 +198,73 @@ def test_a_cluster_of_equals_raises_no_alarm_and_fails_over_at_once(is_floating)
         assert databases.measure_until(2) < FAILOVER_TIME
 
 
-def test_a_pair_of_mysql_servers_fails_over_at_once():
-    paired = Outcome(True, "a row", may_be_paired=True)
-    with start(is_floating=False, db1=paired, db2=paired) as databases:
-        assert databases.watch(5) == {1}
+@pytest.mark.parametrize("is_floating", [False, True])
+def test_a_pair_of_mysql_servers_is_never_critical_and_fails_over_at_once(is_floating):
+    with start(is_floating=is_floating, db1=MYSQL, db2=MYSQL) as databases:
+        assert databases.watch(20) == {1}
+        assert databases.list_problems() == set()
+        for response in (UNREACHABLE, STANDBY):
+            databases.responses[2] = response
+            databases.site.run(10)
+            databases.responses[2] = MYSQL
+            assert databases.watch(15) == {1}
+            assert databases.list_severities() == set()
         databases.responses[1] = SILENT
         assert databases.measure_until(2) < FAILOVER_TIME
+        databases.responses[1] = MYSQL
+        assert databases.watch(20) == {2}
+        assert databases.list_severities() == {"warning"}
+
+
+@pytest.mark.parametrize("is_floating", [False, True])
+def test_a_stale_mysql_primary_is_critical_also_on_a_host_that_has_not_seen_the_promotion(is_floating):
+    with start(is_floating=is_floating, db1=MYSQL) as databases:
+        databases.responses = {1: UNREACHABLE, 2: MYSQL}
+        databases.measure_until(2)
+        databases.responses[1] = MYSQL
+        databases.reboot(1)
+        assert databases.watch(30) == {2}
+        linked_site.restart(databases.site.directors[1])
+        databases.site.run(20)
+        assert databases.list_severities() == {"critical"}
+        databases.responses[2] = SILENT
+        assert databases.watch(TIMEOUT - 2) == {2}
+
+
+@pytest.mark.parametrize("is_floating", [False, True])
+def test_a_mysql_replica_that_is_promoted_beside_its_primary_is_critical(is_floating):
+    with start(is_floating=is_floating, db1=MYSQL) as databases:
+        databases.responses[2] = MYSQL
+        assert databases.watch(20) == {1}
+        assert databases.list_severities() == {"critical"}
+
+
+@pytest.mark.parametrize("second", [STANDBY, READ_ONLY], ids=["replica", "read-only too"])
+@pytest.mark.parametrize("is_floating", [False, True])
+def test_a_read_only_primary_serves_while_no_server_accepts_writes(is_floating, second):
+    with start(is_floating=is_floating, db1=READ_ONLY, db2=second) as databases:
+        assert databases.watch(30) == {1}
+        assert databases.list_problems() == set()
+        databases.responses = {1: STANDBY, 2: READ_ONLY}
+        assert databases.measure_until(2) < FAILOVER_TIME
+
+
+def test_read_only_servers_replace_each_other_at_once():
+    with start(is_floating=False, db1=READ_ONLY, db2=READ_ONLY) as databases:
+        databases.responses[1] = UNREACHABLE
+        assert databases.measure_until(2) < FAILOVER_TIME
+
+
+@pytest.mark.parametrize("overlap", [0, 10])
+def test_a_read_only_former_primary_gives_way_and_does_not_profit_from_a_hiccup(databases, overlap):
+    databases.responses[2] = PRIMARY
+    databases.site.run(overlap)
+    databases.responses[1] = READ_ONLY
+    assert databases.measure_until(2) < FAILOVER_TIME
+    assert databases.watch(20) == {2}
+    assert databases.list_problems() == set()
+    databases.responses[2] = SILENT
+    assert databases.watch(TIMEOUT - 2) == {2}
 
 
 def test_a_host_that_has_lost_the_vip_is_not_trusted_again():
@@ -225,13 +309,57 @@ def test_a_drain_chooses_between_two_primaries():
 
 
 @pytest.mark.parametrize("phase", [0, 0.3, 0.6])
-def test_a_switchover_does_not_wait_for_the_retry_of_the_former_primary(phase):
+@pytest.mark.parametrize(
+    "steps",
+    [("demote", 1.5, "promote"), ("promote", 1.5, "demote"), ("promote", 10, "demote")],
+    ids=lambda steps: " ".join(map(str, steps)),
+)
+def test_after_the_first_step_of_a_switchover_the_second_is_followed_at_once(phase, steps):
     with start(is_floating=False) as databases:
         for former, promoted in ((1, 2), (2, 1)):
-            databases.site.run(5 + phase)
-            databases.responses = {former: STANDBY, promoted: PRIMARY}
-            assert databases.measure_until(promoted) < 1.4
+            changes = {"demote": {former: STANDBY}, "promote": {promoted: PRIMARY}}
+            databases.responses.update(changes[steps[0]])
+            databases.site.run(steps[1] + phase)
+            databases.responses.update(changes[steps[2]])
+            assert databases.measure_until(promoted) < 0.35
             assert databases.watch(5) == {promoted}
+
+
+@pytest.mark.parametrize("phase", [0, 0.3, 0.6])
+def test_the_first_server_does_not_wait_for_the_timeout_of_a_primary_without_power(phase):
+    with start(is_floating=False, db1=STANDBY, db2=PRIMARY) as databases:
+        databases.site.run(phase)
+        databases.responses, databases.durations[2] = {1: PRIMARY, 2: UNREACHABLE}, 3
+        assert databases.measure_until(1) < 1.4
+
+
+def test_patroni_gets_a_second_to_finish_the_promotion_that_it_has_announced():
+    service = SERVICE.replace(_CHECK, "HTTP_GET {\nconnect_port 8008\nurl {\npath /primary\n}\n}")
+    with start(is_floating=False, service=service) as databases:
+        databases.responses[1] = STANDBY
+        databases.site.run(5)
+        databases.responses[2] = PRIMARY
+        assert 1 <= databases.measure_until(2) < 1.4
+
+
+def test_the_checks_return_to_their_usual_rate():
+    with start(is_floating=False) as databases:
+        databases.responses[1] = STANDBY
+        databases.site.run(35)
+        databases.attempts = 0
+        databases.site.run(10)
+        assert databases.attempts <= 10 * len(databases.responses) * len(databases.site.directors)
+
+
+def test_a_late_demotion_moves_a_floating_ip_as_fast_as_an_early_one():
+    times = []
+    for delay in (2, 10):
+        with start(is_floating=True) as databases:
+            databases.responses[2] = PRIMARY
+            databases.site.run(delay)
+            databases.responses[1] = STANDBY
+            times.append(databases.measure_until(2))
+    assert times[1] == pytest.approx(times[0], abs=0.15)
 
 
 def test_one_failed_attempt_does_not_help_a_second_primary():

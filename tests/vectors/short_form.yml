@@ -166,9 +166,7 @@
         TCP_CHECK: {connect_timeout: 1}
         PGSQL_CHECK:
           login: lvs
-          request: >-
-            select 1 where not pg_is_in_recovery() and (current_setting('transaction_read_only') = 'off' or exists (select 1
-            from pg_show_all_settings() where name = 'default_transaction_read_only' and source ~ 'user|database'))
+          request: select 1 where not pg_is_in_recovery()
           database: postgres
         no_row_is_standby: true
         one_primary: true

@@ -185,7 +185,7 @@ def run(
             messages.DrainJudged: commands.on_judged,
             messages.JudgeDrain: commands.judge_for_peer,
             messages.PeerPrimaries: lambda message: checker.checks.primaries.on_opinions(
-                message.peer, message.opinions
+                message.peer, message.opinions, message.pairs
             ),
             messages.PeerLedger: keeper.on_peer_ledger,
             messages.VrrpStates: lambda message: checker.settings.on_vrrp_states(message.states),

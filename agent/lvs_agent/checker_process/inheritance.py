@@ -41,7 +41,8 @@ class Inheritance(NamedTuple):
     corrections: Mapping[ServiceKey, Correction] = MappingProxyType({})
     """Both as in TableWriter. Clients would have to suffer again for the next process to find them."""
     primaries: Mapping[str, tuple[str, float]] = MappingProxyType({})
-    """As `Primaries.list_primaries` gives them."""
+    pairs: Mapping[str, bool] = MappingProxyType({})
+    """As `Primaries.list_primaries` and `list_pairs` give them."""
 
     @classmethod
     def parse(cls, texts: Mapping[str, str]) -> Inheritance:
@@ -58,6 +59,7 @@ class Inheritance(NamedTuple):
             primaries={
                 name: (server, since) for name, (server, since) in json.loads(texts.get("primaries", "{}")).items()
             },
+            pairs=json.loads(texts.get("pairs", "{}")),
             is_first="prepared" in texts or "services" not in texts,
             broken_paths={key: frozenset(names) for key, names in _parse_items(texts.get("broken_paths", "[]"))},
             corrections={key: Correction(*known) for key, known in _parse_items(texts.get("corrections", "[]"))},
@@ -73,6 +75,7 @@ class Inheritance(NamedTuple):
             "backup_only": "set" if self.owns_backup_only else "",
             "local_services": _encode_keys(self.local_services),
             "primaries": json.dumps(dict(self.primaries)),
+            "pairs": json.dumps(dict(self.pairs)),
             "announces": "yes" if self.announces else "",
             "broken_paths": _encode_items({key: sorted(names) for key, names in self.broken_paths.items()}),
             "corrections": _encode_items({key: known for key, known in self.corrections.items() if known.factors}),

@@ -7,16 +7,18 @@ from __future__ import annotations
 import logging
 import math
 from collections.abc import Callable, Collection, Iterator, Mapping
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..pool.primary import Election, Opinion, Sighting, choose_opinion, elect
-from ..problem import Finding, make_finding
-from ..server_role import Role, classify_failure
+from ..failure_kind import FailureKind
+from ..pool.primary import Election, Opinion, Sighting, choose_opinion, elect, list_awaited
+from ..problem import Finding, lower_to_warning, make_finding
+from ..server_role import Role, classify_failure, merge_pairs
 
 if TYPE_CHECKING:
     from ..checks.context_io import Context
+    from ..checks.task import Task
     from ..loop import Loop
     from ..plan.checks import Service
     from ..pool.state import Server
@@ -27,27 +29,40 @@ INTERVAL = 0.25
 """Seconds between two elections. A changed verdict causes one at once."""
 OPINION_LIFETIME = 3.0
 """Seconds. A linked director repeats its opinions every second."""
+HASTY_INTERVAL, HASTY_PAUSE = 0.03, 0.2
+"""Seconds between two elections, and between two checks of an awaited server, while a switchover is expected."""
+OVERDUE_TIME, OVERDUE_FACTOR = 0.25, 4
+"""An attempt is overdue after so many seconds, and so many times the duration of the last one."""
+_DATABASE_CHECKS = ("PGSQL_CHECK", "MYSQL_CHECK", "REDIS_CHECK")
+_NOT_POLLED = ("FILE_CHECK", "BFD_CHECK")
 
 
 class Primaries:
     """The owner sets `is_serving`, `find_drained` and the two callbacks."""
 
     def __init__(self, loop: Loop, context: Context) -> None:
-        self._loop, self._tasks = loop, context.tasks
+        self._loop, self._tasks, self._outranked = loop, context.tasks, context.outranked
         self.is_serving: Callable[[], bool] = bool
         self.find_drained: Callable[[Service], Collection[str]] = lambda _service: ()
         self.on_changed: Callable[[list[str]], None] = lambda _names: None
         """Gets the services whose pools have to follow a new election."""
         self.on_elected: Callable[[], None] = lambda: None
-        """Called when a primary has changed."""
+        """Called when a primary or a result of `judge_pair` has changed."""
         self.elections: dict[str, Election] = {}
         self._services: Callable[[], Mapping[str, Service]] = dict
         self._told: dict[str, tuple[Mapping[str, Opinion], float]] = {}
         """By linked director: its opinions by service, and when they arrived."""
+        self._review_at = math.inf
 
-    def inherit(self, primaries: Mapping[str, tuple[str, float]]) -> None:
-        """Continue from the `list_primaries` of the previous process."""
-        self.elections = {name: Election(primary, since) for name, (primary, since) in primaries.items()}
+    def inherit(self, primaries: Mapping[str, tuple[str, float]], pairs: Mapping[str, bool]) -> None:
+        """Continue from the `list_primaries` and `list_pairs` of the previous process."""
+        self.elections = {
+            name: Election(*primaries.get(name, ("", 0.0)), is_pair=pairs.get(name)) for name in {*primaries, *pairs}
+        }
+
+    def list_pairs(self) -> dict[str, bool]:
+        """Return the known results of `judge_pair`, by service."""
+        return {name: one.is_pair for name, one in self.elections.items() if one.is_pair is not None}
 
     def list_primaries(self) -> dict[str, tuple[str, float]]:
         """Return the primary of each service that has one, and when it was elected."""
@@ -60,20 +75,30 @@ class Primaries:
         for name, primary in primaries.items():
             if primary != self.elections[name].primary:
                 self.elections[name] = self.elections[name]._replace(primary=primary, since=self._loop.now())
-        self._loop.wake(self, self._loop.now() + INTERVAL if primaries else None, self._review)
+        self._outranked.intersection_update(
+            key for name in primaries for server in services()[name].pool.servers for key in server.checks
+        )
+        self._review_at = self._loop.now() + INTERVAL
+        self._loop.wake(self, self._review_at if primaries else None, self._review)
         if self.list_primaries() != before:
             self.on_elected()
 
-    def on_opinions(self, peer: str, opinions: Mapping[str, Opinion]) -> None:
-        """Take those of a linked director, by service."""
+    def on_opinions(self, peer: str, opinions: Mapping[str, Opinion], pairs: Mapping[str, bool]) -> None:
+        """Take those of a linked director, and its `list_pairs`."""
         self._told[peer] = (opinions, self._loop.now())
+        before = self.list_pairs()
+        for name, is_pair in merge_pairs(before, pairs).items():
+            if name in self.elections:
+                self.elections[name] = self.elections[name]._replace(is_pair=is_pair)
+        if self.list_pairs() != before:
+            self.on_elected()
         if self.elections:
             self._review(self._loop.now())
 
     def elect(self, service: Service) -> str:
         """Hold the election of one service, and return its primary or ""."""
         before, now, drained = self.elections[service.name], self._loop.now(), self.find_drained(service)
-        sightings = {str(server.key): self._sight(server, drained) for server in service.pool.servers}
+        sightings = {str(server.key): self._sight(service, server, drained) for server in service.pool.servers}
         others = [
             opinion._replace(tenure=opinion.tenure + now - heard_at)
             for opinions, heard_at in self._told.values()
@@ -82,11 +107,13 @@ class Primaries:
         told = choose_opinion(Opinion(before.primary, now - before.since, self.is_serving()), others)
         after = elect(before, sightings, effective.primary_timeout(service.block), now, told)
         self.elections[service.name] = after
+        self._steer_checks(service, after, list_awaited(after, sightings, now))
         for rival in sorted(after.rivals - before.rivals):
             log.error("%s: %s claims to be the primary too, and gets no clients", service.name, rival)
         if after.primary != before.primary:
             source = ", as on a linked director" if told and after.primary == told else ""
             log.info("%s: the primary is %s%s", service.name, after.primary or "not known", source)
+        if (after.primary, after.is_pair) != (before.primary, before.is_pair):
             self.on_elected()
         return after.primary
 
@@ -97,34 +124,88 @@ class Primaries:
                 rivals = ", ".join(sorted(election.rivals))
                 text = f"{name}: {election.primary} is the primary and has the clients, but {rivals} accepts writes too"
                 yield make_finding("two-primaries", name, text)
+            weights = {server.key: server.weight for server in self._services()[name].pool.servers}
+            own_weight = weights.get(election.primary, math.inf)  # a reload may have removed either since the election
+            if left := sorted(one for one in election.partners if weights.get(one, 0) > own_weight):
+                text = (
+                    f"{name}: the clients stay with {election.primary}, but {', '.join(left)} accepts writes again."
+                    f" If it has all data, drain {election.primary} for a moment to move them back"
+                )
+                yield lower_to_warning(make_finding("two-primaries", name, text))
             unasked = [server for server, history in election.histories.items() if history.role is Role.NOT_ASKED]
             if unasked:
                 text = f"{name}: the check cannot ask {', '.join(unasked)} for the role, so a failover may go unnoticed"
                 yield make_finding("role-unchecked", name, text)
 
     def _review(self, now: float) -> None:
-        changed, services = [], self._services()
+        changed, services, self._review_at = [], self._services(), math.inf
         for name, before in list(self.elections.items()):
             self.elect(services[name])
             after = self.elections[name]
             if (after.primary, after.rivals, after.equals) != (before.primary, before.rivals, before.equals):
                 changed.append(name)
-        self._loop.wake(self, now + INTERVAL, self._review)
+        self._review_by(now + INTERVAL)
         if changed:
             self.on_changed(changed)
 
-    def _sight(self, server: Server, drained: Collection[str]) -> Sighting:
+    def _review_by(self, when: float) -> None:
+        if when < self._review_at:
+            self._review_at = when
+            self._loop.wake(self, when, self._review)
+
+    def _steer_checks(self, service: Service, election: Election, awaited: Collection[str]) -> None:
+        """The second success that an HTTP check needs keeps its pause: Patroni says yes before it has promoted."""
+        for server in service.pool.servers:
+            if election.has_writable_primary and server.key != election.primary:
+                self._outranked.update(server.checks)
+            else:
+                self._outranked.difference_update(server.checks)
+            for task in (self._tasks[key] for key in server.checks if server.key in awaited):
+                has_failed = task.last is not None and not task.last.outcome.ok
+                if task.check.name not in _NOT_POLLED and (server.key == election.primary or has_failed):
+                    task.hasten(HASTY_PAUSE)
+        if awaited:
+            self._review_by(self._loop.now() + HASTY_INTERVAL)
+
+    def _sight(self, service: Service, server: Server, drained: Collection[str]) -> Sighting:
         """A check counts by its verdict, so that its retries apply. Its last attempt says how it has failed."""
-        role, passed_at, is_equal, has_failed = Role.CLAIMS, self._loop.now(), False, False
-        may_be_paired = False
-        for key in server.checks:
-            state, last = self._tasks[key].state, self._tasks[key].last
-            has_passed = last is not None and last.outcome.ok
-            passed_at = min(passed_at, last.at - last.duration if last and has_passed else -math.inf)
-            is_equal = is_equal or (last is not None and last.outcome.is_equal)
-            may_be_paired = may_be_paired or (last is not None and last.outcome.may_be_paired)
-            has_failed = has_failed or (last is not None and not has_passed)
-            if not state.up:
-                role = max(role, Role.UNKNOWN if last is None or has_passed else classify_failure(last.outcome.kind))
-        weight = 0 if server.key in drained else server.full_weight
-        return Sighting(role, weight, passed_at, is_equal, has_failed and role is Role.CLAIMS, may_be_paired)
+        now, tasks = self._loop.now(), [self._tasks[key] for key in server.checks]
+        outcomes = [task.last.outcome for task in tasks if task.last is not None]
+        failed = [task for task in tasks if not task.state.up]
+        role = max(map(_read_failure, failed), default=Role.CLAIMS)
+        passes = (
+            task.last.at - task.last.duration if task.last and task.last.outcome.ok else -math.inf for task in tasks
+        )
+        may_stay_busy = service.block.primary_timeout is None and service.pool.sorry is None
+        return Sighting(
+            role,
+            weight=0 if server.key in drained else server.full_weight,
+            passed_at=min(passes, default=now),
+            is_equal=any(one.is_equal for one in outcomes),
+            is_retrying=role is Role.CLAIMS and not all(one.ok for one in outcomes),
+            may_be_paired=any(one.may_be_paired for one in outcomes),
+            is_read_only=any(one.is_read_only for one in outcomes),
+            is_standby=any(not one.ok and one.kind is FailureKind.STANDBY for one in outcomes),
+            is_overdue=_is_overdue(tasks, now),
+            is_busy=may_stay_busy and role is Role.SILENT and all(map(_is_slow_database, failed)),
+        )
+
+
+def _read_failure(task: Task[Any]) -> Role:
+    return Role.UNKNOWN if task.last is None or task.last.outcome.ok else classify_failure(task.last.outcome.kind)
+
+
+def _is_overdue(tasks: list[Task[Any]], now: float) -> bool:
+    """A TCP_CHECK decides if there is one, because the kernel answers it at once even on a busy server."""
+    return bool(tasks) and all(
+        task.started is not None
+        and task.last is not None
+        and now - task.started > max(OVERDUE_TIME, OVERDUE_FACTOR * task.last.duration)
+        for task in [task for task in tasks if task.check.name == "TCP_CHECK"] or tasks
+    )
+
+
+def _is_slow_database(task: Task[Any]) -> bool:
+    """The silence of another check, such as Patroni's, means that a successor may be promoted at any moment."""
+    is_silent = task.last is not None and task.last.outcome.kind is FailureKind.SILENT
+    return is_silent and task.check.name in _DATABASE_CHECKS

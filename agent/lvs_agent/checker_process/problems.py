@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
+from ..checks.upstream_io import list_lost_upstreams
 from ..problem import Finding, make_finding
 from ..text import format_count
 
@@ -19,6 +20,9 @@ def list_problems(context: Context, checks: int, drained: Iterable[str]) -> Iter
     for name in drained:
         text = f"{name}: every server that is up is drained, so new connections are refused; see lvs-agent undrain"
         yield make_finding("all-servers-drained", name, text)
+    for name in list_lost_upstreams(context):
+        text = f"{name}: no resolver gets an answer from its upstream, so clients get only cached and local names"
+        yield make_finding("upstream-lost", name, text)
     slots = context.slots
     if checks > slots.capacity:
         text = (

@@ -72,6 +72,8 @@ class Context:
         """For each address with a check that takes silence for health."""
         self.resolving: dict[str, set[object]] = {}
         """By service, each UPSTREAM_CHECK whose last query was answered."""
+        self.outranked: set[Key] = set()
+        """The checks that fail on a read-only server, because their service has a primary that accepts writes."""
         self._contexts: dict[Tls, ssl.SSLContext] = {}
         self._warned: dict[Key, float] = {}
         self.connecting = Connecting(loop)
@@ -82,6 +84,7 @@ class Context:
         """Forget a check that was removed."""
         self._warned.pop(key, None)
         self.failing.pop(key, None)
+        self.outranked.discard(key)
 
     def forget_certificates(self) -> None:
         """Read the files for TLS again at their next use."""

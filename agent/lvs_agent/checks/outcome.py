@@ -45,12 +45,16 @@ class Outcome(NamedTuple):
     """After a success: the server is one of a cluster of equals, such as Galera, in which all may get writes."""
     may_be_paired: bool = False
     """After a success: servers of this kind often replicate from each other, and all accept writes on purpose."""
+    is_read_only: bool = False
+    """After a success: the server is no replica, but its configuration makes it read-only."""
     may_be_tls: bool = False
     """After a failure inside TLS: the same request may succeed in clear text."""
 
 
 NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)
 """A database ran the query, and its answer is no."""
+OUTRANKED = Outcome(False, "it is read-only, and another server accepts writes", kind=FailureKind.STANDBY)
+"""Takes the place of a success with `is_read_only`."""
 
 
 class StandbySigns(NamedTuple):

@@ -17,7 +17,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 
 from ..failure_kind import FailureKind, classify_errno
-from .outcome import Outcome
+from .outcome import OUTRANKED, Outcome
 from .protocols.tcp import CONNECTED
 from .scheduler import Schedule, State, extend_pause, extend_retries, may_run_early, next_state, postpone
 
@@ -114,6 +114,14 @@ class Task(Generic[CheckT_co]):
             self.state = self.state._replace(due=self.loop.now())
             self.wait()
 
+    def hasten(self, pause: float) -> None:
+        """Let the next attempt begin so many seconds after the last one, unless a retry or `rise` needs its time."""
+        if self.started is None and self.last is not None and may_run_early(self.schedule, self.state):
+            due = max(self.loop.now(), self.last.at + pause)
+            if due < self.state.due:
+                self.state = self.state._replace(due=due)
+                self.wait()
+
     def end(self, outcome: Outcome) -> None:
         """Evaluate a finished attempt, schedule the next one, and report changes."""
         now = self.loop.now()
@@ -125,6 +133,8 @@ class Task(Generic[CheckT_co]):
             self._share(last)
 
     def _evaluate(self, last: LastAttempt) -> None:
+        if last.outcome.is_read_only and self.context.outranked.issuperset(self.keys):
+            last = last._replace(outcome=OUTRANKED)
         outcome, now, duration = self.last = last
         context, before = self.context, self.state
         after = next_state(self.schedule, before, outcome.ok, now - duration, now)

@@ -21,30 +21,35 @@ if TYPE_CHECKING:
 
 _ANSWER_TIME = 1.0
 """Seconds that a working resolver needs for a name that it has not cached."""
+_MISSES = 2
+"""The failed queries in a row after which an upstream counts as lost. A single one may be a lost datagram."""
 
 
 class UpstreamTask(DatagramTask):
     """One UPSTREAM_CHECK."""
 
-    __slots__ = ("has_resolved", "has_waited")
+    __slots__ = ("has_resolved", "has_waited", "misses")
 
     def __init__(self, context: Context, key: Key, schedule: Schedule, check: DatagramCheck, state: State) -> None:
         self.has_resolved = self.has_waited = False
+        self.misses = 0
         super().__init__(context, key, schedule, check, state)
 
     @property
-    def _service(self) -> str:
+    def service(self) -> str:
+        """The same for the servers that are compared."""
         return cast("UpstreamCheck", self.check).service
 
     def end(self, outcome: Outcome) -> None:
         """Evaluate an attempt by the last attempts of the other servers."""
+        self.misses = 0 if outcome.ok else self.misses + 1
         if outcome.ok:
             self.has_resolved = True
-            self.context.resolving.setdefault(self._service, set()).add(self.check)
+            self.context.resolving.setdefault(self.service, set()).add(self.check)
             super().end(outcome)
             return
         self._withdraw()
-        if self._service in self.context.resolving:
+        if self.service in self.context.resolving:
             super().end(outcome._replace(text=f"{outcome.text}, while another server answers"))
         elif not (self.state.up or self.state.has_run or self.has_waited):
             # A new process knows that this server was out, but has not asked the others yet.
@@ -64,7 +69,14 @@ class UpstreamTask(DatagramTask):
 
     def _withdraw(self) -> None:
         """Stop counting this server as one that answers."""
-        resolving = self.context.resolving.get(self._service, set())
+        resolving = self.context.resolving.get(self.service, set())
         resolving.discard(self.check)
         if not resolving:
-            self.context.resolving.pop(self._service, None)
+            self.context.resolving.pop(self.service, None)
+
+
+def list_lost_upstreams(context: Context) -> list[str]:
+    """Return the services in which a server has once answered, and none does now."""
+    tasks = (task for task in context.tasks.values() if task.__class__ is UpstreamTask)
+    lost = {task.service for task in tasks if task.has_resolved and task.misses >= _MISSES}
+    return sorted(lost - context.resolving.keys())

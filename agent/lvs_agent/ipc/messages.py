@@ -394,6 +394,15 @@ class OwnPrimaries(Fact):
     """By service with one_primary: its primary, and when the checker has elected it."""
 
     primaries: Mapping[str, tuple[str, float]]
+    pairs: Mapping[str, bool] = field(default_factory=dict)
+    """The results of `judge_pair`."""
+
+
+@dataclass(frozen=True)
+class TrackedPairs(Fact):
+    """From the VRRP process: the results of `judge_pair` by instance."""
+
+    pairs: Mapping[str, bool]
 
 
 @dataclass(frozen=True)
@@ -402,6 +411,8 @@ class PeerPrimaries(Message):
 
     peer: str
     opinions: Mapping[str, Opinion]
+    pairs: Mapping[str, bool] = field(default_factory=dict)
+    """Its results of `judge_pair`, by service and by instance."""
 
 
 @dataclass(frozen=True)

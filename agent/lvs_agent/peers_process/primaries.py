@@ -1,10 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Carries the primaries of services with `one_primary` between this director's checker and the other directors."""
+"""Carries what the checker and the VRRP process know for `one_primary` to the other directors, and back."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from ..ipc import messages
@@ -26,30 +25,40 @@ class PrimaryExchange:
     def __init__(self, loop: Loop, cluster: Cluster, streams: Streams, send: messages.Send) -> None:
         self._loop, self._cluster, self._streams, self._send = loop, cluster, streams, send
         self._pass_on, streams.on_message = streams.on_message, self._on_message
-        self._own: Mapping[str, tuple[str, float]] = {}
+        self._own, self._tracked = messages.OwnPrimaries({}), messages.TrackedPairs({})
+
+    @property
+    def _has_news(self) -> bool:
+        return bool(self._own.primaries or self._own.pairs or self._tracked.pairs)
 
     def on_own(self, message: messages.OwnPrimaries) -> None:
         """Take the checker's elections."""
-        self._own = message.primaries
+        self._own = message
+        self._repeat(self._loop.now())
+
+    def on_tracked(self, message: messages.TrackedPairs) -> None:
+        """Take what the VRRP process has found."""
+        self._tracked = message
         self._repeat(self._loop.now())
 
     def _repeat(self, _now: float) -> None:
         for peer in self._cluster.peers:
             if (stream := self._streams.find_stream(peer)) is not None and stream.proved:
                 stream.send(self._encode_own())
-        self._loop.wake(self, self._loop.next_round(INTERVAL) if self._own else None, self._repeat)
+        self._loop.wake(self, self._loop.next_round(INTERVAL) if self._has_news else None, self._repeat)
 
     def _encode_own(self) -> bytes:
         now = self._loop.now()
-        return wire.encode(wire.Primaries({name: (server, now - since) for name, (server, since) in self._own.items()}))
+        primaries = {name: (server, now - since) for name, (server, since) in self._own.primaries.items()}
+        return wire.encode(wire.Primaries(primaries, {**self._own.pairs, **self._tracked.pairs}))
 
     def _on_message(self, peer: str, stream: Stream, message: wire.Message) -> None:
         if isinstance(message, wire.Primaries):
             is_serving = self._cluster.peers[peer].state.master
             opinions = {name: Opinion(*row, is_serving) for name, row in message.primaries.items()}
-            self._send(messages.PeerPrimaries(peer, opinions))
+            self._send(messages.PeerPrimaries(peer, opinions, message.pairs))
             return
         self._pass_on(peer, stream, message)
         # A returning director may take over within less than INTERVAL, and must not do so with another primary.
-        if isinstance(message, wire.Report) and message.state.returning and self._own:
+        if isinstance(message, wire.Report) and message.state.returning and self._has_news:
             stream.send(self._encode_own())

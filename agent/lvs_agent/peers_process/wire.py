@@ -179,6 +179,8 @@ class Primaries:
     """By service with one_primary: the sender's primary, and the seconds since its election."""
 
     primaries: Mapping[str, tuple[str, float]]
+    pairs: Mapping[str, bool] = field(default_factory=dict)
+    """The results of `judge_pair`, by service and by instance."""
 
 
 Message = Union[
@@ -287,6 +289,7 @@ _SCHEMA = vol.Schema(
         "probing": probing.SCHEMA,
         **finishing.SCHEMA,
         "primaries": {str: vol.All(list, vol.ExactSequence([_TEXT, vol.Any(int, float)], msg="expected a primary"))},
+        "pairs": {str: bool},
         "more": bool,
         "judges": bool,
         "drain": vol.All(list, vol.ExactSequence([_COUNT, _TEXT, _PORT, _COUNT], msg="expected a drain")),
@@ -352,7 +355,7 @@ def decode(body: bytes) -> Message | None:
     elif "claims" in fields or "finishes" in fields:
         message = fields["claims" if "claims" in fields else "finishes"]
     elif "primaries" in fields:
-        message = Primaries({name: (server, tenure) for name, (server, tenure) in fields["primaries"].items()})
+        message = Primaries({name: tuple(row) for name, row in fields["primaries"].items()}, fields.get("pairs", {}))
     elif "sample" in fields:
         message = Sample(tuple(tuple(row) for row in fields["sample"]))
     return message
@@ -458,7 +461,7 @@ def encode(message: Message) -> bytes:
     elif isinstance(message, (finishing.Claims, finishing.ListingPart)):
         fields = finishing.dump(message)
     elif isinstance(message, Primaries):
-        fields = {"primaries": message.primaries}
+        fields = {"primaries": message.primaries, "pairs": message.pairs}
     else:
         fields = {"sample": message.keys}
     return json.dumps(fields, separators=(",", ":")).encode()

@@ -57,6 +57,8 @@ def own_check(block: model.VirtualServer, server: model.RealServer, declared: mo
         return UpstreamCheck(end, declared.name or declared.DOMAIN, service)
     if isinstance(declared, model.MysqlCheck):
         return _mysql(block, declared, end)
+    if isinstance(declared, model.PgsqlCheck):
+        return _pgsql(block, declared, end)
     return _MAKERS[type(declared)](declared, end)
 
 
@@ -121,9 +123,9 @@ def _mysql(block: model.VirtualServer, declared: model.MysqlCheck, end: Endpoint
     return MysqlCheck(end, *words, _database_tls(declared), needs_quorum)
 
 
-def _pgsql(declared: model.PgsqlCheck, end: Endpoint) -> Check:
+def _pgsql(block: model.VirtualServer, declared: model.PgsqlCheck, end: Endpoint) -> Check:
     words = (declared.login, declared.passwd or "", declared.database, declared.request)
-    return PgsqlCheck(end, *words, _database_tls(declared))
+    return PgsqlCheck(end, *words, _database_tls(declared), asks_read_only=bool(block.one_primary))
 
 
 def _redis(declared: model.RedisCheck, end: Endpoint) -> Check:
@@ -141,7 +143,6 @@ _MAKERS: dict[type, Callable[[Any, Endpoint], Check]] = {
     model.PopCheck: _pop,
     model.LdapCheck: _ldap,
     model.NntpCheck: _nntp,
-    model.PgsqlCheck: _pgsql,
     model.RedisCheck: _redis,
     model.RadiusCheck: _radius,
 }

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from ipaddress import ip_address
@@ -12,6 +13,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, Union
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
 from ..checks.outcome import StandbySigns
+from ..checks.protocols.dns import DnsCheck
 from ..checks.protocols.mysql import MysqlCheck
 from ..checks.protocols.pgsql import PgsqlCheck
 from ..checks.protocols.redis import RedisCheck
@@ -113,6 +115,12 @@ class TrackCheck:
     primary_timeout: float | None = None
     """Only with one_primary."""
 
+    def find_rise(self, condition: Condition) -> int:
+        """Return the successes that take about as long for this condition as `rise` does at the usual interval."""
+        if not isinstance(condition, NetworkCondition) or condition.schedule.delay_loop <= self.interval:
+            return self.rise
+        return math.ceil(self.rise * self.interval / condition.schedule.delay_loop)
+
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
     """The tracked checks by name."""
@@ -177,7 +185,8 @@ def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterat
     interval = track_check.interval(block)
     real = Real(document, *track_check.as_servers(block), None)
     for _key, (own, check) in checks_of(real, block.name, "", {}):
-        times = {"delay_loop": interval, "delay_before_retry": interval, "warmup": 0.0, "rise": 1}
+        pause = max(interval, own.delay_loop) if isinstance(check, DnsCheck) else interval  # it may go upstream
+        times = {"delay_loop": pause, "delay_before_retry": pause, "warmup": 0.0, "rise": 1}
         schedule = replace(own, retry=0, alpha=False, fast_recovery=True, from_start=True, always_retry=False, **times)  # type: ignore[arg-type]
         yield NetworkCondition(check.name, schedule, check)
 

@@ -14,13 +14,15 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import NamedTuple
 
-from ..server_role import Role, keeps_clients
+from ..server_role import Role, judge_pair, keeps_clients
 
 RIVALRY_TIME = 3.0
 """Seconds for which two servers must claim together before that is reported. In a switchover, the checks of the two
 are not made at the same moment."""
 FIRST_RESULT_TIME = 3.0
 """Seconds for which the first election waits for a heavier server, so that the order of the checks does not decide."""
+HASTE_TIME = 30.0
+"""Seconds for which a switchover or a failover is expected after its first sign. It is Patroni's default `ttl`."""
 
 
 class Sighting(NamedTuple):
@@ -29,7 +31,8 @@ class Sighting(NamedTuple):
     passed_at: when the oldest of their last attempts began, if all have passed.
     weight: 0 if it is drained. Of several claimants, the heaviest is elected.
     is_retrying: its last attempt has failed, and it claims the role only because a retry remains.
-    may_be_paired: it may be a second primary on purpose, as in a pair of MySQL servers.
+    may_be_paired, is_read_only: as in `Outcome`. is_standby: its last attempt got the response of a healthy standby.
+    is_overdue: its check waits much longer than usual. is_busy: it accepts connections, but responds too late.
     """
 
     role: Role
@@ -38,22 +41,38 @@ class Sighting(NamedTuple):
     is_equal: bool = False
     is_retrying: bool = False
     may_be_paired: bool = False
+    is_read_only: bool = False
+    is_standby: bool = False
+    is_overdue: bool = False
+    is_busy: bool = False
+
+    @property
+    def is_steady(self) -> bool:
+        """Whether it claims the role, and its last attempts have passed."""
+        return self.role is Role.CLAIMS and not self.is_retrying
 
 
 class History(NamedTuple):
-    """since: when it got this role. is_promoted: it claims, and was a standby just before."""
+    """since: when it got this role. is_promoted: it claims, and denied the role just before.
+
+    was_standby: it has been a healthy standby, and since then neither the primary nor its partner.
+    is_read_only: by its last success.
+    """
 
     role: Role
     since: float
     passed_at: float = -math.inf
     is_promoted: bool = False
+    was_standby: bool = False
+    is_read_only: bool = False
 
 
 class Election(NamedTuple):
     """primary: the server, or "". since: when it was elected.
 
     rivals: the others that have claimed the role beside it for RIVALRY_TIME.
-    equals: the claimants that may serve beside it.
+    equals: the claimants that may serve beside it. partners: those that would be rivals, but form a pair with it.
+    is_pair: the result of `judge_pair`. passed_at: when a primary has last passed.
     """
 
     primary: str = ""
@@ -61,6 +80,14 @@ class Election(NamedTuple):
     rivals: frozenset[str] = frozenset()
     equals: frozenset[str] = frozenset()
     histories: Mapping[str, History] = MappingProxyType({})
+    partners: frozenset[str] = frozenset()
+    is_pair: bool | None = None
+    passed_at: float = -math.inf
+
+    @property
+    def has_writable_primary(self) -> bool:
+        """Whether a read-only server has to fail its check."""
+        return self.primary in self.histories and not self.histories[self.primary].is_read_only
 
 
 class Opinion(NamedTuple):
@@ -96,26 +123,61 @@ def elect(before: Election, sightings: Mapping[str, Sighting], timeout: float, n
     if advised is not None and advised.role in (Role.CLAIMS, Role.NOT_ASKED) and not advised.is_retrying:
         primary = told
     else:
-        primary = _choose_primary(before.primary, sightings, histories, timeout, now)
-    claimants = {name for name, sighting in sightings.items() if sighting.role is Role.CLAIMS and name != primary}
-    equals = frozenset(name for name in claimants if sightings[name].is_equal)
-    passed_at = histories[primary].passed_at if primary else -math.inf
-    rivals = frozenset(name for name in claimants - equals if passed_at >= histories[name].since + RIVALRY_TIME)
-    return Election(primary, before.since if primary == before.primary else now, rivals, equals, histories)
+        primary = _choose_primary(before._replace(histories=histories), sightings, timeout, now)
+    others = {name: one for name, one in sightings.items() if one.role is Role.CLAIMS and name != primary}
+    equals = frozenset(name for name, one in others.items() if one.is_equal)
+    writable = [name for name in others if name not in equals and not histories[name].is_read_only]
+    lasting = [name for name in writable if primary and _has_lasted(histories[name], histories[primary])]
+
+    is_pair = before.is_pair
+    for name in (primary, *lasting) if primary else ():
+        if sightings[name].may_be_paired and sightings[name].is_steady:
+            is_pair = judge_pair(is_pair, is_primary=name == primary, was_standby=histories[name].was_standby)
+            if is_pair or name == primary:
+                histories[name] = histories[name]._replace(was_standby=False)
+    partners = frozenset(lasting if is_pair else ())
+    since = before.since if primary == before.primary else now
+    passed_at = histories[primary].passed_at if primary else before.passed_at
+    return Election(primary, since, frozenset(lasting) - partners, equals, histories, partners, is_pair, passed_at)
+
+
+def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: float) -> list[str]:
+    """Return the servers whose next response may complete a switchover, and which are therefore asked more often.
+
+    A switchover needs two responses. If each came at its usual time, clients would wait for the later one.
+    """
+    own = sightings.get(election.primary)
+    if own is None or not own.is_steady or own.is_overdue:
+        is_recent = now < election.passed_at + HASTE_TIME
+        return [name for name, one in sightings.items() if is_recent and one.role is Role.DENIES]
+    promotions = (
+        history.since
+        for name, history in election.histories.items()
+        if history.is_promoted and name != election.primary and name not in election.equals
+    )
+    return [election.primary] if now < max(promotions, default=-math.inf) + HASTE_TIME else []
+
+
+def _has_lasted(claimant: History, primary: History) -> bool:
+    return primary.passed_at >= claimant.since + RIVALRY_TIME
 
 
 def _follow(before: History | None, sighting: Sighting, now: float) -> History:
     if before is None:  # the silence of a primary that this process has inherited counts from now
-        return History(sighting.role, now, now if sighting.role is not Role.CLAIMS else sighting.passed_at)
-    passed_at = max(before.passed_at, sighting.passed_at)
-    if sighting.role is before.role:
-        return before._replace(passed_at=passed_at)
-    return History(sighting.role, now, passed_at, sighting.role is Role.CLAIMS and before.role is Role.DENIES)
+        before = History(sighting.role, now, sighting.passed_at if sighting.role is Role.CLAIMS else now)
+    if sighting.role is not before.role:
+        is_promoted = sighting.role is Role.CLAIMS and before.role is Role.DENIES
+        before = before._replace(role=sighting.role, since=now, is_promoted=is_promoted)
+    return before._replace(
+        passed_at=max(before.passed_at, sighting.passed_at),
+        was_standby=before.was_standby or (sighting.is_standby and sighting.role is Role.DENIES),
+        is_read_only=sighting.is_read_only if sighting.is_steady else before.is_read_only,
+    )
 
 
 def _choose_first(sightings: Mapping[str, Sighting], histories: Mapping[str, History], now: float) -> str:
     """A replica of MySQL without read_only passes too, and must not win because its check was the first to run."""
-    for name in sorted(sightings, key=lambda name: -sightings[name].weight):
+    for name in sorted(sightings, key=lambda name: (histories[name].is_read_only, -sightings[name].weight)):
         if sightings[name].role is Role.CLAIMS:
             return name
         if sightings[name].role is Role.UNKNOWN and now < histories[name].since + FIRST_RESULT_TIME:
@@ -123,32 +185,36 @@ def _choose_first(sightings: Mapping[str, Sighting], histories: Mapping[str, His
     return ""
 
 
-def _choose_primary(
-    present: str, sightings: Mapping[str, Sighting], histories: Mapping[str, History], timeout: float, now: float
-) -> str:
+def _choose_primary(before: Election, sightings: Mapping[str, Sighting], timeout: float, now: float) -> str:
+    """before: with the present histories."""
+    present, histories = before.primary, before.histories
     claimants = [name for name, sighting in sightings.items() if sighting.role is Role.CLAIMS]
-    claimants.sort(key=lambda name: -sightings[name].weight)
+    claimants.sort(key=lambda name: (histories[name].is_read_only, -sightings[name].weight))
     own = sightings.get(present)
     if own is None:
         return _choose_first(sightings, histories, now)
     if not keeps_clients(own.role, now - histories[present].passed_at, timeout):
-        return next(iter(claimants), "")
-    usable = [name for name in claimants if sightings[name].weight]
+        # Without a successor, a reset would only take a slow database from the clients that it still serves.
+        return next(iter(claimants), present if own.is_busy else "")
+    usable = [name for name in claimants if sightings[name].weight and name != present]
     if not own.weight:  # by a drain, an operator says which of two is right
         return next(iter(usable), present)
-    if own.is_retrying:  # in a switchover, a retry would only send more writes to a replica
-        for name in usable:
-            is_rival = histories[present].passed_at >= histories[name].since + RIVALRY_TIME
-            if histories[name].is_promoted and not is_rival and not sightings[name].is_retrying:
-                return name
+    if own.role is Role.CLAIMS and own.is_equal:
+        return next(name for name in claimants if sightings[name].is_equal)
+    return next((name for name in usable if _may_succeed(before, own, histories[name], sightings[name])), present)
+
+
+def _may_succeed(election: Election, own: Sighting, history: History, other: Sighting) -> bool:
+    """Return whether a claimant takes the clients from a primary that could still keep them. own: that primary."""
+    present = election.histories[election.primary]
+    if present.is_read_only is not history.is_read_only:
+        return present.is_read_only
     if own.role is Role.CLAIMS:
-        return next((name for name in usable if own.is_equal and sightings[name].is_equal), present)
-    if own.role is Role.UNKNOWN:
-        return present
-
-    def may_succeed(name: str) -> bool:
-        is_new = histories[name].is_promoted or histories[name].since > histories[present].passed_at
-        is_partner = sightings[name].is_equal or sightings[name].may_be_paired
-        return is_new or (is_partner and own.role is Role.SILENT)
-
-    return next(filter(may_succeed, usable), present)
+        # In a switchover, a retry would only send more writes to a replica. Lateness alone is a weak sign, so it
+        # counts only for a server that the file prefers anyway.
+        is_failing = own.is_retrying or (own.is_overdue and other.weight > own.weight)
+        is_fresh = history.is_promoted and not _has_lasted(history, present)
+        return other.is_steady and (own.is_standby or (is_failing and is_fresh))
+    is_new = history.is_promoted or history.since > present.passed_at
+    is_partner = other.is_equal or history.is_read_only or (other.may_be_paired and election.is_pair is not False)
+    return own.role is not Role.UNKNOWN and (is_new or (is_partner and own.role is Role.SILENT))

@@ -204,7 +204,7 @@ class Tracker:
                 is_standby=self._plans[key.service].standby_signs.match(outcome),
                 is_refusal=outcome.kind is FailureKind.REFUSED,
                 role=key.condition.read_role(outcome.kind),
-                is_equal=outcome.is_equal,
+                outcome=outcome,
             )
 
     def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
+from ..checks.outcome import Outcome
 from ..memory import match_predecessors
 from ..server_role import Role, TrackedRole
 from ..vrrp import track
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 SILENCE_LIMIT = 30.0
 """Seconds after which a missing answer of systemd or of the checker counts as a failure. A `systemctl daemon-reload`
 or a restart of the checker says nothing about the service, and must not move an address."""
+_PLAIN_SUCCESS = Outcome(True, "")
 
 
 class Result(NamedTuple):
@@ -37,7 +39,8 @@ class Result(NamedTuple):
     role: Role = Role.UNKNOWN
     """What the last failure says of the role."""
     passed_at: float = 0.0
-    is_equal: bool = False
+    success: Outcome = _PLAIN_SUCCESS
+    """The last one, which says what kind of primary the server is."""
 
 
 class Verdicts:
@@ -60,14 +63,13 @@ class Verdicts:
             if old_name in verdicts:
                 self.verdicts[name] = verdicts[old_name]
             for condition in plan.conditions:
-                first = _first_score(plan, verdicts.get(old_name))
+                rise = plan.find_rise(condition)
+                first = _first_score(plan, rise, verdicts.get(old_name))
                 grade = self._carried_grades.get(identify_condition(name, plan, condition))
                 if grade is None or first.verdict is None:
                     grade = begin_grade(now, is_up=first.verdict)
                 result = results.get((old_name, condition)) or Result(first, "", now, grade, passed_at=now)
-                self._results[name, condition] = result._replace(
-                    score=track.carry_over(result.score, plan.rise, plan.fall)
-                )
+                self._results[name, condition] = result._replace(score=track.carry_over(result.score, rise, plan.fall))
         self._plans, self._carried_grades = plans, {}
 
     def record(
@@ -82,7 +84,7 @@ class Verdicts:
         is_standby: bool = False,
         is_refusal: bool = False,
         role: Role = Role.DENIES,
-        is_equal: bool = False,
+        outcome: Outcome = _PLAIN_SUCCESS,
     ) -> None:
         """Count a result. is_refusal: the failure shows that the application does not run. role: of a failure."""
         before = self._results.get((name, condition))
@@ -100,7 +102,7 @@ class Verdicts:
             is_standby=is_standby,
             role=before.role if success else role,
             passed_at=now if success else before.passed_at,
-            is_equal=is_equal if success else before.is_equal,
+            success=outcome if success else before.success,
         )
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
@@ -147,7 +149,15 @@ class Verdicts:
                 failed = [result for result in results if result.score.verdict is False]
                 role = max((result.role for result in failed), default=Role.CLAIMS)
                 passed_at = min((result.passed_at for result in failed), default=0.0)
-                roles[name] = TrackedRole(role, timeout, passed_at, any(result.is_equal for result in results))
+                roles[name] = TrackedRole(
+                    role,
+                    timeout,
+                    passed_at,
+                    is_equal=any(result.success.is_equal for result in results),
+                    may_be_paired=any(result.success.may_be_paired for result in results),
+                    is_read_only=any(result.success.is_read_only for result in results),
+                    is_standby=self._is_standby(name),
+                )
         return roles
 
     def list_fitness(self) -> dict[str, Fitness]:
@@ -179,7 +189,7 @@ def _list_traits(plans: Mapping[str, TrackCheck]) -> dict[str, tuple[Condition, 
     return {name: plan.conditions for name, plan in plans.items()}
 
 
-def _first_score(plan: TrackCheck, carried: bool | None) -> track.Hysteresis:
+def _first_score(plan: TrackCheck, rise: int, carried: bool | None) -> track.Hysteresis:
     if carried:
-        return track.Hysteresis(plan.rise, plan.fall, plan.rise + plan.fall - 1, verdict=True)
-    return track.begin(plan.rise, plan.fall, init_fail=plan.init_fail or carried is False)
+        return track.Hysteresis(rise, plan.fall, rise + plan.fall - 1, verdict=True)
+    return track.begin(rise, plan.fall, init_fail=plan.init_fail or carried is False)

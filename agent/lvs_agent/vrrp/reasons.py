@@ -17,6 +17,8 @@ from .planned import STANDBY, TAKEOVER
 
 MAX_LEASE = TAKEOVER - 1
 """The highest priority by a lease, so that an operator's takeover wins."""
+READ_ONLY_PRIORITY = 3
+"""No other reason gives this priority, so a backup knows by it that the master's database is read-only."""
 
 
 class Reason(enum.Enum):
@@ -37,6 +39,7 @@ class Reason(enum.Enum):
     FAILS_OPEN = "fails-open"
     ROLE_IN_DOUBT = "role-in-doubt"
     SECOND_PRIMARY = "second-primary"
+    READ_ONLY = "read-only"
     PREEMPT_DELAY = "preempt-delay"
 
 
@@ -110,6 +113,8 @@ class Rule:
     offer: Offer = Offer.NONE
     """Repeated for as long as the router is master."""
     declines: Decline = Decline.NONE
+    keeps_skew: bool = False
+    """A backup with only such reasons replaces a master that has gone as fast as with its usual priority."""
     is_urgent: bool = False
     """It stands in for a FAULT: when it begins, a master offers at once, and a takeover ends."""
     failback: Failback = Failback.NONE
@@ -172,7 +177,16 @@ RULES: Mapping[Reason, Rule] = {
         declines=Decline.LAST_RESORT,
         condition=Condition.FAILING,
     ),
-    Reason.SECOND_PRIMARY: Rule("it is a second primary", declines=Decline.LAST_RESORT, condition=Condition.DEMOTED),
+    Reason.SECOND_PRIMARY: Rule(
+        "it is a second primary", declines=Decline.LAST_RESORT, keeps_skew=True, condition=Condition.DEMOTED
+    ),
+    Reason.READ_ONLY: Rule(
+        "its database is read-only",
+        READ_ONLY_PRIORITY,
+        declines=Decline.LAST_RESORT,
+        keeps_skew=True,
+        condition=Condition.DEMOTED,
+    ),
     Reason.PREEMPT_DELAY: Rule("it waits for preempt_delay, or for the master's first advert", is_planned=True),
 }
 """In their order. The lease (SERVES_MORE) comes before some faults because it is granted in view of them, by a director

@@ -30,6 +30,8 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
+_YIELDING = (STANDBY, reasons.READ_ONLY_PRIORITY)
+
 
 @dataclass(frozen=True)
 class Ports:
@@ -129,7 +131,7 @@ class Arbiter:
         self.update(name)
 
     def take_missed_offer(self, name: str) -> None:
-        """Let a backup take the VIPs from a master with priority 1 that has offered them while it was in FAULT."""
+        """Let a backup take the VIPs from a master that is read-only, or has offered them while it was in FAULT."""
         self._find_entry(self._ports.members(name)[0]).declined = Decline.LAST_RESORT
         self.update(name)
 
@@ -223,10 +225,12 @@ class Arbiter:
         return STANDBY if declines else 0
 
     def scale_skew(self, name: str, priority: int) -> float:
-        """As in vrrp/fitness.py, after an advert that counts for this priority. Without yield_on_failure it is 1."""
-        router = self._ports.routers[name]
+        """As in vrrp/fitness.py, after an advert that counts for this priority, or by `Rule.keeps_skew`."""
+        router, entry = self._ports.routers[name], self._find_entry(name)
+        if entry.texts and all(RULES[reason].keeps_skew for reason in self.list_reasons(name)):
+            return (OWNER + 1 - entry.tracked) / (OWNER + 1 - router.machine.priority)
         is_insistent = not priority and router.reasons.heard_priority == INSISTING
-        if not is_insistent and self._find_entry(name).fitness is not Fitness.DEAD:
+        if not is_insistent and entry.fitness is not Fitness.DEAD:
             return 1.0
         is_master_dead = is_insistent and any(each.yields for each in router.plan.tracked)
         return scale_skew(self._find_fitness(name), is_master_dead=is_master_dead)
@@ -258,7 +262,7 @@ class Arbiter:
             _decide(entries[0], texts, fitness),
             min(self._find_interval(members), *(entry.heard_interval for entry in entries)),
             claims=any(entry.lease is not None and entry.lease.claims for entry in entries),
-            declined=entries[0].declined if routers[name].machine.master_priority == STANDBY else Decline.NONE,
+            declined=entries[0].declined if routers[name].machine.master_priority in _YIELDING else Decline.NONE,
             at_once=at_once,
         )
         timers, planned = arbiter.step(entries[0].timers, view, self._loop.now())

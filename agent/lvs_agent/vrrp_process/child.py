@@ -111,6 +111,7 @@ def run(
             messages.Begin: begin,
             messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
             messages.Compared: routers.link_reasons.follow,
+            messages.PeerPrimaries: lambda message: routers.primary_role.on_pairs(message.pairs),
             messages.Stop: on_stop,
             messages.MayYield: handover.on_progress,
             messages.HandedOver: handover.on_progress,

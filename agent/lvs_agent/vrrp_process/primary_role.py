@@ -3,7 +3,8 @@
 """`one_primary` in a tracked check or script: the rule of pool/primary.py for a floating IP.
 
 A master whose application is silent, or cannot be asked, keeps the VIPs and offers them. Standbys are in FAULT, so only
-a newly promoted host takes them. A backup that passes beside a working master is a second primary, and declines.
+a newly promoted host takes them. A backup that passes beside a working master is a second primary, and declines,
+unless the two are a pair. A read-only database gets the VIPs only while no other accepts writes.
 """
 
 from __future__ import annotations
@@ -12,10 +13,11 @@ import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
-from ..problem import Finding, make_finding
-from ..server_role import Role, keeps_clients
-from ..vrrp.planned import INSISTING, STANDBY
-from ..vrrp.reasons import Reason
+from ..ipc import messages
+from ..problem import Finding, lower_to_warning, make_finding
+from ..server_role import Role, judge_pair, keeps_clients, merge_pairs
+from ..vrrp.planned import STANDBY
+from ..vrrp.reasons import READ_ONLY_PRIORITY, Reason
 from ..vrrp.router import State
 from .interface import text
 
@@ -44,12 +46,21 @@ class PrimaryRole:
         tracking: Tracking,
         arbiter: Arbiter,
         apply: Callable[[VirtualRouter], None],
+        send: messages.Send,
     ) -> None:
+        self._send = send
         self._loop, self._routers, self._tracking, self._arbiter, self._apply = loop, routers, tracking, arbiter, apply
         self.former_states: Mapping[str, str] = {}
         """Those that the previous process has reported."""
         self._rival_since: dict[str, float] = {}
+        self._pairs: Mapping[str, bool] = {}
+        """The results of `judge_pair`."""
+        self._former_standbys: set[str] = set()
         self._is_reviewing = False
+
+    def on_pairs(self, pairs: Mapping[str, bool]) -> None:
+        """Take those of a linked host. A former primary that returns learns only so that a standby was promoted."""
+        self._set_pairs(merge_pairs(self._pairs, {name: pairs[name] for name in self._routers if name in pairs}))
 
     def list_verdicts(self, router: VirtualRouter) -> track.Verdicts:
         """Return the verdicts that count for a virtual router."""
@@ -65,12 +76,19 @@ class PrimaryRole:
             )
         else:
             self._arbiter.remove(name, Reason.ROLE_IN_DOUBT)
-        if self._is_rival(router):
+        if any(each.is_read_only for each in self._list_roles(router)):
+            self._arbiter.add(name, Reason.READ_ONLY)
+        else:
+            self._arbiter.remove(name, Reason.READ_ONLY)
+        is_second = self._is_second(router)
+        self._follow_pair(router, is_second=is_second)
+        if is_second and not self._is_paired(router):
             if self._arbiter.add(name, Reason.SECOND_PRIMARY):
                 log.error("(%s) this host claims to be the primary, and so does the master", name)
         else:
             self._arbiter.remove(name, Reason.SECOND_PRIMARY)
-        if self._claims_as_backup(router) and router.machine.master and router.machine.master_priority == STANDBY:
+        gives_way = router.machine.master and router.machine.master_priority in (STANDBY, READ_ONLY_PRIORITY)
+        if gives_way and self._claims_as_backup(router):
             self._arbiter.take_missed_offer(name)
         if self._tracking.roles and not self._is_reviewing:
             self._is_reviewing = True
@@ -84,8 +102,14 @@ class PrimaryRole:
             if Reason.ROLE_IN_DOUBT in reasons:
                 message = f"{name} keeps its VIPs until another host passes: {reasons[Reason.ROLE_IN_DOUBT]}"
                 problems.append(make_finding("role-unchecked", name, message))
+            master = text(router.machine.master or b"\0\0\0\0")
+            if self._is_paired(router) and self._is_second(router) and _is_preferred(router):
+                message = (
+                    f"{name}: the clients stay with {master}, but this host accepts writes again. If it has all data,"
+                    " `lvs-agent standby` on the master moves them back"
+                )
+                problems.append(lower_to_warning(make_finding("two-primaries", name, message)))
             if Reason.SECOND_PRIMARY in reasons:
-                master = text(router.machine.master or b"\0\0\0\0")
                 message = f"{name}: {master} is the primary and has the clients, but this host accepts writes too"
                 problems.append(make_finding("two-primaries", name, message))
         return problems
@@ -118,14 +142,42 @@ class PrimaryRole:
 
     def _claims_as_backup(self, router: VirtualRouter) -> bool:
         roles = self._list_roles(router)
-        return router.machine.state is State.BACKUP and bool(roles) and all(each.role is Role.CLAIMS for each in roles)
+        accepts_writes = all(each.role is Role.CLAIMS and not each.is_read_only for each in roles)
+        return router.machine.state is State.BACKUP and bool(roles) and accepts_writes
 
-    def _is_rival(self, router: VirtualRouter) -> bool:
+    def _is_paired(self, router: VirtualRouter) -> bool:
+        return self._pairs.get(router.plan.name, False)
+
+    def _follow_pair(self, router: VirtualRouter, *, is_second: bool) -> None:
+        name, roles = router.plan.name, self._list_roles(router)
+        if any(each.is_standby for each in roles):
+            self._former_standbys.add(name)
+        is_primary = router.machine.state is State.MASTER and all(each.role is Role.CLAIMS for each in roles)
+        if (is_primary or is_second) and any(each.may_be_paired for each in roles):
+            was_standby = name in self._former_standbys
+            is_pair = judge_pair(self._pairs.get(name), is_primary=is_primary, was_standby=was_standby)
+            if is_pair is not None:
+                self._set_pairs({**self._pairs, name: is_pair})
+            if is_pair or is_primary:
+                self._former_standbys.discard(name)
+
+    def _set_pairs(self, pairs: Mapping[str, bool]) -> None:
+        if pairs != self._pairs:
+            self._pairs = pairs
+            self._send(messages.TrackedPairs(pairs))
+
+    def _is_second(self, router: VirtualRouter) -> bool:
+        """Return whether this backup has accepted writes beside a working master for RIVALRY_TIME."""
         name, machine = router.plan.name, router.machine
         is_known = Reason.SECOND_PRIMARY in self._arbiter.list_reasons(name)
-        has_working_master = machine.master is not None and machine.master_priority > INSISTING
+        is_known = is_known and machine.master_priority != READ_ONLY_PRIORITY
+        has_working_master = machine.master is not None and machine.master_priority > READ_ONLY_PRIORITY
         is_alone = self._claims_as_backup(router) and not any(each.is_equal for each in self._list_roles(router))
         if not (is_alone and (is_known or has_working_master)):
             self._rival_since.pop(name, None)
             return False
         return self._loop.now() >= self._rival_since.setdefault(name, self._loop.now()) + RIVALRY_TIME
+
+
+def _is_preferred(router: VirtualRouter) -> bool:
+    return router.machine.priority > router.machine.master_priority

@@ -124,7 +124,9 @@ class Routers:
         )
         self.returning = Returning(loop, self.routers, self.arbiter, send_to_parent, self._save_soon)
         self.last_resort = LastResort(self.routers, self.tracking, self.arbiter)
-        self.primary_role = PrimaryRole(loop, self.routers, self.tracking, self.arbiter, self._apply_tracking)
+        self.primary_role = PrimaryRole(
+            loop, self.routers, self.tracking, self.arbiter, self._apply_tracking, send_to_parent
+        )
         self.link_reasons = LinkReasons(loop, self.routers, self.arbiter, self.returning, self.advertise)
         self.mastership = Mastership(
             loop,

@@ -12,7 +12,8 @@ CODES = (
         "two-primaries",
         ERROR,
         Source.AGENT,
-        "With one_primary, a second server passes beside the primary. It gets no clients, but may have other data.",
+        "With one_primary, a second server passes beside the primary. It gets no clients, but may have other data."
+        " It is a warning if the first of a pair of MySQL servers has returned.",
         "make it a replica or stop it. If both may accept writes, write `one_primary: false`",
         no_outage="the clients stay with one primary",
         no_revert="the servers' roles are no effect of a change",

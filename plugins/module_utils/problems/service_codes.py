@@ -305,6 +305,13 @@ CODES = (
         aliases=("route-back",),
     ),
     Code(
+        "upstream-lost",
+        WARNING,
+        Source.AGENT,
+        "All resolvers of a service fail their UPSTREAM_CHECK, which some have passed before. They keep their clients.",
+        "repair the upstream, or the resolvers' way to it",
+    ),
+    Code(
         "server-down",
         WARNING,
         Source.AGENT,

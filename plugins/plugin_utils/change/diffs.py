@@ -15,15 +15,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import format_
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey, format_destination
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.guard import build_expected_state
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Weight
 
     from lvs_agent.ipvs.diff import Change
     from lvs_agent.ipvs.table import Table
-
-_QUERY_OF_1_3 = "select 1 where not pg_is_in_recovery()"
 
 
 def compare_documents(old: model.Document | None, new: model.Document) -> dict[str, str]:
@@ -191,43 +188,6 @@ def describe_upstream_queries(old: model.Document, new: model.Document) -> str:
 def _checks_upstream(block: model.VirtualServer) -> bool:
     checks = (check for server in block.server_blocks for check in server.checks)
     return any(getattr(check, "keyword", "") == "UPSTREAM_CHECK" for check in checks)
-
-
-def describe_one_primary(old: model.Document, new: model.Document) -> str:
-    """Return a warning if a MySQL service gains one_primary, as a short form of version 1.3 does without an edit.
-
-    Unlike those of other databases, two servers of MySQL often both accept writes on purpose.
-    """
-    gaining = {lvs.name(block) for block in old.virtual_servers if not block.one_primary}
-    gaining &= {lvs.name(block) for block in new.virtual_servers if block.one_primary and _checks_mysql(block)}
-    if not gaining:
-        return ""
-    return (
-        f"Only one server of {', '.join(sorted(gaining))} now gets clients. A second one without read_only is critical,"
-        " unless it is a node of Galera or Group Replication. If two servers accept writes on purpose, write"
-        " `one_primary: false` in the service"
-    )
-
-
-def _checks_mysql(block: model.VirtualServer) -> bool:
-    return any(isinstance(check, model.MysqlCheck) for server in block.server_blocks for check in server.checks)
-
-
-def describe_stricter_query(old: model.Document, new: model.Document) -> str:
-    """Return a warning if the query of `type: postgresql` changes, as in a short form of 1.3 without an edit."""
-    if _QUERY_OF_1_3 not in _list_queries(old) or TYPES["postgresql"].primary_query not in _list_queries(new):
-        return ""
-    return (
-        "The check of PostgreSQL now takes a server with default_transaction_read_only in its configuration files for a"
-        f" standby. To send it clients all the same, write `PGSQL_CHECK: {{request: {_QUERY_OF_1_3}}}` beside `type`"
-    )
-
-
-def _list_queries(document: model.Document) -> set[str | None]:
-    servers = [server for block in document.virtual_servers for server in block.server_blocks]
-    checks = [check for server in servers for check in server.checks]
-    checks += [check for block in document.vrrp_track_checks for check in block.checks]
-    return {check.request for check in checks if isinstance(check, model.PgsqlCheck)}
 
 
 def _count_connections(change: Change, table: Table, counts: Mapping[str, Sequence[int]]) -> TableChange:

@@ -201,8 +201,6 @@ class Turn:
         changes = (
             diffs.describe_lost_hash,
             diffs.describe_upstream_queries,
-            diffs.describe_one_primary,
-            diffs.describe_stricter_query,
         )
         return [describe(self.old, self.wanted) for describe in changes]
 

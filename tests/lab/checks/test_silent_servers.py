@@ -19,6 +19,7 @@ from lvs_agent.checks.protocols.udp import UdpCheck
 from lvs_agent.checks.protocols.upstream import UpstreamCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
+from lvs_agent.checks.upstream_io import list_lost_upstreams
 from lvs_agent.failure_kind import FailureKind
 from lvs_agent.loop import Loop
 
@@ -132,6 +133,20 @@ def test_a_resolver_is_out_only_while_another_one_answers(bench):
     bench.run_until(lambda: bench.list_up() == [OTHER])
     codes[OTHER] = REFUSED
     bench.run_until(lambda: bench.list_up() == [SERVER, OTHER])
+
+
+def test_an_upstream_is_lost_only_if_a_server_has_had_one(bench):
+    codes = {SERVER: REFUSED, OTHER: REFUSED}
+    start_resolvers(bench, codes)
+    bench.run_until(lambda: len(bench.attempts) >= 6)
+    assert list_lost_upstreams(bench.runner.context) == []
+    codes[OTHER] = NXDOMAIN
+    bench.run_until(lambda: bench.list_up() == [OTHER])
+    assert list_lost_upstreams(bench.runner.context) == []
+    codes[OTHER] = REFUSED
+    bench.run_until(lambda: list_lost_upstreams(bench.runner.context) == ["dns"])
+    codes[SERVER] = NXDOMAIN
+    bench.run_until(lambda: not list_lost_upstreams(bench.runner.context))
 
 
 def test_a_new_process_does_not_let_a_failed_resolver_back(bench):

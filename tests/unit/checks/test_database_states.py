@@ -77,6 +77,18 @@ def test_the_kind_of_an_error_of_postgresql(stage, state, kind):
     assert converse(pgsql.PgsqlCheck(END, "me", query="select 1"), *before, error).kind is kind
 
 
+@pytest.mark.parametrize(
+    ("response", "is_read_only"),
+    [(pgsql.message(b"D", b"\0\1\0\0\0\2on"), True), (b"", False), (pgsql.message(b"E", b"C42501\0Mno\0\0"), False)],
+    ids=["read-only", "writable", "no privilege"],
+)
+def test_a_primary_of_postgresql_passes_whatever_it_says_of_its_configuration(response, is_read_only):
+    ready, row = pgsql.message(b"Z", b"I"), pgsql.message(b"D", b"\0\1\0\0\0\0011")
+    check = pgsql.PgsqlCheck(END, "me", query="select 1", asks_read_only=True)
+    outcome = converse(check, ready, row + ready, response + ready)
+    assert (outcome.ok, outcome.is_read_only) == (True, is_read_only)
+
+
 ROW, NO_ROW = encode_result(("1", "1")), encode_result()
 WSREP = ("wsrep_on", "ON"), ("wsrep_provider", "/usr/lib/galera/libgalera_smm.so")
 GALERA = encode_result(*WSREP, ("wsrep_reject_queries", "NONE"))

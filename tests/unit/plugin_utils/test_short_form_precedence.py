@@ -9,6 +9,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import diffs
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import firewall_needs
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.expansion import expand
 
+from lvs_agent.plan import track_checks
+
 from .inventories import with_networks
 from .test_short_form import cluster, document, long_form
 
@@ -87,9 +89,15 @@ def test_queries_go_upstream_at_a_modest_rate(service, engine, interval):
     assert first_service(f"type: dns, {service}", engine).get("UPSTREAM_CHECK", {}).get("delay_loop") == interval
 
 
-def test_a_tracked_query_asks_for_an_address_which_every_resolver_caches():
-    (block,) = document(cluster(None, "track: {type: dns, query: example.com}")).vrrp_track_checks
-    assert [(check.keyword, check.type) for check in block.checks] == [("DNS_CHECK", "A")]
+@pytest.mark.parametrize(
+    ("more", "expected"),
+    [("", {"DNS_CHECK": (1, 1), "UDP_CHECK": (0.2, 5)}), ("interval: 0.5", {"DNS_CHECK": (0.5, 5)})],
+)
+def test_a_tracked_query_is_sent_once_a_second_and_the_port_is_watched_as_before(more, expected):
+    tracked = document(cluster(None, f"track: {{type: dns, query: example.com, {more}}}"))
+    (plan,) = track_checks.plan(tracked).values()
+    assert {one.label: (one.schedule.delay_loop, plan.find_rise(one)) for one in plan.conditions} == expected
+    assert [check.type for check in tracked.vrrp_track_checks[0].checks if check.keyword == "DNS_CHECK"] == ["A"]
 
 
 def test_only_the_play_that_adds_the_upstream_check_says_so():

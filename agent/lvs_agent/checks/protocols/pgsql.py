@@ -110,11 +110,22 @@ _REFUSED_LOGIN = b"28"
 _NO_PRIVILEGE = b"42501"
 _UNFIT = (b"57", b"58", b"XX")
 """The server starts, shuts down or is damaged. Any other refusal of a login, as by PgBouncer, says nothing of it."""
+READ_ONLY_QUERY = (
+    "select setting from pg_catalog.pg_settings where name = 'default_transaction_read_only' and setting = 'on'"
+    " and source !~ 'user|database'"
+)
+"""A read-only account or database of the check says nothing about the server."""
+_READ_ONLY_ROW = b"\0\1\0\0\0\2on"
+_GIVES_ROW = Outcome(True, "the query gives a row")
+_IS_READ_ONLY = Outcome(True, "the query gives a row, but the server is read-only", is_read_only=True)
 
 
 @dataclass(frozen=True)
 class PgsqlCheck(TlsCheck):
-    """One PGSQL_CHECK. login: None checks only whether PostgreSQL answers; query: must return at least one row."""
+    """One PGSQL_CHECK. login: None checks only whether PostgreSQL answers; query: must return at least one row.
+
+    asks_read_only: after that row, it asks whether the server's configuration makes it read-only.
+    """
 
     endpoint: Endpoint
     login: str | None = None
@@ -122,6 +133,7 @@ class PgsqlCheck(TlsCheck):
     database: str | None = None
     query: str | None = None
     tls: Tls | None = None
+    asks_read_only: bool = False
     name = "PGSQL_CHECK"
     steps = 1
 
@@ -153,7 +165,7 @@ def message(kind: bytes, content: bytes) -> bytes:
 
 
 class _Session(Upgradable):
-    __slots__ = ("_awaits_tls", "_buffer", "_check", "_logged_in", "_login", "_nonce", "_rows", "_scram")
+    __slots__ = ("_awaits_tls", "_buffer", "_check", "_logged_in", "_login", "_nonce", "_passed", "_rows", "_scram")
 
     def __init__(self, check: PgsqlCheck, login: str, nonce: str) -> None:
         super().__init__()
@@ -163,6 +175,8 @@ class _Session(Upgradable):
         self._scram: Scram | None = None
         self._logged_in = False
         self._rows = 0
+        self._passed: Outcome | None = None
+        """Set while READ_ONLY_QUERY runs, whose failure is none of the check."""
 
     def opened(self) -> Step:
         """Ask for TLS first, if the check may use it."""
@@ -206,7 +220,11 @@ class _Session(Upgradable):
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return Outcome(False, "closed without a response", kind=self.END_KIND)
+        return self._passed or Outcome(False, "closed without a response", kind=self.END_KIND)
+
+    def on_timeout(self) -> Outcome | None:
+        """The user's query decides."""
+        return self._passed
 
     def _negotiate_tls(self, data: bytes) -> Step:
         """Handle the response to the SSLRequest. Only a single letter is valid: more bytes could be an attacker's."""
@@ -238,21 +256,31 @@ class _Session(Upgradable):
         return Outcome(False, text, kind=FailureKind.BAD_RESPONSE if is_bad else FailureKind.NOT_ASKED)
 
     def _message(self, kind: bytes, content: bytes) -> Step:
+        if self._passed is not None:
+            if kind == b"D" and content == _READ_ONLY_ROW:
+                self._passed = _IS_READ_ONLY
+            return (_TERMINATE, self._passed) if kind in (b"E", b"Z") else (b"", None)
         if kind == b"E":
             return b"", self._read_error(content)
         if kind == b"R":
             return self._authenticate(content), None
         if kind == b"D":
             self._rows += 1
-        if kind != b"Z":
-            return b"", None
+        return self._on_ready() if kind == b"Z" else (b"", None)
+
+    def _on_ready(self) -> Step:
         query = self._check.query
-        if not self._logged_in and query is not None:
+        if query is None:
+            return _TERMINATE, Outcome(True, "accepts the login")
+        if not self._logged_in:
             self._logged_in = True
             return message(b"Q", octets(query) + b"\0"), None
-        if query is not None and not self._rows:
+        if not self._rows:
             return _TERMINATE, NO_ROW
-        return _TERMINATE, Outcome(True, "accepts the login" if query is None else "the query gives a row")
+        if not self._check.asks_read_only:
+            return _TERMINATE, _GIVES_ROW
+        self._passed = _GIVES_ROW
+        return message(b"Q", READ_ONLY_QUERY.encode() + b"\0"), None
 
     def _authenticate(self, content: bytes) -> bytes:
         (method,) = struct.unpack_from("!I", content)

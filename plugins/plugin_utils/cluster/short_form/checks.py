@@ -163,6 +163,17 @@ def make_upstream_check(application_check: Block, written: Block) -> Block:
     return {"UPSTREAM_CHECK": {"name": written["query"], **options} if "query" in written else options}
 
 
+def spare_upstream(conditions: Block, written: Block) -> Block:
+    """Return the conditions of a `track` with its `query` once a second, because a resolver may pass each one on.
+
+    A query for localhost, which needs no response, still finds a closed port at the usual interval.
+    """
+    if "query" not in written or not written.keys().isdisjoint(("interval", "UDP_CHECK")):
+        return conditions
+    query = {**conditions["DNS_CHECK"], "delay_loop": 1}
+    return {**conditions, "DNS_CHECK": query, "UDP_CHECK": {"payload": _ANY_DNS_RESPONSE["payload"]}}
+
+
 def make_host_check(port: object) -> Block:
     """Return the options that a TCP_CHECK of this port needs with the agent."""
     return {"half_open": True} if str(port) in map(str, SSH_PORTS) else {}

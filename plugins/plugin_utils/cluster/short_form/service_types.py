@@ -73,12 +73,6 @@ ONE_PRIMARY: Keywords = {
 }
 _PAGE = ("path", "status_code")
 _ACCOUNT = ("login", "password", "database")
-_POSTGRESQL_ACCEPTS_WRITES = (
-    "select 1 where not pg_is_in_recovery() and (current_setting('transaction_read_only') = 'off' or exists (select 1"
-    " from pg_show_all_settings() where name = 'default_transaction_read_only' and source ~ 'user|database'))"
-)
-"""As libpq's target_session_attrs=read-write. But the check's own account or database may have been made read-only,
-which says nothing about the server."""
 
 TYPES = {
     "http": ServiceType(80, {"TCP": _PAGES}, "HTTP_GET", _PAGE),
@@ -91,7 +85,7 @@ TYPES = {
         {"TCP": {**ONE_PRIMARY, **_HOST_CHECK}},
         "PGSQL_CHECK",
         ("patroni", *_ACCOUNT),
-        _POSTGRESQL_ACCEPTS_WRITES,
+        "select 1 where not pg_is_in_recovery()",
         has_idle_clients=True,
         has_primary=True,
     ),
