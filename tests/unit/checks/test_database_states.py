@@ -9,7 +9,7 @@ import struct
 import pytest
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.protocols import mysql, pgsql
+from lvs_agent.checks.protocols import mysql, pgsql, redis
 from lvs_agent.checks.protocols.saslprep import prepare_password
 from lvs_agent.failure_kind import FailureKind
 
@@ -150,3 +150,7 @@ def test_a_node_of_a_cluster(node):
 )
 def test_saslprep(password, prepared):
     assert prepare_password(password) == prepared
+
+
+def test_a_reset_by_redis_names_tls():
+    assert "TLS" in redis.RedisCheck(END).converse(0).on_read_error("Connection reset by peer").text

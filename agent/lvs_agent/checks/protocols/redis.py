@@ -80,6 +80,10 @@ class _Session(Conversation):
         """The server has closed the connection, as it does if it expects TLS."""
         return Outcome(False, "closed without a response; if it expects TLS, add `tls`", kind=self.END_KIND)
 
+    def on_read_error(self, text: str) -> Outcome:
+        """A server that expects TLS can also reset the connection."""
+        return Outcome(False, f"reading: {text}; if it expects TLS, add `tls`", kind=self.END_KIND)
+
     def _explain(self, line: bytes) -> Outcome:
         """An error, such as that of a wrong password or of too many clients, tells nothing of the role."""
         excerpt = make_excerpt(line, 120, self._password).decode("ascii", "replace")
