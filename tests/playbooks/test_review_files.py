@@ -43,3 +43,16 @@ def test_equal_passwords_keep_their_own_variables():
 
     files = list_files(with_networks(describe("same", "same")), describe("{{ orders }}", "{{ stock }}"))
     assert re.findall(r'passwd: "(.*)"', files["d1/long-form.yml"]) == ["{{ orders }}", "{{ stock }}"]
+
+
+@pytest.mark.parametrize("written", ["GEHEIM77", "{{ vault_password }}"], ids=["literal", "variable"])
+@pytest.mark.parametrize("place", ["services", "track"])
+@pytest.mark.parametrize("kind", ["postgresql", "mysql", "redis"])
+def test_no_file_has_the_password_of_a_database(kind, place, written):
+    def describe(password):
+        keys = {"type": kind, "login": "monitor", "password": password}
+        return {"vip": "192.0.2.80", place: keys if place == "track" else [{**keys, "real_servers": "r1"}]}
+
+    files = list_files(with_networks(describe("GEHEIM77")), describe(written))
+    assert "passwd" in files["d1/long-form.yml"]
+    assert "GEHEIM77" not in str(files)

@@ -1,13 +1,18 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types https, dns and tcp, with the servers that users install and their real clients."""
+"""The types http, https, dns and tcp, with the servers that users install and their real clients.
+
+The web servers and resolvers have the configuration of Debian's packages. Each class says what it changes.
+"""
 
 from __future__ import annotations
 
 import contextlib
 import itertools
 import os
+import shutil
 import signal
+import subprocess
 import tempfile
 import time
 from pathlib import Path
@@ -22,9 +27,26 @@ from unpacked_servers import CONDA
 pytestmark = pytest.mark.uml(limit=900, mem="1G")
 
 UPSTREAM, ANSWER, SITE = "10.0.0.9", "192.0.2.99", "shop.example"
-DIG_TREE = CONDA.parent / "dig/tree/usr"
-DIG = ("env", f"LD_LIBRARY_PATH={DIG_TREE}/lib/x86_64-linux-gnu", f"PATH={DIG_TREE}/bin:/usr/bin", "dig")
+DEBIAN_TREE = CONDA.parent / "dig/tree"
+DIG = ("env", f"LD_LIBRARY_PATH={DEBIAN_TREE}/usr/lib/x86_64-linux-gnu", f"PATH={DEBIAN_TREE}/usr/bin:/usr/bin", "dig")
 NAMES = (f"h{number}.example.org" for number in itertools.count())
+
+
+def install(*paths: str) -> None:
+    """Copy files of the unpacked packages to their places. The guest keeps them in its memory."""
+    subprocess.run(["cp", "-a", "--parents", *paths, "/"], cwd=DEBIAN_TREE, check=True)
+
+
+def add_user(name: str) -> None:
+    subprocess.run(
+        f"getent passwd {name} || useradd --system --user-group --no-log-init {name}", shell=True, check=True
+    )
+
+
+def isolate(script: str, *folders: str) -> list[str]:
+    """Return a command that has /run and these folders for itself, as on a host of its own."""
+    mounts = "".join(f"mkdir -p {folder}; mount -t tmpfs -o mode=755 tmpfs {folder}; " for folder in ("/run", *folders))
+    return ["unshare", "--mount", "sh", "-ec", mounts + script]
 
 
 class Server:
@@ -71,33 +93,45 @@ class Resolver(Server):
 
 
 class Dnsmasq(Resolver):
+    """It takes its upstream from resolv.conf. `-k` only keeps it in the foreground."""
+
     def configure(self):
-        return ["dnsmasq", "-k", "-C", "/dev/null", "--pid-file=", "-8", "-", "--no-resolv", f"--server={UPSTREAM}"]
+        install("etc/dnsmasq.conf", "etc/dnsmasq.d", "etc/default/dnsmasq", "usr/share/dnsmasq", "usr/share/dns")
+        add_user("dnsmasq")
+        Path("/etc/resolv.conf").unlink(missing_ok=True)
+        Path("/etc/resolv.conf").write_text(f"nameserver {UPSTREAM}\n")
+        return isolate("DNSMASQ_OPTS=-k exec /usr/share/dnsmasq/systemd-helper exec")
 
 
 class Unbound(Resolver):
+    """Any operator adds the first two settings. The others stand for the Internet, whose root is signed."""
+
     def configure(self):
-        self.conf.write_text(f"""server:
+        install("usr/share/dns")
+        add_user("unbound")
+        Path("/etc/unbound/unbound.conf.d/site.conf").write_text(f"""server:
   interface-automatic: yes
   access-control: 10.0.0.0/8 allow
-  username: ""
-  chroot: ""
-  pidfile: ""
-  use-syslog: no
+  domain-insecure: example.com
+  domain-insecure: example.org
 forward-zone:
   name: "."
   forward-addr: {UPSTREAM}
 """)
-        return ["unbound", "-d", "-c", str(self.conf)]
+        prepare = "chown unbound /var/lib/unbound; /usr/libexec/unbound-helper root_trust_anchor_update"
+        return isolate(f"{prepare}; exec unbound -d -p", "/var/lib/unbound")
 
 
 class WebServer(Server):
-    short_form: ClassVar = {"type": "https", "virtualhost": SITE}
+    """It serves the welcome page of its package."""
 
-    @staticmethod
-    def serves(client, address):
-        curl = ("curl", "-sk", "-m", "5", "--noproxy", "*", "--resolve", f"{SITE}:443:{address}", f"https://{SITE}/")
-        return client.run(*curl, check=False) == "welcome"
+    short_form: ClassVar = {"type": "http"}
+
+    @classmethod
+    def serves(cls, client, address):
+        scheme = cls.short_form["type"]
+        target = ("--resolve", f"{SITE}:{443 if scheme == 'https' else 80}:{address}", f"{scheme}://{SITE}/")
+        return "</html>" in client.run("curl", "-skf", "-m", "5", "--noproxy", "*", *target, check=False)
 
     def fail(self):
         """It hangs, and its kernel still accepts connections."""
@@ -106,23 +140,51 @@ class WebServer(Server):
 
 class Nginx(WebServer):
     def configure(self):
-        service_servers.certificates(self.home)
-        self.conf.write_text(f"""daemon off; pid {self.home}/pid; events {{ }}
-http {{
-  access_log off;
-  ssl_certificate {self.home}/cert.pem; ssl_certificate_key {self.home}/key.pem;
-  server {{ listen 443 ssl default_server; ssl_reject_handshake on; }}
-  server {{ listen 443 ssl; server_name {SITE}; return 200 welcome; }}
-}}
-""")
-        return ["nginx", "-c", str(self.conf), "-e", "stderr"]
+        Path("/var/www/html").mkdir(parents=True, exist_ok=True)
+        shutil.copy("/usr/share/nginx/html/index.html", "/var/www/html/index.nginx-debian.html")
+        Path("/etc/nginx/sites-enabled/default").write_text(
+            self.edit(Path("/etc/nginx/sites-available/default").read_text())
+        )
+        return isolate("exec nginx -g 'daemon off;'", "/var/log/nginx", "/var/lib/nginx")
+
+    def edit(self, site):
+        return site
+
+
+class NginxTls(Nginx):
+    """The default site gets a name and a certificate. As a usual hardening, other names get no handshake."""
+
+    short_form: ClassVar = {"type": "https", "virtualhost": SITE}
+
+    def edit(self, site):
+        folder = Path(tempfile.mkdtemp())
+        service_servers.certificates(folder)
+        tls = f"listen 443 ssl; ssl_certificate {folder}/cert.pem; ssl_certificate_key {folder}/key.pem;"
+        named = site.replace("server_name _;", f"server_name {SITE}; {tls}")
+        return named + "server { listen 443 ssl default_server; ssl_reject_handshake on; }\n"
 
 
 class Caddy(WebServer):
+    program_path = f"{DEBIAN_TREE}/usr/bin/caddy"
+
     def configure(self):
-        self.conf.write_text(f"{{\nskip_install_trust\n}}\n{SITE} {{\ntls internal\nrespond welcome\n}}\n")
-        caddy = (f"{CONDA}/caddy/bin/caddy", "run", "--adapter", "caddyfile", "--config", str(self.conf))
-        return ["env", f"XDG_DATA_HOME={self.home}", f"XDG_CONFIG_HOME={self.home}", *caddy]
+        install("etc/caddy", "usr/share/caddy")
+        path = Path("/etc/caddy/Caddyfile")
+        path.write_text(self.edit(path.read_text()))
+        return ["env", f"HOME={self.home}", self.program_path, "run", "--config", str(path)]
+
+    def edit(self, sites):
+        return sites
+
+
+class CaddyTls(Caddy):
+    """The newest version. As Debian's file advises, a name replaces `:80`. No public authority can be reached."""
+
+    short_form: ClassVar = {"type": "https", "virtualhost": SITE}
+    program_path = f"{CONDA}/caddy/bin/caddy"
+
+    def edit(self, sites):
+        return "{\nlocal_certs\nskip_install_trust\n}\n" + sites.replace("\n:80 {", f"\n{SITE} {{")
 
 
 class Openssh(Server):
@@ -132,7 +194,7 @@ class Openssh(Server):
         self.host.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", f"{self.home}/key")
         self.conf.write_text(f"HostKey {self.home}/key\nPidFile none\nLogLevel VERBOSE\n")
         Path("/var/empty").mkdir(exist_ok=True)
-        self.host.run("sh", "-c", "getent passwd sshd || useradd --system --no-log-init sshd")
+        add_user("sshd")
         return [f"{CONDA}/openssh/bin/sshd", "-D", "-e", "-f", str(self.conf)]
 
     @staticmethod
@@ -173,7 +235,7 @@ class Deployment:
         assert all(servers[0].serves(self.site.client, self.vip) for _request in range(4))
 
 
-@pytest.mark.parametrize("kind", [Dnsmasq, Unbound, Nginx, Caddy, Openssh])
+@pytest.mark.parametrize("kind", [Dnsmasq, Unbound, Nginx, NginxTls, Caddy, CaddyTls, Openssh])
 def test_clients_are_served_after_a_deployment_a_restart_and_a_fault(kind):
     with contextlib.ExitStack() as stack:
         deployment = Deployment(stack, kind, kind.short_form)
@@ -193,16 +255,21 @@ def test_clients_are_served_after_a_deployment_a_restart_and_a_fault(kind):
         deployment.await_serving(first, limit=40)
         if kind is Openssh:
             assert f"from 10.0.0.{deployment.director.last} " not in first.log.read_text()
+        if issubclass(kind, Resolver):
+            first.fail()
+            becomes(
+                lambda: "upstream-lost" in [row["code"] for row in deployment.director.status()["problems"]], True, 45
+            )
 
 
 @pytest.mark.parametrize(
     ("kind", "short_form", "cause"),
     [
-        (Nginx, {"type": "https"}, "set virtualhost"),
-        (Caddy, {"type": "https"}, "set virtualhost"),
-        (Caddy, {"type": "https", "port": 80}, "does not speak TLS"),
-        (Caddy, {"type": "http", "port": 443}, "expects TLS"),
-        (Caddy, {"type": "http", "path": "/health"}, "redirects to an https URL"),
+        (NginxTls, {"type": "https"}, "set virtualhost"),
+        (CaddyTls, {"type": "https"}, "set virtualhost"),
+        (CaddyTls, {"type": "https", "port": 80}, "does not speak TLS"),
+        (CaddyTls, {"type": "http", "port": 443}, "expects TLS"),
+        (CaddyTls, {"type": "http", "path": "/health"}, "redirects to an https URL"),
     ],
 )
 def test_a_check_that_cannot_pass_names_the_cause(kind, short_form, cause):

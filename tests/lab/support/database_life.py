@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, peer_link, render
-from failover_pair import Director
+from failover_pair import AGENT, Director
 from netns import Host, becomes, bridge, plug, private_state
 from quick_start import SWITCHES, Cluster, Site, make_facts
 from shipped_databases import PASSWORD, Group
@@ -38,27 +38,33 @@ def run_as_service(kind: type[Group]) -> None:
 def run_tracked(kind: type[Group]) -> None:
     """The servers share a floating IP."""
     with contextlib.ExitStack() as stack:
-        stack.enter_context(private_state())
-        for switch in SWITCHES:
-            bridge(switch)
-            stack.callback(subprocess.run, ["ip", "link", "del", switch], check=True)
-        client = stack.enter_context(contextlib.closing(Host("client")))
-        plug(client, "eth0", "br0", "10.0.0.9/24")
-        hosts = [Director(f"d{number}", number, 0) for number in range(1, kind.size + 1)]
-        for host in hosts:
-            stack.callback(host.cut)
-            stack.callback(_print_log, host)
-        group = _create_group(stack, kind, {host: f"10.0.0.{host.last}" for host in hosts})
-        variables = {
-            host.name: {"lvs_address": address, "ansible_facts": make_facts(host)}
-            for host, address in group.addresses.items()
-        }
-        known = inventory.Inventory({"directors": list(variables)}, variables.__getitem__)
-        for host in hosts:
-            rendering = render.of_host({"vip": FLOATING_IP, "track": group.short_form}, host.name, known, "lvs_cluster")
-            assert rendering.errors == []
-            host.start_engine("agent", rendering.text.replace(peer_link.MANAGED_KEY, "k" * 32))
-        _run_life(group, hosts, client, FLOATING_IP)
+        _run_life(*start_tracked(stack, kind), FLOATING_IP)
+
+
+def start_tracked(stack: contextlib.ExitStack, kind: type[Group]) -> tuple[Group, list[Director], Host]:
+    """Start the servers, each with an agent. Return the group, its hosts and a client."""
+    stack.enter_context(private_state())
+    for switch in SWITCHES:
+        bridge(switch)
+        stack.callback(subprocess.run, ["ip", "link", "del", switch], check=True)
+    client = stack.enter_context(contextlib.closing(Host("client")))
+    plug(client, "eth0", "br0", "10.0.0.9/24")
+    hosts = [Director(f"d{number}", number, 0) for number in range(1, kind.size + 1)]
+    for host in hosts:
+        stack.callback(host.cut)
+        stack.callback(_print_log, host)
+    group = _create_group(stack, kind, {host: f"10.0.0.{host.last}" for host in hosts})
+    variables = {
+        host.name: {"lvs_address": address, "ansible_facts": make_facts(host)}
+        for host, address in group.addresses.items()
+    }
+    known = inventory.Inventory({"directors": list(variables)}, variables.__getitem__)
+    for host in hosts:
+        rendering = render.of_host({"vip": FLOATING_IP, "track": group.short_form}, host.name, known, "lvs_cluster")
+        assert rendering.errors == []
+        host.start_engine("agent", rendering.text.replace(peer_link.MANAGED_KEY, "k" * 32))
+    becomes(lambda: all((host.folder / "control.sock").exists() for host in hosts), True, 30)
+    return group, hosts, client
 
 
 def _print_log(agent: Director) -> None:
@@ -103,6 +109,16 @@ def _run_life(group: Group, agents: list[Director], client: Host, vip: str) -> N
         f"{type(group).__name__}: {second} takes the writes {time.monotonic() - begin:.1f} s after the fault of {first}"
     )
 
+    assert_no_password(agents)
+
+
+def assert_no_password(agents: list[Director]) -> None:
+    """Search the debug log, the status, and the output of the commands that show checks."""
     for agent in agents:
         output = agent.log() + json.dumps(agent.status())
+        socket, conf = ("--socket", f"{agent.folder}/control.sock"), f"{agent.folder}/conf"
+        for words in (("status", *socket), ("doctor", *socket, conf), ("check", conf), ("dump", "--mask", conf)):
+            printed = agent.run(*AGENT, *words, check=False)
+            assert "usage:" not in printed
+            output += printed
         assert not [part for part in PASSWORD.split() if part in output]
