@@ -269,7 +269,7 @@ def expect_priority(reasons) -> int:
     others = reasons - {Reason.SERVES_MORE, Reason.SERVES_LESS}
     if not others:
         return 150
-    return 2 if others == {Reason.ACQUIRE_RESTED} else 1
+    return min({Reason.ACQUIRE_RESTED: 2, Reason.READ_ONLY: 3}.get(reason, 1) for reason in others)
 
 
 @pytest.mark.parametrize("is_alone", [True, False])
