@@ -116,7 +116,7 @@ parts:
     paths: [tests/lab/plays]
     lane: hosts
     needs: [hosts]
-    setup: [venv, venv216, image, ldirectord, cloudinit, qemu]
+    setup: [venv, venv216, image, ldirectord, cloudinit, qemu, newkernel]
   pools: {title: "a storm of failing checks, every limit, drains, alerts", paths: [tests/lab/pools], lane: alone}
   readme:
     title: the README's commands on a fresh Debian 12 and 13

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """docs/howto/shared-address.md as pasted: `make plays`. Tests follow one another.
 
-The directors run in QEMU, because `active_active` needs ip_vs and the nftables families netdev and arp in one kernel.
+The hosts run the kernel `new`, because `active_active` needs ip_vs and the nftables families netdev and arp in one kernel.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ SETTLED = 60  # s
 NUMBERS = {"d1": 1, "d2": 2, "r1": 11, "r2": 12}
 CLIENTS = [f"192.0.2.{n}" for n in range(101, 121)]
 HOSTS = Topology(
-    hosts=tuple(HostSpec(name, (("lan", f"192.0.2.{n}/24"),), qemu=name[0] == "d") for name, n in NUMBERS.items()),
+    hosts=tuple(HostSpec(name, (("lan", f"192.0.2.{n}/24"),), kernel="new") for name, n in NUMBERS.items()),
     client=tuple(("lan", f"{address}/24") for address in ("192.0.2.10", *CLIENTS)),
 )
 INVENTORY = """\
@@ -94,7 +94,7 @@ def test_a_director_is_taken_out_and_returns(cluster):
 
 def test_the_drill_writes_its_report_and_both_serve_again(cluster, user):
     (drill,) = typed(PAGE, "lvs.cluster.drill", "drill_probe_host=client1")
-    print(user.type(f"{drill} -e drill_interval=0.25"))  # the usual rate leaves emulated directors no time for the play
+    print(user.type(f"{drill} -e drill_interval=0.25"))  # the usual rate leaves busy directors no time for the play
     assert [json.loads(path.read_text()) for path in user.folder.rglob("*.json")]
     becomes(lambda: serving(cluster), {"d1", "d2"}, SETTLED)
 
