@@ -12,6 +12,7 @@ from lvs_agent.failure_kind import FailureKind
 from . import linked_site
 from .directors import files
 from .directors.files import R1, R2
+from .test_client_watch import DONE, OPEN, Traffic, list_serving
 
 LONGEST = 10
 PAGE = "HTTP_GET {\nurl {\npath /\n}"
@@ -49,6 +50,11 @@ def test_the_pause_is_twenty_times_the_response_time_within_its_bounds(seconds, 
         assert measure_pause(site, seconds) == pytest.approx(pause, abs=0.05)
 
 
+def test_several_urls_share_the_longest_pause():
+    with start(check=f"{PAGE}\nurl {{\npath /health\n}}") as site:
+        assert measure_pause(site, 2) == pytest.approx(LONGEST / 2, abs=0.05)
+
+
 def test_one_quick_response_ends_the_long_pauses():
     with start() as site:
         measure_pause(site, 2)
@@ -70,3 +76,52 @@ def test_a_server_that_is_down_is_asked_as_often_as_ever():
 def test_other_checks_keep_their_interval(settings):
     with start(**settings) as site:
         assert measure_pause(site, 0.5) == pytest.approx(1, abs=0.05)
+
+
+def serve_clients(site, traffic, first, second):
+    """Each second, R1 and R2 get new connections in these states. Return the checks of R1 in the last 8 s."""
+    for elapsed in range(LONGEST + 2):
+        if elapsed == 4:
+            site.asked = []
+        traffic.connect(R1, *first)
+        traffic.connect(R2, *second)
+        site.run(1)
+    return len(site.asked)
+
+
+@contextlib.contextmanager
+def start_busy(monkeypatch, *, has_open=True):
+    """Yield the site and its traffic just after a slow response of R1."""
+    traffic = Traffic(monkeypatch)
+    traffic.connect(R1, *[OPEN] * has_open)
+    traffic.connect(R2, OPEN)
+    with start(keyword=f"redispatch\nmax_delay_loop {LONGEST}") as site:
+        site.response, site.asked = (0.5, PASSED), []
+        site.run_until(lambda: site.asked, step=0.1)
+        yield site, traffic
+
+
+@pytest.mark.parametrize(("first", "second"), [(4, 4), (8, 4), (2, 4), (0, 0)])
+def test_a_server_that_is_busy_like_the_others_keeps_its_pause(monkeypatch, first, second):
+    with start_busy(monkeypatch) as (site, traffic):
+        assert serve_clients(site, traffic, [DONE] * first, [DONE] * second) <= 1
+
+
+@pytest.mark.parametrize(
+    ("has_open", "first", "second"),
+    [(True, [DONE] * 8, [DONE]), (True, [OPEN] * 4, [DONE] * 4), (False, [DONE] * 4, [DONE] * 4)],
+    ids=["it attracts the clients", "it finishes nothing", "it has workers to spare"],
+)
+def test_the_clients_of_a_server_end_its_pause(monkeypatch, has_open, first, second):
+    with start_busy(monkeypatch, has_open=has_open) as (site, traffic):
+        assert serve_clients(site, traffic, first, second) >= 4
+
+
+def test_a_server_does_not_return_from_a_drain_on_a_result_from_before_its_restart(monkeypatch):
+    with start_busy(monkeypatch) as (site, _traffic):
+        assert site.directors[0].request("drain", server=R1)["ok"]
+        site.run(1)
+        site.response = (0.01, Outcome(False, "", kind=FailureKind.BAD_RESPONSE))
+        site.run(4)
+        assert site.directors[0].request("undrain", server=R1)["ok"]
+        assert list_serving(site) == [R2]

@@ -44,6 +44,7 @@ from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
 from .path_watch import PathWatch
+from .pause_watch import PauseWatch
 from .pile_watch import PileWatch
 from .problems import list_problems
 from .quorums import report_quorums
@@ -205,8 +206,8 @@ def run(
     resets.resume()
     keeper.start()
     UdpFlows(checker).watch()
-    PathWatch(checker)
-    LevelWatch(checker)
+    for watch in (PathWatch, LevelWatch, PauseWatch):
+        watch(checker)
     Supervision(loop, scripts, checker.pools.notices.notifier)
     examiner.configure()
     marks.configure(document, checker.plan.services.values())

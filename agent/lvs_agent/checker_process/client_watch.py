@@ -3,7 +3,8 @@
 """Looks at how the clients of each server fare, in the TCP services with redispatch.
 
 The kernel's counters are cheap, and say which servers are worth a closer look. Only then is its list of connections
-read. level_watch.py, path_watch.py and pile_watch.py judge. A backup schedules no connections, so it finds nothing.
+read. level_watch.py, path_watch.py, pause_watch.py and pile_watch.py judge. A backup schedules no connections, so it
+sees no new ones.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ import contextlib
 import itertools
 import math
 from abc import ABC, abstractmethod
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from socket import IPPROTO_TCP
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -80,10 +81,10 @@ class ClientWatch(ABC):
         if self._look_at > self._loop.now() + MAX_URGENT_REST:
             self._plan_look(self._loop.now())
 
-    def count_clients(self) -> list[Counted]:
-        """Return what the counters show since the last call."""
+    def count_clients(self, services: Iterable[Service] | None = None) -> list[Counted]:
+        """Return what the counters of these services, or of all, show since the last call."""
         watched = {}
-        for service in self._checker.plan.services.values():
+        for service in self._checker.plan.services.values() if services is None else services:
             if service.block.redispatch and len(service.real_servers) > 1:
                 watched.update({place.key: service for place in service.services if place.key.protocol == IPPROTO_TCP})
         before, self._counters = self._counters, {}

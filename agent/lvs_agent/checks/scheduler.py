@@ -162,8 +162,9 @@ def extend_pause(schedule: Schedule, state: State, duration: float, now: float) 
 
     The page is either expensive, or it had to wait in the server's queue. In both cases each check takes the place of a
     client, which a busy server then refuses. A server that is down has no clients, and should return promptly.
+    Several urls share the longest pause, because each of them may be the one that fails.
     """
-    due = now + min(PAUSE_FACTOR * duration, schedule.max_delay_loop)
+    due = now + min(PAUSE_FACTOR * duration, schedule.max_delay_loop / max(1, schedule.urls))
     return state._replace(due=due) if state.up and due > state.due else state
 
 

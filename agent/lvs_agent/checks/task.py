@@ -122,6 +122,12 @@ class Task(Generic[CheckT_co]):
                 self.state = self.state._replace(due=due)
                 self.wait()
 
+    def is_in_long_pause(self) -> bool:
+        """Whether the next attempt waits for longer than delay_loop, because the last response was slow."""
+        if not self.schedule.max_delay_loop or self.started is not None or self.last is None:
+            return False
+        return self.last.outcome.ok and self.state.due > self.last.at + self.schedule.delay_loop
+
     def end(self, outcome: Outcome) -> None:
         """Evaluate a finished attempt, schedule the next one, and report changes."""
         now = self.loop.now()

@@ -15,6 +15,8 @@ FACTOR = 10
 """How many times longer than elsewhere connections must stay open. A server that is merely slower stays below it."""
 MIN_OTHERS = 10
 """The new connections that the other servers need for a comparison."""
+ATTRACTION = 3
+"""How many times more new connections than the others a server must get. Chance hardly does that in a busy pool."""
 LOOKS = 3
 """So many looks in a row make a pile."""
 
@@ -45,6 +47,16 @@ def list_unfinishing(servers: Mapping[str, Turnover]) -> set[str]:
     if not any(server.new for server in servers.values()):
         return set()
     return list_outliers(servers) | {name for name, own in servers.items() if own.open and 2 * own.growth >= own.new}
+
+
+def list_attracting(servers: Mapping[str, Turnover], weights: Mapping[str, int]) -> set[str]:
+    """Return the servers that get far more new connections for their weight than the others together."""
+    all_new, all_weight = sum(each.new for each in servers.values()), sum(weights.values())
+    return {
+        name
+        for name, own in servers.items()
+        if own.new * (all_weight - weights[name]) > ATTRACTION * (all_new - own.new) * weights[name]
+    }
 
 
 def count_looks(before: Mapping[str, int], servers: Mapping[str, Turnover]) -> dict[str, int]:
