@@ -75,7 +75,7 @@ def test_a_certificate_that_fails_is_named_and_gives_no_host_the_vip(kind, keywo
 
     with contextlib.ExitStack() as stack:
         _group, hosts, _client = start_tracked(stack, Expired)
-        causes = ["has expired", "other.example", "unable to get local issuer"]
+        causes = ["has expired", "other.example", "in certificate chain" if kind is Valkey else "local issuer"]
         becomes(lambda: [cause for cause in causes if cause in json.dumps(hosts[0].status())], causes, 30)
         assert not any(host.has(FLOATING_IP) for host in hosts)
         assert_no_password(hosts)
