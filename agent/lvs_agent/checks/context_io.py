@@ -71,7 +71,7 @@ class Context:
         self.refusal_queues: dict[str, RefusalQueue] = {}
         """For each address with a check that takes silence for health."""
         self.resolving: dict[str, set[object]] = {}
-        """By service, each UPSTREAM_CHECK whose last query was answered."""
+        """By service, each UPSTREAM_CHECK that has had an answer to one of its last queries."""
         self.outranked: set[Key] = set()
         """The checks that fail on a read-only server, because their service has a primary that accepts writes."""
         self._contexts: dict[Tls, ssl.SSLContext] = {}

@@ -48,8 +48,9 @@ class UpstreamTask(DatagramTask):
             self.context.resolving.setdefault(self.service, set()).add(self.check)
             super().end(outcome)
             return
-        self._withdraw()
-        if self.service in self.context.resolving:
+        if self.misses >= _MISSES:
+            self._withdraw()
+        if self.context.resolving.get(self.service, set()) - {self.check}:
             super().end(outcome._replace(text=f"{outcome.text}, while another server answers"))
         elif not (self.state.up or self.state.has_run or self.has_waited):
             # A new process knows that this server was out, but has not asked the others yet.

@@ -135,6 +135,19 @@ def test_a_resolver_is_out_only_while_another_one_answers(bench):
     bench.run_until(lambda: bench.list_up() == [SERVER, OTHER])
 
 
+def test_one_failed_query_of_the_working_resolver_does_not_let_the_other_back(bench):
+    single_failure = []
+    bench.resolve(SERVER, lambda query: respond_with(REFUSED, query))
+    bench.resolve(OTHER, lambda query: respond_with(single_failure.pop() if single_failure else NXDOMAIN, query))
+    bench.start({address: UpstreamCheck(Endpoint(address, 53), "example.com", "dns") for address in (SERVER, OTHER)})
+    bench.run_until(lambda: bench.list_up() == [OTHER])
+    bench.attempts.clear()
+    single_failure.append(REFUSED)
+    bench.run_until(lambda: len(bench.attempts) >= 8)
+    assert not single_failure
+    assert set(bench.list_passed()) == {OTHER}
+
+
 def test_an_upstream_is_lost_only_if_a_server_has_had_one(bench):
     codes = {SERVER: REFUSED, OTHER: REFUSED}
     start_resolvers(bench, codes)
