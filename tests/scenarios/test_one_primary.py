@@ -27,6 +27,7 @@ _SERVERS = [
 ]
 _SETTINGS = "protocol TCP\nlvs_sched fo\nlvs_method DR\nalpha\ndelay_loop 1\ndelay_before_retry 1\nwarmup 0"
 SERVICE = files.block(f"virtual_server {files.VIP} 5432", _SETTINGS, files.own("one_primary"), *_SERVERS)
+WITH_PATRONI = SERVICE.replace(_CHECK, "HTTP_GET {\nconnect_port 8008\nurl {\npath /primary\n}\n}")
 TRACKED = files.own(
     files.block("vrrp_track_check db", "interval 0.25\nfall 2\none_primary", _CHECK.replace("@lvs_agent ", ""))
 )
@@ -333,9 +334,24 @@ def test_the_first_server_does_not_wait_for_the_timeout_of_a_primary_without_pow
         assert databases.measure_until(1) < 1.4
 
 
-def test_patroni_gets_a_second_to_finish_the_promotion_that_it_has_announced():
-    service = SERVICE.replace(_CHECK, "HTTP_GET {\nconnect_port 8008\nurl {\npath /primary\n}\n}")
+@pytest.mark.parametrize(("service", "seconds"), [(SERVICE, 2.3), (WITH_PATRONI, 2.5)], ids=["SQL", "Patroni"])
+def test_a_promoted_replica_does_not_wait_for_the_timeout_of_a_primary_that_hangs(service, seconds):
     with start(is_floating=False, service=service) as databases:
+        databases.responses, databases.durations[1] = {1: SILENT, 2: PRIMARY}, 5
+        assert databases.measure_until(2) < seconds
+
+
+@pytest.mark.parametrize("service", [SERVICE, WITH_PATRONI], ids=["SQL", "Patroni"])
+def test_a_primary_that_is_only_slow_keeps_its_clients_beside_a_promoted_replica(service):
+    with start(is_floating=False, service=service) as databases:
+        databases.responses[2], databases.durations[1] = PRIMARY, 0.8
+        assert databases.watch(10) == {1}
+        databases.durations[1] = 4
+        assert databases.watch(10) == {1}
+
+
+def test_patroni_gets_a_second_to_finish_the_promotion_that_it_has_announced():
+    with start(is_floating=False, service=WITH_PATRONI) as databases:
         databases.responses[1] = STANDBY
         databases.site.run(5)
         databases.responses[2] = PRIMARY

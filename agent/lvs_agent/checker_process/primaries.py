@@ -31,8 +31,8 @@ OPINION_LIFETIME = 3.0
 """Seconds. A linked director repeats its opinions every second."""
 HASTY_INTERVAL, HASTY_PAUSE = 0.03, 0.2
 """Seconds between two elections, and between two checks of an awaited server, while a switchover is expected."""
-OVERDUE_TIME, OVERDUE_FACTOR = 0.25, 4
-"""An attempt is overdue after so many seconds, and so many times the duration of the last one."""
+OVERDUE_TIME, HANG_TIME, OVERDUE_FACTOR = 0.25, 1.0, 4
+"""An attempt is overdue or hangs after so many seconds, and so many times the duration of the last one."""
 _DATABASE_CHECKS = ("PGSQL_CHECK", "MYSQL_CHECK", "REDIS_CHECK")
 _NOT_POLLED = ("FILE_CHECK", "BFD_CHECK")
 
@@ -187,6 +187,7 @@ class Primaries:
             is_read_only=any(one.is_read_only for one in outcomes),
             is_standby=any(not one.ok and one.kind is FailureKind.STANDBY for one in outcomes),
             is_overdue=_is_overdue(tasks, now),
+            is_hanging=any(_is_late(task, HANG_TIME, now) for task in tasks),
             is_busy=may_stay_busy and role is Role.SILENT and all(map(_is_slow_database, failed)),
         )
 
@@ -197,12 +198,14 @@ def _read_failure(task: Task[Any]) -> Role:
 
 def _is_overdue(tasks: list[Task[Any]], now: float) -> bool:
     """A TCP_CHECK decides if there is one, because the kernel answers it at once even on a busy server."""
-    return bool(tasks) and all(
-        task.started is not None
-        and task.last is not None
-        and now - task.started > max(OVERDUE_TIME, OVERDUE_FACTOR * task.last.duration)
-        for task in [task for task in tasks if task.check.name == "TCP_CHECK"] or tasks
-    )
+    deciding = [task for task in tasks if task.check.name == "TCP_CHECK"] or tasks
+    return bool(deciding) and all(_is_late(task, OVERDUE_TIME, now) for task in deciding)
+
+
+def _is_late(task: Task[Any], seconds: float, now: float) -> bool:
+    if task.started is None or task.last is None:
+        return False
+    return now - task.started > max(seconds, OVERDUE_FACTOR * task.last.duration)
 
 
 def _is_slow_database(task: Task[Any]) -> bool:

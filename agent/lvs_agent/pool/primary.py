@@ -32,7 +32,8 @@ class Sighting(NamedTuple):
     weight: 0 if it is drained. Of several claimants, the heaviest is elected.
     is_retrying: its last attempt has failed, and it claims the role only because a retry remains.
     may_be_paired, is_read_only: as in `Outcome`. is_standby: its last attempt got the response of a healthy standby.
-    is_overdue: its check waits much longer than usual. is_busy: it accepts connections, but responds too late.
+    is_overdue: its host is much slower than usual. is_hanging: any check has waited far longer still.
+    is_busy: it accepts connections, but responds too late.
     """
 
     role: Role
@@ -44,6 +45,7 @@ class Sighting(NamedTuple):
     is_read_only: bool = False
     is_standby: bool = False
     is_overdue: bool = False
+    is_hanging: bool = False
     is_busy: bool = False
 
     @property
@@ -53,7 +55,7 @@ class Sighting(NamedTuple):
 
 
 class History(NamedTuple):
-    """since: when it got this role. is_promoted: it claims, and denied the role just before.
+    """since: when it got this role. is_promoted: it claims or is about to, and denied the role just before.
 
     was_standby: it has been a healthy standby, and since then neither the primary nor its partner.
     is_read_only: by its last success.
@@ -147,7 +149,7 @@ def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: flo
     A switchover needs two responses. If each came at its usual time, clients would wait for the later one.
     """
     own = sightings.get(election.primary)
-    if own is None or not own.is_steady or own.is_overdue:
+    if own is None or not own.is_steady or own.is_overdue or own.is_hanging:
         is_recent = now < election.passed_at + HASTE_TIME
         return [name for name, one in sightings.items() if is_recent and one.role is Role.DENIES]
     promotions = (
@@ -166,7 +168,9 @@ def _follow(before: History | None, sighting: Sighting, now: float) -> History:
     if before is None:  # the silence of a primary that this process has inherited counts from now
         before = History(sighting.role, now, sighting.passed_at if sighting.role is Role.CLAIMS else now)
     if sighting.role is not before.role:
-        is_promoted = sighting.role is Role.CLAIMS and before.role is Role.DENIES
+        # An HTTP check needs two successes, and the role is unknown between them.
+        has_denied = before.role is Role.DENIES or (before.role is Role.UNKNOWN and before.is_promoted)
+        is_promoted = has_denied and sighting.role in (Role.CLAIMS, Role.UNKNOWN)
         before = before._replace(role=sighting.role, since=now, is_promoted=is_promoted)
     return before._replace(
         passed_at=max(before.passed_at, sighting.passed_at),
@@ -212,7 +216,7 @@ def _may_succeed(election: Election, own: Sighting, history: History, other: Sig
     if own.role is Role.CLAIMS:
         # In a switchover, a retry would only send more writes to a replica. Lateness alone is a weak sign, so it
         # counts only for a server that the file prefers anyway.
-        is_failing = own.is_retrying or (own.is_overdue and other.weight > own.weight)
+        is_failing = own.is_retrying or own.is_hanging or (own.is_overdue and other.weight > own.weight)
         is_fresh = history.is_promoted and not _has_lasted(history, present)
         return other.is_steady and (own.is_standby or (is_failing and is_fresh))
     is_new = history.is_promoted or history.since > present.passed_at
