@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import logging
 import select
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from typing import (
     TYPE_CHECKING,
     Callable,
@@ -119,7 +119,7 @@ class Checker:
             self.pools,
             self.writer,
             drains=self.drains,
-            on_applied=self._on_applied,
+            on_applied=self._announce,
             on_verdicts=observers.on_verdicts,
         )
         primaries = self.checks.primaries
@@ -392,10 +392,6 @@ class Checker:
             settled=self.announcements.checks_settled or self.settled(),
             repair=repair,
         )
-
-    def _on_applied(self, changed: Sequence[str]) -> None:
-        if changed or (self.announcements is not None and not self.announcements.checks_settled):
-            self._announce()
 
     def _on_scripts(self, _bits: int) -> None:
         """Read the reports of the helper that runs scripts, and replace the helper if it has exited."""

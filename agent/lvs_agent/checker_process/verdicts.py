@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from typing import (
     TYPE_CHECKING,
     Callable,
@@ -45,10 +45,10 @@ class Verdicts:
         writer: TableWriter,
         *,
         drains: Drains,
-        on_applied: Callable[[Sequence[str]], None],
+        on_applied: Callable[[], None],
         on_verdicts: Callable[[Iterable[str]], None],
     ) -> None:
-        """on_applied: gets the pools whose entries have changed. on_verdicts: gets those with new verdicts."""
+        """on_applied: called when the pools are up to date. on_verdicts: gets those with new verdicts."""
         self._loop, self._checks, self._pools, self._writer, self._drains = loop, checks, pools, writer, drains
         self._on_applied, self._on_verdicts = on_applied, on_verdicts
         self.waiting: dict[str, list[pool_state.Verdict]] = {}
@@ -161,5 +161,5 @@ class Verdicts:
         self._pools.save()  # before the table changes, so that the next process never takes a change back
         if changed:
             self._writer.update_weights(changed)
-        self._on_applied(changed)
+        self._on_applied()
         self._on_verdicts(new)

@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from .checks import Service
 
 PREFERRED, LAST_RESORT = 100, 200
-"""The metrics: every virtual server of the address has its quorum; or only some have, or a sorry or backup server
-answers.
+"""The metrics: every virtual server of the address has its quorum; or only some have, a sorry or backup server
+answers, or a service fails open.
 """
 PROTOCOL = 76
 """The protocol number of all these routes, by which the agent knows its own (/etc/iproute2/rt_protos has no such)."""
@@ -40,18 +40,20 @@ class Entry(NamedTuple):
 
 def metrics(services: Iterable[tuple[Service, pool_state.State]]) -> dict[str, int]:
     """The metric of every virtual address; 0 for one that is not to be announced. Firewall marks have no address."""
-    standings: dict[str, list[tuple[bool, bool]]] = {}
+    by_address: dict[str, set[int]] = {}
     for service, state in services:
         for place in service.services:
             if place.key.address:
-                standings.setdefault(place.key.address, []).append((state.quorum_up, state.sorry_in or state.backup_in))
-    return {address: _metric(states) for address, states in standings.items()}
+                by_address.setdefault(place.key.address, set()).add(_rate_service(state))
+    return {address: own.pop() if len(own) == 1 else LAST_RESORT for address, own in by_address.items()}
 
 
-def _metric(states: list[tuple[bool, bool]]) -> int:
-    if all(quorum for quorum, _sorry in states):
-        return PREFERRED
-    return LAST_RESORT if any(quorum or sorry for quorum, sorry in states) else 0
+def _rate_service(state: pool_state.State) -> int:
+    """A service that fails open keeps its quorum, but this director may be the only one that reaches no server."""
+    if not state.quorum_up:
+        return LAST_RESORT if state.sorry_in or state.backup_in else 0
+    fails_open = bool(state.held) and not any(server.up for server in state.server_states.values())
+    return LAST_RESORT if fails_open else PREFERRED
 
 
 def entries(table: int, metrics_by_address: Mapping[str, int]) -> frozenset[Entry]:

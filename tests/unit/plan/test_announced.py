@@ -10,9 +10,12 @@ import pytest
 
 from lvs_agent.checker_process import bird_io
 from lvs_agent.plan.announced import LAST_RESORT, LOCAL_TABLE, PREFERRED, Entry, entries, metrics, steps
-from lvs_agent.pool.state import State
+from lvs_agent.pool.state import ServerState, State
 
 UP, DOWN, SORRY = State(quorum_up=True), State(), State(sorry_in=True)
+FAILED = ServerState(frozenset({"check"}))
+FAILS_OPEN = State({"r1": FAILED, "r2": FAILED}, quorum_up=True, held=("r1", "r2"))
+AT_FLOOR = State({"r1": ServerState(), "r2": FAILED}, quorum_up=True, held=("r2",))
 A, B = "192.0.2.80", "2001:db8::80"
 
 
@@ -27,6 +30,8 @@ def service(*addresses: str) -> SimpleNamespace:
         ([(service(A), DOWN)], {A: 0}),
         ([(service(A), UP), (service(A), DOWN)], {A: LAST_RESORT}),
         ([(service(A), SORRY)], {A: LAST_RESORT}),
+        ([(service(A), FAILS_OPEN)], {A: LAST_RESORT}),
+        ([(service(A), AT_FLOOR)], {A: PREFERRED}),
         ([(service(A, B), UP), (service(B), DOWN)], {A: PREFERRED, B: LAST_RESORT}),
         ([(service(""), UP)], {}),  # a firewall mark
     ],

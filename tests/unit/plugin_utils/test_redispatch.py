@@ -65,7 +65,6 @@ WITHOUT_EFFECT = {
     "one UDP server does not outweigh that": WEB + service(81) + service(53, protocol="UDP", count=1),
     "a load agent removes servers": WEB + service(81, "@lvs_agent agent_check 3333", inside=""),
     "a hashed DNS pool": WEB + service(81, INHIBIT, "lvs_sched mh", POOL, count=0),
-    "behind routers": ROUTERS + WEB,
     "UDP": service(53, "ops", REDISPATCH, protocol="UDP") + service(81),
 }
 
@@ -93,6 +92,11 @@ def list_findings(text, value=None):
 def test_the_role_sets_the_sysctl(case):
     assert read_sysctls(SAFE[case])[EXPIRE_SYSCTL] == "1"
     assert list_findings(SAFE[case]) == []
+
+
+def test_behind_routers_the_sysctl_stays_off_without_a_warning():
+    assert read_sysctls(ROUTERS + WEB).get(EXPIRE_SYSCTL) != "1"
+    assert list_findings(ROUTERS + WEB) == []
 
 
 @pytest.mark.parametrize("case", WITHOUT_EFFECT)

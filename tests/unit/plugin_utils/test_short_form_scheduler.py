@@ -90,12 +90,13 @@ def test_directors_behind_routers_keep_the_hash():
     assert long_form(description)["virtual_servers"][0]["lvs_sched"] == "mh"
 
 
-def test_behind_routers_only_sticky_clients_get_redispatch():
+def test_behind_routers_the_type_keeps_redispatch_without_a_warning():
     plain = {
         "announce": {"as": 65010, "routers": [{"address": "192.0.2.9", "as": 65000}]},
         "services": [{**WEB, "vip": VIP}],
     }
     assert check.fold_warnings(outcome(plain)) == []
+    assert document(plain).virtual_servers[0].redispatch
     sticky = {**plain, "services": [{**WEB, "vip": VIP, "persistence_timeout": 600}]}
     assert director_needs.needs(document(sticky)).sysctls[director_needs.QUIESCENT_SYSCTL] == "1"
 

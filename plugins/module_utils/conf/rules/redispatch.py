@@ -32,6 +32,9 @@ class Obstacle(NamedTuple):
     remedy: str
 
 
+_ROUTERS = Obstacle("behind routers, it would end connections that the other directors continue", "remove redispatch")
+
+
 def needs_expiry(document: model.Document, udp_marks: Collection[int] = ()) -> bool:
     """Return whether the role sets expire_nodest_conn. udp_marks: the firewall marks that are known to carry UDP.
 
@@ -52,8 +55,7 @@ def find_obstacle(document: model.Document) -> Obstacle | None:
     """Return what expire_nodest_conn would do to another service; None if it is harmless."""
     has_connections = not all(map(effective.is_udp, document.virtual_servers))
     if has_connections and effective.global_defs(document).announce_table is not None:
-        harm = "behind routers, it would end connections that the other directors continue"
-        return Obstacle(harm, "remove redispatch")
+        return _ROUTERS
     return find_harmed_service(document)
 
 
@@ -95,7 +97,10 @@ def clients_of_udp_can_leave(context: RuleContext) -> None:
 
 
 def requests_can_leave(context: RuleContext) -> None:
-    """`redispatch` needs the sysctl. A director that could safely have it gets a note even without the keyword."""
+    """`redispatch` needs the sysctl. A director that could safely have it gets a note even without the keyword.
+
+    Behind routers no edit allows the sysctl, and the keyword still takes out a server that clients cannot reach.
+    """
     value = context.read_ipvs_sysctl("expire_nodest_conn")
     servers = [server for server in context.document.virtual_servers if effective.protocol(server) != "UDP"]
     asking = [server for server in servers if server.redispatch]
@@ -105,6 +110,8 @@ def requests_can_leave(context: RuleContext) -> None:
     is_set_anyway = any(map(keeps_udp_clients, context.document.virtual_servers))
     obstacle = None if is_set_anyway else find_obstacle(context.document)
     message = "clients that were sent to a dead server repeat their SYN to it until they give up"
+    if obstacle is _ROUTERS:
+        return
     if asking and obstacle:
         message = f"redispatch has no effect, because {obstacle.harm}"
         context.warning("redispatch-obstacle", message, asking[0], "redispatch", help_text=obstacle.remedy)

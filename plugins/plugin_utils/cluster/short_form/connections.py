@@ -23,15 +23,10 @@ IDLE_TIMEOUT = 7800
 """Seconds. Linux sends its first TCP keepalive after 7,200, and so long a timer can be over five minutes late."""
 
 
-def is_behind_routers(config: Block) -> bool:
-    """Return whether the directors announce their VIPs to routers."""
-    return "announce" in config or "announce_table" in _get_settings(config)
-
-
 def needs_hash(config: Block) -> bool:
     """Return whether clients can move to a director that has no means to learn their connections."""
     settings = _get_settings(config)
-    if is_behind_routers(config):
+    if "announce" in config or "announce_table" in settings:
         return True
     instances = _list_blocks(config, "vrrp_instance")
     if not instances:

@@ -87,8 +87,6 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
                 defaults.update(primaries.limit_wrong_replies(written, "connect_timeout"))
             if defaults["lvs_sched"] == "wlc" and _uses_hash(config, own, has_keepalived=reading.has_keepalived):
                 defaults.update(HASHED_CONNECTIONS)
-            if connections.is_behind_routers(config) and not is_on(own.get("persistence_timeout")):
-                defaults.pop("redispatch", None)  # its sysctl stays off there, but sticky clients need the keyword
             precedence.yield_to_keywords(defaults, own)
             _adapt_defaults(defaults, own, has_keepalived=reading.has_keepalived)
             precedence.warn_of_defaults(reading, defaults, own, path)
