@@ -1,8 +1,8 @@
 ---
 minor_changes:
   - >-
-    agent - the keywords ``drain_timeout``, ``check_first``, ``bad_response_grace``, ``finish_timeout`` and ``yield_after``, which
-    the short form sets, can be written in the long form too.
+    agent - the keywords ``drain_timeout``, ``check_first``, ``bad_response_grace``, ``max_delay_loop``, ``finish_timeout`` and
+    ``yield_after``, which the short form sets, can be written in the long form too.
   - >-
     agent - in a TCP service with ``wlc`` and ``redispatch``, as in the short form, the agent corrects the weights while idle or
     stale connections would overload some servers.
@@ -55,5 +55,11 @@ bugfixes:
     1.2, they survive. Where a UDP service with several servers has that effect, the play names the TCP service and the remedy
     (``udp-weakens-tcp``).
   - >-
-    short form - a service with ``floor`` no longer gets ``fail_open``, and one behind routers gets ``redispatch`` only with
-    ``persistence_timeout``. The play warned of these keywords although you had not written them.
+    short form - a service with ``floor`` no longer gets ``fail_open``. The play warned of that keyword, and behind routers of
+    ``redispatch``, although you had not written them.
+  - >-
+    short form - each director requested the check's page once a second, however slow it was, so a busy pool refused clients.
+    The types ``http`` and ``https`` now request a slow page less often while its server is busy.
+  - >-
+    agent - behind routers, a director that reached none of its servers went on attracting clients if its services failed open. It
+    is now the routers' last resort.
