@@ -138,9 +138,10 @@ def test_a_play_on_the_master_names_each_broken_server(site):
 
 
 def test_doctor_notes_a_udp_server_that_never_replies(site):
+    """The server has to listen, because IPVS counts an ICMP error as a reply."""
     file = site.locate("d1", "udp.conf")
-    file.write_text(f"virtual_server {NAT} 53 {{\nprotocol UDP\nlvs_method NAT\nreal_server 10.9.1.99 53 {{\n}}\n}}\n")
-    add = f"ipvsadm -A -u {NAT}:53 -s rr; ipvsadm -a -u {NAT}:53 -r 10.9.1.99 -m"
+    file.write_text(f"virtual_server {NAT} 53 {{\nprotocol UDP\nlvs_method NAT\nreal_server 10.9.1.11 53 {{\n}}\n}}\n")
+    add = f"ipvsadm -A -u {NAT}:53 -s rr; ipvsadm -a -u {NAT}:53 -r 10.9.1.11 -m"
 
     def query_and_run_doctor():
         with site.hosts[""], socket.socket(type=socket.SOCK_DGRAM) as client:
@@ -149,7 +150,10 @@ def test_doctor_notes_a_udp_server_that_never_replies(site):
         print(output)
         return output
 
-    with broken(site, Sabotage("d1", add, f"ipvsadm -D -u {NAT}:53")):
+    with site.hosts["r1"]:
+        server = socket.socket(type=socket.SOCK_DGRAM)
+    with server, broken(site, Sabotage("d1", add, f"ipvsadm -D -u {NAT}:53")):
+        server.bind(("10.9.1.11", 53))
         assert wait(lambda: "note[no-way-back]" in query_and_run_doctor(), 20, 2) is not None, site.read_status("d1")
 
 
