@@ -129,7 +129,10 @@ def elect(before: Election, sightings: Mapping[str, Sighting], timeout: float, n
     others = {name: one for name, one in sightings.items() if one.role is Role.CLAIMS and name != primary}
     equals = frozenset(name for name, one in others.items() if one.is_equal)
     writable = [name for name in others if name not in equals and not histories[name].is_read_only]
-    lasting = [name for name in writable if primary and _has_lasted(histories[name], histories[primary])]
+    since = before.since if primary == before.primary else now
+    # A former primary that hangs keeps its role until its retries are over. It is no rival unless it passes again.
+    passing = [name for name in writable if histories[name].passed_at >= since]
+    lasting = [name for name in passing if primary and _has_lasted(histories[name], histories[primary])]
 
     is_pair = before.is_pair
     for name in (primary, *lasting) if primary else ():
@@ -138,7 +141,6 @@ def elect(before: Election, sightings: Mapping[str, Sighting], timeout: float, n
             if is_pair or name == primary:
                 histories[name] = histories[name]._replace(was_standby=False)
     partners = frozenset(lasting if is_pair else ())
-    since = before.since if primary == before.primary else now
     passed_at = histories[primary].passed_at if primary else before.passed_at
     return Election(primary, since, frozenset(lasting) - partners, equals, histories, partners, is_pair, passed_at)
 
