@@ -258,6 +258,7 @@ tiers:
   tests/scenarios/test_linked_directors.py: {test_random_faults: all, "test_random_faults[0]": ci}
   tests/scenarios/test_many_routers.py: ci
   tests/scenarios/test_needless_failover.py: {"*": ci, test_no_connection_*: all, "test_no_connection_*-0.03]": ci, test_none_is_lost_by_*: all}
+  tests/scenarios/test_one_primary.py: {"*": ci, test_a_hiccup_*: quick, test_a_stale_primary_*: quick, test_a_promoted_replica_gets_*: quick}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
   tests/scenarios/test_mastership.py: {"*": ci, test_the_shortcuts_*: all}
   tests/scenarios/test_pools.py:
