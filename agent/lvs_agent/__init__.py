@@ -43,6 +43,7 @@ them on to the children that subscribe to them:
     peers <-> checker      PeerPrimaries; OwnPrimaries, a fact
     peers <-> vrrp         PeerPrimaries; TrackedPairs, a fact
     peers -> vrrp          Compared, a fact
+    to checker and vrrp    their own last OwnPrimaries and TrackedPairs, whose pairs the parent keeps on disk
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform
 """
 

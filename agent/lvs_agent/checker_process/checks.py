@@ -50,7 +50,7 @@ class Checks:
     def stop(self) -> None:
         """End all checks."""
         self.stalls.configure(())
-        self.primaries.configure(dict, {})
+        self.primaries.stop()
         self.runner.stop()
         if self.presence is not None:
             self.presence.close()

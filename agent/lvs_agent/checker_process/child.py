@@ -188,6 +188,7 @@ def run(
             messages.PeerPrimaries: lambda message: checker.checks.primaries.on_opinions(
                 message.peer, message.opinions, message.pairs
             ),
+            messages.OwnPrimaries: lambda message: checker.checks.primaries.inherit({}, message.pairs),
             messages.PeerLedger: keeper.on_peer_ledger,
             messages.VrrpStates: lambda message: checker.settings.on_vrrp_states(message.states),
             messages.AskSettled: examiner.answer_settled,
@@ -197,7 +198,7 @@ def run(
             ),
             messages.BfdStates: lambda message: checker.runner.set_bfd_states(message.states),
         },
-        first={messages.Journal, messages.VrrpStates},
+        first={messages.Journal, messages.OwnPrimaries, messages.VrrpStates},
         without_parent=handover.make_orphan_handler(
             loop, channel.handover_path, TABLE_LINGER, partial(_exit_if_kept, channel, checker)
         ),

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..failure_kind import FailureKind
+from ..plan.track_checks import read_standby_signs
 from ..pool.primary import Election, Opinion, Sighting, choose_opinion, elect, list_awaited
 from ..problem import Finding, lower_to_warning, make_finding
 from ..server_role import Role, classify_failure, merge_pairs
@@ -55,7 +56,8 @@ class Primaries:
         self._review_at = math.inf
 
     def inherit(self, primaries: Mapping[str, tuple[str, float]], pairs: Mapping[str, bool]) -> None:
-        """Continue from the `list_primaries` and `list_pairs` of the previous process."""
+        """Continue from the `list_primaries` and `list_pairs` of the previous process. A second call adds pairs."""
+        pairs = merge_pairs(self.list_pairs(), pairs)
         self.elections = {
             name: Election(*primaries.get(name, ("", 0.0)), is_pair=pairs.get(name)) for name in {*primaries, *pairs}
         }
@@ -70,7 +72,7 @@ class Primaries:
 
     def configure(self, services: Callable[[], Mapping[str, Service]], primaries: Mapping[str, str]) -> None:
         """services: gives those of the present plan. primaries: those with which the pools with one_primary begin."""
-        before, self._services = self.list_primaries(), services
+        before, self._services = (self.list_primaries(), self.list_pairs()), services
         self.elections = {name: self.elections.get(name, Election()) for name in primaries}
         for name, primary in primaries.items():
             if primary != self.elections[name].primary:
@@ -80,7 +82,15 @@ class Primaries:
         )
         self._review_at = self._loop.now() + INTERVAL
         self._loop.wake(self, self._review_at if primaries else None, self._review)
-        if self.list_primaries() != before:
+        if (self.list_primaries(), self.list_pairs()) != before:
+            self.on_elected()
+
+    def stop(self) -> None:
+        """End the elections. The pairs stay, because the next start continues from their last report."""
+        had_primaries = bool(self.list_primaries())
+        self.inherit({}, {})
+        self._loop.wake(self, None, self._review)
+        if had_primaries:
             self.on_elected()
 
     def on_opinions(self, peer: str, opinions: Mapping[str, Opinion], pairs: Mapping[str, bool]) -> None:
@@ -189,6 +199,7 @@ class Primaries:
             is_overdue=_is_overdue(tasks, now),
             is_hanging=any(_is_late(task, HANG_TIME, now) for task in tasks),
             is_busy=may_stay_busy and role is Role.SILENT and all(map(_is_slow_database, failed)),
+            is_unfit=role is Role.DENIES and not any(map(read_standby_signs(service.block).match, outcomes)),
         )
 
 

@@ -34,6 +34,7 @@ class Sighting(NamedTuple):
     may_be_paired, is_read_only: as in `Outcome`. is_standby: its last attempt got the response of a healthy standby.
     is_overdue: its host is much slower than usual. is_hanging: any check has waited far longer still.
     is_busy: it accepts connections, but responds too late.
+    is_unfit: it denies the role, but not as a standby does. A database does so while it starts or shuts down.
     """
 
     role: Role
@@ -47,6 +48,7 @@ class Sighting(NamedTuple):
     is_overdue: bool = False
     is_hanging: bool = False
     is_busy: bool = False
+    is_unfit: bool = False
 
     @property
     def is_steady(self) -> bool:
@@ -55,10 +57,11 @@ class Sighting(NamedTuple):
 
 
 class History(NamedTuple):
-    """since: when it got this role. is_promoted: it claims or is about to, and denied the role just before.
+    """since: when it got this role. is_promoted: it claims or is about to, and was a standby just before.
 
     was_standby: it has been a healthy standby, and since then neither the primary nor its partner.
     is_read_only: by its last success.
+    is_promotable: it denies the role, and has done so as a standby. The end of a crash recovery is no promotion.
     """
 
     role: Role
@@ -67,6 +70,7 @@ class History(NamedTuple):
     is_promoted: bool = False
     was_standby: bool = False
     is_read_only: bool = False
+    is_promotable: bool = False
 
 
 class Election(NamedTuple):
@@ -137,7 +141,8 @@ def elect(before: Election, sightings: Mapping[str, Sighting], timeout: float, n
     is_pair = before.is_pair
     for name in (primary, *lasting) if primary else ():
         if sightings[name].may_be_paired and sightings[name].is_steady:
-            is_pair = judge_pair(is_pair, is_primary=name == primary, was_standby=histories[name].was_standby)
+            was_standby = histories[name].was_standby and not (is_pair and _have_all_paused(histories))
+            is_pair = judge_pair(is_pair, is_primary=name == primary, was_standby=was_standby)
             if is_pair or name == primary:
                 histories[name] = histories[name]._replace(was_standby=False)
     partners = frozenset(lasting if is_pair else ())
@@ -162,6 +167,11 @@ def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: flo
     return [election.primary] if now < max(promotions, default=-math.inf) + HASTE_TIME else []
 
 
+def _have_all_paused(histories: Mapping[str, History]) -> bool:
+    """If all servers of a pair were read-only, the first that accepts writes again makes no other one stale."""
+    return all(one.was_standby and one.role in (Role.CLAIMS, Role.DENIES) for one in histories.values())
+
+
 def _has_lasted(claimant: History, primary: History) -> bool:
     return primary.passed_at >= claimant.since + RIVALRY_TIME
 
@@ -171,13 +181,14 @@ def _follow(before: History | None, sighting: Sighting, now: float) -> History:
         before = History(sighting.role, now, sighting.passed_at if sighting.role is Role.CLAIMS else now)
     if sighting.role is not before.role:
         # An HTTP check needs two successes, and the role is unknown between them.
-        has_denied = before.role is Role.DENIES or (before.role is Role.UNKNOWN and before.is_promoted)
+        has_denied = before.is_promotable or (before.role is Role.UNKNOWN and before.is_promoted)
         is_promoted = has_denied and sighting.role in (Role.CLAIMS, Role.UNKNOWN)
         before = before._replace(role=sighting.role, since=now, is_promoted=is_promoted)
     return before._replace(
         passed_at=max(before.passed_at, sighting.passed_at),
         was_standby=before.was_standby or (sighting.is_standby and sighting.role is Role.DENIES),
         is_read_only=sighting.is_read_only if sighting.is_steady else before.is_read_only,
+        is_promotable=sighting.role is Role.DENIES and (before.is_promotable or not sighting.is_unfit),
     )
 
 

@@ -112,6 +112,7 @@ def run(
             messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
             messages.Compared: routers.link_reasons.follow,
             messages.PeerPrimaries: lambda message: routers.primary_role.on_pairs(message.pairs),
+            messages.TrackedPairs: lambda message: routers.primary_role.inherit(message.pairs),
             messages.Stop: on_stop,
             messages.MayYield: handover.on_progress,
             messages.HandedOver: handover.on_progress,
@@ -128,7 +129,13 @@ def run(
             messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
             messages.TrackedChecks: routers.tracking.on_checks,
         },
-        first={messages.Impaired, messages.Compared, messages.MastershipRequests, messages.TrackedChecks},
+        first={
+            messages.Impaired,
+            messages.Compared,
+            messages.MastershipRequests,
+            messages.TrackedChecks,
+            messages.TrackedPairs,
+        },
         problems=lambda: [
             *problems.find(routers),
             *routers.last_resort.list_problems(),

@@ -58,6 +58,10 @@ class PrimaryRole:
         self._former_standbys: set[str] = set()
         self._is_reviewing = False
 
+    def inherit(self, pairs: Mapping[str, bool]) -> None:
+        """Continue from the results of `judge_pair` that an earlier process has reported."""
+        self._pairs = pairs
+
     def on_pairs(self, pairs: Mapping[str, bool]) -> None:
         """Take those of a linked host. A former primary that returns learns only so that a standby was promoted."""
         self._set_pairs(merge_pairs(self._pairs, {name: pairs[name] for name in self._routers if name in pairs}))
