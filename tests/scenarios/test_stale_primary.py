@@ -103,3 +103,24 @@ def test_a_replica_that_is_promoted_by_a_restart_follows_a_primary_that_stops_af
             assert databases.watch(5) == {1}
         databases.responses[1] = UNREACHABLE
         assert databases.measure_until(2) < FAILOVER_TIME
+
+
+@pytest.mark.parametrize("is_lasting", [False, True])
+def test_a_restart_of_the_primary_is_a_hiccup_from_which_a_stale_one_does_not_profit(is_lasting):
+    with start(is_floating=False, service=WITH_STANDBY_SIGN, db1=UNREACHABLE, db2=PRIMARY) as databases:
+        databases.responses[1] = PRIMARY
+        databases.site.run(10)
+        for response in (STARTING, UNREACHABLE, STARTING):
+            databases.responses[2] = response
+            assert databases.watch(4) == {2}
+        databases.responses[2] = STARTING if is_lasting else PRIMARY
+        databases.site.run(5)
+        assert databases.watch(10) == {1 if is_lasting else 2}
+
+
+def test_a_replica_that_was_promoted_first_follows_a_primary_that_shuts_down():
+    with start(is_floating=False, service=WITH_STANDBY_SIGN) as databases:
+        databases.responses[2] = PRIMARY
+        assert databases.watch(10) == {1}
+        databases.responses[1] = STARTING
+        assert databases.measure_until(2) < FAILOVER_TIME

@@ -210,6 +210,8 @@ def _choose_primary(before: Election, sightings: Mapping[str, Sighting], timeout
     own = sightings.get(present)
     if own is None:
         return _choose_first(sightings, histories, now)
+    if own.is_unfit and before.rivals:  # a restart must not send the writes to a stale primary for good
+        own = own._replace(role=Role.SILENT)
     if not keeps_clients(own.role, now - histories[present].passed_at, timeout):
         # Without a successor, a reset would only take a slow database from the clients that it still serves.
         return next(iter(claimants), present if own.is_busy else "")
